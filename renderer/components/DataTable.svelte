@@ -11,6 +11,7 @@
   import {
     fittingColumns,
     neededWidths,
+    textMeasure,
     type Column,
     type RowPage,
     type Slot,
@@ -77,8 +78,9 @@
     },
   );
   const total = $derived(rows.total);
+  const measure = textMeasure();
   let widest: Readonly<Record<string, number>> = {};
-  const needed = $derived((widest = neededWidths(all, rows.firstPage, widest)));
+  const needed = $derived((widest = neededWidths(all, rows.firstPage, widest, measure)));
   const columns = $derived(fittingColumns(all, width, needed));
 
   /**

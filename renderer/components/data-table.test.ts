@@ -9,14 +9,15 @@ const columns = [
   column('host', { sizedBy: ([, host]) => host, rank: 1 }),
   column('lease', { rank: 2, spare: true }),
 ];
-const needed = neededWidths(columns, [['cart', 'accounts-service-admin-11']], {});
+const measure = (text: string): number => text.length * 7;
+const needed = neededWidths(columns, [['cart', 'accounts-service-admin-11']], {}, measure);
 
 it('gives the room to the column with the long texts, and does not take it back', () => {
-  expect(needed).toEqual({ service: 100, host: 191, lease: 100 });
-  expect(neededWidths(columns, [['a', 'b']], needed)).toEqual(needed);
+  expect(needed).toEqual({ service: 100, host: 203, lease: 100 });
+  expect(neededWidths(columns, [['a', 'b']], needed, measure)).toEqual(needed);
 });
 
 it('hides a spare column before it cuts a text, and any other only below its minimum', () => {
-  const counts = [391, 390, 200, 199].map((width) => fittingColumns(columns, width, needed).length);
+  const counts = [403, 402, 200, 199].map((width) => fittingColumns(columns, width, needed).length);
   expect(counts).toEqual([3, 2, 2, 1]);
 });

@@ -9,6 +9,8 @@ export interface Column<Row> {
   readonly min: number;
   /** The text of a cell. Columns that have it share the remaining width by the length of their texts. */
   readonly sizedBy?: (row: Row) => string;
+  /** `sizedBy` is set in the type for code. */
+  readonly isCode?: boolean;
   readonly cell: Snippet<[Row]>;
   /** The full text of a cell that may be cut off, for hover and screen readers. */
   readonly whole?: (row: Row) => string;
@@ -42,21 +44,39 @@ export function fittingColumns<Row>(
   );
 }
 
-/** About the width of a letter, and the padding of a cell. */
-const [letterWidth, padding] = [7, 16];
+/** The padding of a cell, and the room that `Name` keeps for the end of a name. */
+const padding = 28;
+
+/** Returns the width of a text in pixels. */
+type Measure = (text: string, isCode: boolean) => number;
+
+export function textMeasure(): Measure {
+  const context = new OffscreenCanvas(1, 1).getContext('2d');
+  const style = getComputedStyle(document.documentElement);
+  const [body, code] = [
+    style.getPropertyValue('--type-body'),
+    style.getPropertyValue('--type-code'),
+  ];
+  return (text, isCode) => {
+    if (context === null) return 0;
+    context.font = isCode ? code : body;
+    return context.measureText(text).width;
+  };
+}
 
 /** Returns the width that each column needs for these rows. It never shrinks, so that columns stay while one types. */
 export function neededWidths<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
   before: Readonly<Record<string, number>>,
+  measure: Measure,
 ): Readonly<Record<string, number>> {
-  const lettersOf = (text = ''): number => text.replaceAll(/[\u2E80-\uFFFF]/g, '__').length;
   return Object.fromEntries(
-    columns.map(({ id, min, sizedBy }) => {
-      const letters = Math.max(0, ...rows.map((row) => lettersOf(sizedBy?.(row))));
+    columns.map(({ id, min, sizedBy, isCode = false }) => {
+      const texts = new Set(sizedBy === undefined ? [] : rows.map(sizedBy));
+      const widest = Math.max(0, ...Array.from(texts, (text) => measure(text, isCode)));
       // One very long name must not take the room of all other columns.
-      const needed = Math.min(3 * min, Math.ceil(letters * letterWidth) + padding);
+      const needed = Math.min(3 * min, Math.ceil(widest) + padding);
       return [id, Math.max(before[id] ?? min, needed)];
     }),
   );

@@ -50,5 +50,5 @@ export function verdictOf(
   if (well !== undefined && well !== first) {
     clauses.push(t('ui.services.well-of', { count: well.count, total }));
   }
-  return { headline: verdict(first), sentence: clauses.join(' ') };
+  return { headline: verdict(first), sentence: clauses.join(' ').replaceAll('。 ', '。') };
 }

@@ -1,10 +1,11 @@
 // What the page may not do, whatever it holds, and what the shell refuses to be asked: one test a row
 // of the checklist.
 
+import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import type { Answer } from '../../proto/ipc/bridge.ts';
-import { startShell, type Shell } from './shell.ts';
+import { startShell, timeoutMs, type Shell } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 
 describeShell('the security of the shell', () => {
@@ -28,6 +29,28 @@ describeShell('the security of the shell', () => {
   /** Evaluates in the page's own world, as a script of the page would. */
   const inPage = async (expression: string): Promise<unknown> =>
     (await shell.window()).evaluate(expression);
+
+  it('saves a list that the page exports, and no other file', async () => {
+    await shell.app.evaluate(({ session }, folder) => {
+      // In place of the dialog that asks where to save.
+      session.defaultSession.on('will-download', (event, item) => {
+        if (!event.defaultPrevented) item.setSavePath(`${folder}/saved-${item.getFilename()}`);
+      });
+    }, shell.folder);
+    await inPage(`Object.assign(document.createElement('a'), {
+      href: URL.createObjectURL(new Blob(['x'])), download: 'notes.txt' }).click()`);
+    await inPage("location.hash = '#/instances'");
+    const page = await shell.window();
+    await page.getByRole('button', { name: 'CSV or JSON' }).click();
+    await page.getByRole('menuitem', { name: 'CSV' }).click();
+    const saved = async (): Promise<string[]> => {
+      const names = (await readdir(shell.folder)).filter((name) => name.startsWith('saved-'));
+      return Promise.all(names.map((name) => readFile(path.join(shell.folder, name), 'utf8')));
+    };
+    await expect
+      .poll(saved, { timeout: timeoutMs })
+      .toEqual([expect.stringMatching(/^\uFEFFService,App,/)]);
+  });
 
   it('runs its page in a sandbox, isolated and without Node', async () => {
     const preferences = await shell.app.evaluate(({ BrowserWindow }) => {
