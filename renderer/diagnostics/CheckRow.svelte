@@ -22,7 +22,7 @@
   const slowMs = 1_000;
   const title = $derived(checkTitle(result.id, t));
   const site = $derived(siteOfCheck(result.id));
-  const key = $derived(settingOf[result.id]);
+  const key = $derived(settingOf(result));
 </script>
 
 <li>
@@ -41,7 +41,7 @@
     {/if}
     {#if result.remedy !== undefined}
       <p class="note second">
-        <b>{t('ui.diagnostics.remedy')}</b>
+        <b>{t('ui.diagnostics.remedy-is')}</b>
         {renderText(result.remedy, t, clock.daemonMs)}
         {#if site !== undefined}
           <a href={formatRoute({ page: 'site', query: { name: site } })}

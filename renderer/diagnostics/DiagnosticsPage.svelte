@@ -11,7 +11,7 @@
   import ExportMenu from '../components/ExportMenu.svelte';
   import Failed from '../components/Failed.svelte';
   import Page from '../components/Page.svelte';
-  import Sign from '../components/Sign.svelte';
+  import VerdictSign from '../overview/VerdictSign.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
@@ -90,7 +90,7 @@
 
 <Page title={t('ui.page.diagnostics')} headline={say(verdict.text)}>
   {#snippet sign()}
-    <span class="sign" data-tone={verdict.tone}><Sign tone={verdict.tone} size={20} /></span>
+    <VerdictSign tone={verdict.tone} />
   {/snippet}
   {#snippet sentence()}
     <p role="status">
@@ -133,15 +133,3 @@
   {/each}
   <SupportBundle />
 </Page>
-
-<style>
-  .sign {
-    display: grid;
-    flex: none;
-    place-items: center;
-    width: 44px;
-    height: 44px;
-    border-radius: 50%;
-    background: var(--tone-soft);
-  }
-</style>

@@ -15,8 +15,7 @@ export interface ResultGroup {
   readonly results: readonly Result[];
 }
 
-/** The setting that a check is about, if there is one. */
-export const settingOf: Readonly<Record<string, string>> = {
+const settings: Readonly<Record<string, string>> = {
   registry: 'registry.addresses',
   'bind-address': 'gossip.bind',
   ports: 'gossip.bind',
@@ -26,6 +25,11 @@ export const settingOf: Readonly<Record<string, string>> = {
   site: 'clusterName',
   'sign-in': 'ui.signIn.issuer',
 };
+
+/** Returns the key of the setting that may cause the result. A registry that only gets a warning was reached. */
+export function settingOf({ id, status }: DiagnosticResult): string | undefined {
+  return id === 'registry' && status !== 'fail' ? undefined : settings[id];
+}
 
 export function isTrouble({ status }: DiagnosticResult): boolean {
   return status !== 'ok' && status !== 'skipped';

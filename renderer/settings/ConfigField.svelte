@@ -7,7 +7,7 @@
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
   import { draftsOf } from './drafts.svelte.ts';
   import { isDefault, isPreset, kindOf, toText } from './keys.ts';
   import { helpOf, labelOf } from './layout.ts';
@@ -87,7 +87,9 @@
     {:else}
       <div class="elsewhere">
         <output {...attributes}>{otherPage.value}</output>
-        <Button href={otherPage.href} iconAfter={ArrowRight}>{otherPage.action}</Button>
+        <Button href={formatRoute({ page: otherPage.page, query: {} })} iconAfter={ArrowRight}
+          >{otherPage.action}</Button
+        >
       </div>
     {/if}
   {/snippet}

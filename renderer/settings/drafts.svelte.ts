@@ -13,7 +13,7 @@ export interface Change {
   readonly valueJson?: string;
 }
 
-export interface Draft {
+interface Draft {
   readonly text: string;
   readonly meaning: Meaning;
 }
@@ -55,10 +55,6 @@ class Drafts {
       if ('unreadable' in meaning) return [];
       return [meaning.valueJson === undefined ? { key } : { key, valueJson: meaning.valueJson }];
     });
-  }
-
-  get texts(): ReadonlyMap<string, string> {
-    return new Map(Array.from(this.all, ([key, { text }]) => [key, text]));
   }
 
   /** The number of fields whose text cannot be parsed. */

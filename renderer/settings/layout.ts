@@ -59,9 +59,9 @@ const layout = {
 } as const;
 
 export type Section = keyof typeof layout;
-export type Group = { [Name in Section]: keyof (typeof layout)[Name] }[Section];
+type Group = { [Name in Section]: keyof (typeof layout)[Name] }[Section];
 
-export interface Place {
+interface Place {
   readonly key: string;
   readonly section: Section;
   readonly group: Group;

@@ -3,20 +3,21 @@
 
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Translate } from '../../proto/translate.ts';
+import type { Page } from '../lib/router.svelte.ts';
 import { choiceLabel } from './value-words.ts';
 
 /** Returns the present value in words, and the link that replaces the field. */
 export function otherPageOf(
   { key, valueJson }: ConfigEntry,
   translate: Translate,
-): { readonly value: string; readonly href: string; readonly action: string } | undefined {
+): { readonly value: string; readonly page: Page; readonly action: string } | undefined {
   if (key === 'mode') {
     const mode = String(JSON.parse(valueJson));
     const action = translate(mode === 'cluster' ? 'ui.replicas.open' : 'ui.replicas.add');
-    return { value: choiceLabel(key, mode, translate), href: '#/replicas', action };
+    return { value: choiceLabel(key, mode, translate), page: 'replicas', action };
   }
   if (key !== 'rules.export' && key !== 'rules.import') return undefined;
   const rules: unknown = JSON.parse(valueJson);
   const value = translate('ui.settings.rules', { count: Array.isArray(rules) ? rules.length : 0 });
-  return { value, href: '#/rules', action: translate('ui.settings.open-rules') };
+  return { value, page: 'rules', action: translate('ui.settings.open-rules') };
 }

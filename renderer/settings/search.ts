@@ -1,14 +1,13 @@
 // Finds settings by their label, key, group or description: for the search of the page, and for Ctrl-K.
 
 import type { MessageKey, Translate } from '../../proto/translate.ts';
-import type { Route } from '../lib/router.svelte.ts';
 import { helpOf, labelOf, placeOf, places, type Section } from './layout.ts';
 
 export interface FoundSetting {
   readonly label: string;
   /** Where it stands, in the reader's language. */
   readonly section: string;
-  readonly route: Route;
+  readonly route: { readonly page: 'settings'; readonly query: Readonly<Record<string, string>> };
 }
 
 /** Settings that are no keys of the daemon's configuration. */

@@ -113,7 +113,7 @@ export class Informer<Data = undefined> {
 
   /** See `RegistryDriver.lastListedMs`. */
   lastListedMs(ref: InstanceRef): number | undefined {
-    const missing = this.context.cacheOf(ref).find(ref)?.missing;
+    const missing = this.#store.partitionOf(ref).tracker.cache.find(ref)?.missing;
     if (missing === undefined) return undefined;
     return Math.round(this.#clock.nowMs() + missing.lastPresentMs - this.#clock.monotonicMs());
   }
