@@ -114,7 +114,7 @@
 <!-- Only in a browser: in the desktop window this would prevent closing without an explanation. -->
 <svelte:window
   onbeforeunload={(event: BeforeUnloadEvent) => {
-    const isUnsaved = rulesDraft.isEdited || draftsOf(host.daemon).texts.size > 0;
+    const isUnsaved = rulesDraft.isEdited || draftsOf(host.daemon).all.size > 0;
     if (host.desktop === undefined && isUnsaved) event.preventDefault();
   }}
 />
