@@ -27,8 +27,9 @@ await new Promise((resolve) => child.once('exit', resolve));
 clearTimeout(patience);
 
 // Whole frames only: the last one may have been cut off.
-const frames = output.split('\u001b[H\u001b[J');
-const lines = (frames.at(-2) ?? '').split(/\r?\n/).map((line) => line.trimEnd());
+const frames = output.split('\u001b[H');
+const frame = (frames.at(-2) ?? '').replaceAll('\u001b[K', '').replaceAll('\u001b[J', '');
+const lines = frame.split(/\r?\n/).map((line) => line.trimEnd());
 while (lines.at(-1) === '') lines.pop();
 if (lines.length < 5) throw new Error(`the demo showed nothing:\n${output.slice(-2000)}`);
 await writeFile(new URL('demo.svg', import.meta.url), svgOf(lines));

@@ -20,7 +20,7 @@
   const methods: Readonly<Record<string, ControlMethod>> = {
     resume: 'resume',
     decide: 'approve',
-    'edit-rule': 'applyConfig',
+    'edit-rule': 'applyRules',
   };
   const { sentence, action, sites, instances, total, history } = $derived(answer);
 </script>

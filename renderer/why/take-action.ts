@@ -11,7 +11,7 @@ import { router, type Page } from '../lib/router.svelte.ts';
 const places: Readonly<
   Record<string, (target: string) => readonly [Page, Readonly<Record<string, string>>]>
 > = {
-  'edit-rule': () => ['settings', { section: 'rules' }],
+  'edit-rule': (rule) => ['rules', { rule }],
   decide: (cluster) => ['held', { cluster }],
   'show-instances': (text) => ['instances', { text }],
   'show-services': (text) => ['services', { text }],
