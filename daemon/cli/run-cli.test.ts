@@ -216,6 +216,10 @@ it.each(['zh', 'ZH-cn', 'zh_CN.UTF-8'])('accepts %s as a language', async (typed
   expect((await run(['status', '--lang', typed])).out).toContain('站点');
 });
 
+it('shows what consumers find of each service', async () => {
+  expect((await run(['services'])).out).toMatch(/FOUND HERE[^]*payments.* 5 up /);
+});
+
 const readers = [
   ['status'],
   ['clusters'],

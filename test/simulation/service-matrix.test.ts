@@ -1,10 +1,12 @@
 // The matrix of services at one of three sites: every cell says what is so at its site, or that this is unknown.
 
 import { afterEach, expect, it } from 'vitest';
+import { listServices } from '../../daemon/api/control/service-list.ts';
 import { serviceMatrix } from '../../daemon/api/control/service-matrix.ts';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { maxGaps, type ImportReport } from '../../daemon/model/import-report.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
+import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -63,7 +65,6 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
   };
   return {
     engines,
-    registries,
     setDown,
     settle: () => clock.advanceAsync(10_000),
     run(site: Site, name: string, { isUp = true, version = '1.0.0', host = '' } = {}): Application {
@@ -103,7 +104,7 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
 }
 
 it('puts trouble first, and counts the versions of a service together', async () => {
-  const { run, settle, lines, setDown } = await startSites();
+  const { run, settle, lines, setDown, engines } = await startSites();
   const cart = run('b', 'cart');
   run('a', 'refunds', { isUp: false });
   run('a', 'stock', { isUp: false });
@@ -122,6 +123,17 @@ it('puts trouble first, and counts the versions of a service together', async ()
   ]);
   expect(lines('attention')).toHaveLength(3);
   expect(lines('single').map((line) => line.split(' ')[0])).toEqual(['refunds', 'local', 'cart']);
+  const stock = withoutVersion(serviceKeyText({ ...service, name: 'stock' }));
+  const instances = [...engines.a.instances({ service: stock })];
+  expect(instances.map(({ originCluster }) => originCluster)).toEqual(['a', 'c']);
+  const page = { offset: 0, limit: 0, sortBy: 'health', descending: false };
+  const { rows } = listServices(engines.a, { text: '', cluster: '', page });
+  expect(rows.slice(0, 2).map(({ name, version, found }) => [name, version, found.health])).toEqual(
+    [
+      ['refunds', '1.0.0', 'down'],
+      ['stock', '1.0.0', 'down'],
+    ],
+  );
 
   setDown(cart);
   await settle();
