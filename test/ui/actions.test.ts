@@ -114,7 +114,7 @@ it('keeps page, filter and selected row when reloaded', async ({ open }) => {
 it('goes to each page with Ctrl and its digit', async ({ open }) => {
   const { page } = await open('calm', 'overview');
   for (const [digit, title] of [
-    ['3', 'Instances'],
+    ['3', '352 instances'],
     ['9', 'Settings'],
     ['1', 'In sync with all 2 sites'],
   ] as const) {
