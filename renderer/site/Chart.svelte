@@ -24,7 +24,7 @@
     copies: ['copiesIn', 'copiesOut'],
   } as const;
   let asTable = $state(false);
-  const title = $derived(t(`ui.column.${kind}`));
+  const title = $derived(t(kind === 'delay' ? 'ui.column.delay' : 'ui.column.copies'));
   const period = $derived(chartPeriod(history));
   const lines = $derived(linesOf(history, figures[kind]));
   const marks = $derived(marksOf(history.spans, period));
