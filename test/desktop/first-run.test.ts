@@ -169,15 +169,15 @@ describeShell('the first run', () => {
     process.kill(stage.registry.pid, 'SIGSTOP');
     try {
       const trouble = page
-        .locator('.condition')
+        .locator('main li details')
         .filter({ hasText: 'The registry does not answer' });
       await trouble.locator('summary').click();
-      await trouble.locator('p').waitFor();
-      await page.getByText(/Unknown: the registry does not answer completely/).waitFor();
+      await trouble.locator('p').first().waitFor();
+      await page.getByRole('heading', { level: 1, name: 'The registry does not answer' }).waitFor();
     } finally {
       process.kill(stage.registry.pid, 'SIGCONT');
     }
-    await page.getByText(/In sync with 1 site/).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'In sync with 1 site' }).waitFor();
   });
 
   it('returns to the previous settings after a harmful change', async () => {
@@ -199,7 +199,7 @@ describeShell('the first run', () => {
       .poll(() => addresses.inputValue(), { timeout: flowPatienceMs })
       .toBe(stage.registry.url);
     await goTo(page, 'overview', 'Overview');
-    await page.getByText(/In sync with 1 site/).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'In sync with 1 site' }).waitFor();
   });
 
   it('holds unproven removals until a person approves them', async () => {
@@ -213,7 +213,7 @@ describeShell('the first run', () => {
     await page.getByRole('button', { name: 'Apply', exact: true }).click();
     await page.getByText('Applied.').first().waitFor();
     await loseTwoWithoutProof();
-    await stage.tray.waitFor('Held Removals (2)…');
+    await stage.tray.waitFor(/2 removals from shanghai wait for you/);
     const copies = await copiesIn(stage.registry.url);
     await approveHeld(page, 2);
     await expect
