@@ -33,7 +33,7 @@ try {
       await writeFile(`${name}@2x.png`, await draw(page, svg, 2 * traySize));
     }
   }
-  const svg = await readFile(`${folder}icon.svg`, 'utf8');
+  const svg = await readFile(`${folder}../../renderer/icon.svg`, 'utf8');
   const pictures = new Map<number, Buffer>();
   for (const size of appSizes) {
     const picture = await draw(page, svg, size);

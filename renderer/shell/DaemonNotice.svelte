@@ -11,7 +11,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { processState } from '../lib/process-state.svelte.ts';
-  import { formatRoute, router } from '../lib/router.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import ServiceNotice from './ServiceNotice.svelte';
@@ -34,10 +34,7 @@
   /** The page says already that it restarts, and that it was asked to. */
   const isOrdered = $derived(isBrief && changeWatch.before !== undefined);
   const process = $derived(processState.process);
-  /** In the wizard, no daemon is expected to run before the last step. */
-  const isDown = $derived(
-    process?.state === 'failed' || (process?.state === 'stopped' && router.route.page !== 'wizard'),
-  );
+  const isDown = $derived(process?.state === 'failed' || process?.state === 'stopped');
 
   /** A start here would be that of a second syncer, with a configuration of its own. */
   const isOfOthers = $derived(process?.reason === 'attached-ended');

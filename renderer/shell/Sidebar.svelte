@@ -1,6 +1,6 @@
 <!-- The navigation, with this site below it. Narrow windows show only the icons. -->
 <script lang="ts">
-  import mark from '../../build/icons/icon.svg';
+  import mark from '../icon.svg';
   import type { Tone } from '../components/tone.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatCount } from '../lib/format.ts';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import Globe from '@lucide/svelte/icons/globe';
-  import mark from '../../build/icons/icon.svg';
+  import mark from '../icon.svg';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
   import { registryLabel } from '../lib/labels.ts';
