@@ -116,8 +116,8 @@ describeShell('the tray', () => {
     await manual.getByRole('heading', { level: 1, name: 'The desktop program' }).waitFor();
     await manual.waitForFunction('document.images[0].naturalWidth > 0');
     expect(await manual.evaluate('typeof syncerHost')).toBe('undefined');
-    await manual.getByRole('link', { name: 'Two sites' }).first().click();
-    await manual.waitForURL('**/docs/first-sites.html');
+    await manual.getByRole('link', { name: 'build it' }).first().click();
+    await manual.waitForURL('**/docs/install.html');
 
     await shell.call('desktop', 'changeSettings', { changes: { language: 'zh-CN' } });
     await stage.tray.click('帮助');
