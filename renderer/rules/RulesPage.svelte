@@ -15,6 +15,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import { changeWatch } from '../settings/change-watch.svelte.ts';
   import { lockedText } from './apply.ts';
   import { countChanges } from './changes.ts';
   import { rulesDraft } from './draft.svelte.ts';
@@ -37,6 +38,7 @@
   }
   $effect(() => {
     dependOn(
+      changeWatch.made,
       daemonState.connection.state,
       Math.floor(daemonState.heardMs / rereadMs),
       daemonState.pulse,

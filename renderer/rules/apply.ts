@@ -4,11 +4,12 @@ import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from '../lib/language.svelte.ts';
 import { noteFailure } from '../lib/order.ts';
 import { toasts } from '../lib/toasts.svelte.ts';
+import { changeWatch } from '../settings/change-watch.svelte.ts';
 import { describeProblem } from '../settings/problem.ts';
 
 const { t } = language;
 
-/** Returns whether the rules are in force now, and shows a note either way. */
+/** Returns whether the rules are in force now. If so, they can be undone for a while; otherwise a note says why. */
 export async function applyRules(
   daemon: DaemonClient,
   expectedVersion: string,
@@ -17,7 +18,7 @@ export async function applyRules(
   try {
     const [problem] = (await daemon.applyRules({ expectedVersion, rules })).problems;
     if (problem === undefined) {
-      toasts.done(t('ui.rules.applied'));
+      changeWatch.begin();
       return true;
     }
     const { text, remedy } = describeProblem(problem, t);

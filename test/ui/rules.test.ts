@@ -1,14 +1,15 @@
 // The Rules page, and the other places that write a rule.
 
-import type { Page } from 'playwright';
+import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
+import type { RulesState } from '../../proto/gen/syncer/control/v1/rules.ts';
 import { axeFindings } from './flows/accessibility.ts';
 import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
 
-const button = (page: Page, name: string | RegExp) =>
-  page.getByRole('button', { name, exact: true });
+const button = (within: Page | Locator, name: string | RegExp) =>
+  within.getByRole('button', { name, exact: true });
 const showTab = (page: Page, name: string) => page.getByRole('radiogroup').getByText(name).click();
 
 /** Types into the field that has opened by itself. */
@@ -42,8 +43,8 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   await button(page, 'Use shanghai').click();
   await plan.getByText('lab-1 loses 1 service').waitFor();
 
-  await button(page, /^Rule 2: drag/).press('ArrowDown');
-  await button(page, /^Rule 3: drag/)
+  await button(offered, /^Rule 2: drag/).press('ArrowDown');
+  await button(offered, /^Rule 3: drag/)
     .and(page.locator(':focus'))
     .waitFor();
   await visit('logs');
@@ -54,6 +55,7 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   await plan.getByRole('textbox').fill('lab-1');
   await button(page, 'Apply 2 changes').click();
   await page.getByRole('heading', { name: '5 rules are in force' }).waitFor();
+  await button(page, 'Undo').waitFor();
   await showTab(page, 'YAML');
   expect(await page.locator('textarea').inputValue()).toContain(
     "[shanghai] # by contract\n    # Not ready for other sites.\n    - match: { service: 'recommend*' }",
@@ -77,12 +79,10 @@ it('reports an error at the line that was typed, and notices a change made elsew
   await field.fill('export: []\n');
   await page.getByText('lab-1 gains 2 services').waitFor();
 
-  const other = await page.context().newPage();
-  await other.goto(`${url}/#/rules?tab=yaml`);
-  await other.locator('textarea').pressSequentially('# new\n');
-  await button(other, 'Apply').click();
-  await other.getByText('The rules are in force.').waitFor();
-  await other.close();
+  const post = async (name: string, data: object) =>
+    (await (await page.request.post(`${url}/api/${name}`, { data })).json()) as RulesState;
+  const { version, rules } = await post('rules', {});
+  await post('applyRules', { expectedVersion: version, rules: `# new\n${rules}` });
   // The page notices it by itself within seconds. Showing it again is quicker.
   await page.getByRole('navigation').getByRole('link', { name: 'Logs' }).click();
   await page.getByRole('link', { name: 'Rules Draft' }).click();

@@ -6,6 +6,7 @@ import type {
   RuleUses,
   RuleWarning,
 } from '../../../proto/gen/syncer/control/v1/rules.ts';
+import { directions, type Direction } from '../../../proto/rules/rules-text.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
@@ -21,9 +22,6 @@ import {
   type CompiledRules,
   type RuleVerdict,
 } from '../rules/rules.ts';
-
-const directions = ['export', 'import'] as const;
-type Direction = (typeof directions)[number];
 
 /** Each warning searches all known names. Further unused rules still have their count of 0. */
 const maxWarnings = 200;
