@@ -18,6 +18,8 @@ export interface HistoryStore {
   readonly isOpen: boolean;
   /** Without a value, deletes the key. */
   put(key: string, value: string | undefined): void;
+  /** Writes a new key at a follower. It is lost if etcd does not answer. */
+  contribute(key: string, value: string): void;
   /** Calls `listener` before the lead is handed over, so that it can `put` what it has not saved yet. */
   onHandOver(listener: () => void): () => void;
 }
@@ -54,6 +56,7 @@ export async function openLocalHistory(store: StateStore): Promise<HistoryStore>
     all: cache.values,
     isOpen: true,
     put: (key, value) => cache.set(key, value),
+    contribute: (key, value) => cache.set(key, value),
     onHandOver: () => () => undefined,
   };
 }

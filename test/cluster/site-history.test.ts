@@ -200,6 +200,25 @@ describe('the history of replicas', () => {
     expect(three.history.read('shanghai').samples[0]).toMatchObject(figures);
   });
 
+  it('has the outward figures of a site that reads from a follower', async () => {
+    const { clock, set, replica } = world();
+    const etcd = new MemoryEtcd(clock);
+    const [leader, follower] = [await replica(etcd), await replica(etcd)];
+    set('shanghai', 'connected', { delayOutMs: undefined, copiesOut: undefined });
+    follower.stop();
+    const sites = [{ site: 'shanghai', state: 'connected', ...figures }];
+    follower.history.start(() => ({ sites, retired: [] }));
+    leader.store.lead(guard);
+    await clock.advanceAsync(2 * minuteMs);
+    expect(leader.history.read('shanghai').samples[0]).toMatchObject(figures);
+    // They go with their sample.
+    const added = [...leader.store.all.keys()].filter((key) => key.startsWith('outward/'));
+    leader.store.put(`samples/${startMs / (5 * minuteMs)}`, undefined);
+    clock.jumpWallClock(10 * minuteMs);
+    await clock.advanceAsync(2 * minuteMs);
+    expect(added.map((key) => leader.store.all.has(key))).toEqual([false]);
+  });
+
   it('has a gap from the last save of a leader that crashed', async () => {
     const { clock, replica } = world();
     const etcd = new MemoryEtcd(clock);

@@ -78,6 +78,11 @@ export class EtcdHistory implements HistoryStore {
     if (this.isOpen && this.all.get(key) !== value) this.#map.write(prefix + key, value);
   }
 
+  contribute(key: string, value: string): void {
+    if (this.#map.state !== 'following') return;
+    this.#map.compareAndSet([{ key: prefix + key, value }]).catch(() => undefined);
+  }
+
   onHandOver(listener: () => void): () => void {
     return this.#handOver.on(listener);
   }

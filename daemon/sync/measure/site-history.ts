@@ -3,7 +3,13 @@
 
 import { offeredPrefix, untilKey, type HistoryStore } from '../../store/site-history.ts';
 import { every, type Clock } from '../../support/clock.ts';
-import { decodeSample, encodeSamples, type Sample, type SiteFigures } from './site-samples.ts';
+import {
+  decodeSample,
+  encodeSamples,
+  withOutward,
+  type Sample,
+  type SiteFigures,
+} from './site-samples.ts';
 import {
   change,
   clip,
@@ -17,6 +23,8 @@ import {
 
 const trackPrefix = 'states/';
 const samplePrefix = 'samples/';
+/** Another site may read our export from any replica, and reports only to that one. Followers add those figures here. */
+const outwardPrefix = 'outward/';
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 const tickMs = 5_000;
@@ -72,6 +80,7 @@ export class SiteHistory {
   readonly #own: string;
   #observe: (() => Observation) | undefined;
   #run: Run | undefined;
+  #contributedSlot = 0;
   /** Since when the clock shows a time that is already recorded; monotonic. */
   #behindSinceMs: number | undefined;
 
@@ -108,9 +117,9 @@ export class SiteHistory {
     const spans = clip(ended.spans, seconds(nowMs - keptMs), seconds(nowMs));
     // The samples of a retired site remain until they are a day old.
     const fromMs = Math.max(nowMs - dayMs, (spans[0]?.from ?? Infinity) * 1_000);
-    const stored = this.#entries(samplePrefix).flatMap(
-      ([, text]) => decodeSample(text, site) ?? [],
-    );
+    const samplesUnder = (prefix: string): Sample[] =>
+      this.#entries(prefix).flatMap(([, text]) => decodeSample(text, site) ?? []);
+    const stored = withOutward(samplesUnder(samplePrefix), samplesUnder(outwardPrefix));
     const present = run && decodeSample(encodeSamples(nowMs, run.observation.sites), site);
     const samples = stored
       .filter(({ timeMs }) => timeMs >= fromMs && timeMs < nowMs)
@@ -130,6 +139,7 @@ export class SiteHistory {
   #tick(): void {
     if (!this.#store.isOpen || this.#observe === undefined) {
       this.#run = undefined;
+      this.#contribute();
       return;
     }
     const nowMs = this.#clock.nowMs();
@@ -147,6 +157,20 @@ export class SiteHistory {
       this.#sample(run);
       this.#save();
     }
+  }
+
+  /** At a follower, completes the leader's newest sample. */
+  #contribute(): void {
+    const slot = slotOf(this.#clock.nowMs());
+    const text = this.#store.all.get(samplePrefix + slot);
+    if (text === undefined || slot === this.#contributedSlot) return;
+    this.#contributedSlot = slot;
+    const sites = (this.#observe?.().sites ?? [])
+      .filter(({ site, copiesOut }) => site !== this.#own && copiesOut !== undefined)
+      .map((figures) => ({ ...figures, delayInMs: undefined, copiesIn: undefined }));
+    if (sites[0] === undefined) return;
+    const value = encodeSamples(Number.parseInt(text, 10), sites);
+    this.#store.contribute(`${outwardPrefix}${slot}/${sites[0].site}`, value);
   }
 
   /** Ends the states of the last run where it ended. Returns `undefined` while the clock is behind that time. */
@@ -210,6 +234,10 @@ export class SiteHistory {
       if (rank >= keptSamples || (isTrusted && old <= slot - keptSamples)) {
         this.#store.put(samplePrefix + old, undefined);
       }
+    }
+    for (const [key] of this.#entries(outwardPrefix)) {
+      const isKept = this.#store.all.has(samplePrefix + Number.parseInt(key, 10));
+      if (!isKept) this.#store.put(outwardPrefix + key, undefined);
     }
     if (!isTrusted) return;
     for (const [site, track] of run.tracks) {

@@ -39,6 +39,15 @@ export function decodeSample(text: string, site: string): Sample | undefined {
   return { timeMs, delayInMs, delayOutMs, copiesIn, copiesOut };
 }
 
+/** Fills in the outward figures that a sample lacks from another replica's sample of the same time. */
+export function withOutward(samples: readonly Sample[], others: readonly Sample[]): Sample[] {
+  const byTime = new Map(others.map((other) => [other.timeMs, other]));
+  return samples.map((sample) => {
+    const { delayOutMs, copiesOut } = byTime.get(sample.timeMs) ?? sample;
+    return sample.copiesOut === undefined ? { ...sample, delayOutMs, copiesOut } : sample;
+  });
+}
+
 function lineStart(site: string): string {
   return `\n${JSON.stringify(site)} `;
 }

@@ -49,7 +49,7 @@ it('survives a restart, and ends when the site is retired', { timeout: 400_000 }
   expect(after.code).toBe(exitCodes.notFound);
 });
 
-it('is continued by the next leader', { timeout: 600_000 }, async () => {
+it('is continued by the next leader', { timeout: 900_000 }, async () => {
   const sites = await prepareSites(['beijing', 'shanghai']);
   onTestFinished(() => sites.stop());
   const [site, farSite] = sites.sites as [ReplicaSite, ReplicaSite];
@@ -67,6 +67,14 @@ it('is continued by the next leader', { timeout: 600_000 }, async () => {
 
   await askSyncer(dirOf(first), ['cluster', 'transfer-leader']);
   await historyHas(dirOf(await nextLeader(site, first)), 'connected', 'paused', 'paused');
-  const { samples } = await historyHas(dirOf(first), 'connected', 'paused', 'paused');
-  expect(samples).toContainEqual(expect.objectContaining({ copiesIn: 5, copiesOut: 5 }));
+  await poll(
+    async () => {
+      const { samples } = await historyHas(dirOf(first), 'connected', 'paused', 'paused');
+      expect(samples).toContainEqual(expect.objectContaining({ copiesIn: 5, copiesOut: 5 }));
+      return samples;
+    },
+    // The first sample may be older than the first report of shanghai.
+    360_000,
+    2_000,
+  );
 });
