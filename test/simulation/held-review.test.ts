@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { encodeService } from '../../daemon/model/record-codec.ts';
 import type { ExportHealth } from '../../daemon/model/records.ts';
+import type { InstanceStatus } from '../../daemon/model/service.ts';
 import { incidentText } from '../../daemon/sync/history/incident-text.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { heldCopies, idsOfGroup, reviewHeld } from '../../daemon/sync/removal/held-review.ts';
@@ -115,7 +116,7 @@ it('says what is unknown, counts kept copies as staying, and asks again when a k
 
 it('records a service that has had nothing up for a while', async () => {
   await using site = await withCopies(1);
-  const set = async (status: string, forMs: number) => {
+  const set = async (status: InstanceStatus, forMs: number) => {
     const records = [record('s/s', encodeService(service), 1), instanceRecord(0, { status })];
     site.engine.peer('b').upsert(records, site.clock.nowMs());
     await site.clock.advanceAsync(forMs);

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest';
 import type { Incident } from '../../model/incident.ts';
 import { because } from '../../model/reason.ts';
+import type { InstanceStatus } from '../../model/service.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { causeOfHeld } from './held-cause.ts';
 import { heldCopies, reviewHeld, type HeldSources } from './held-review.ts';
 
 const reason = because('absent', { cluster: 'b' });
-const listed = (status: string) => ({ endpoints: ['rest://10.0.0.1:80'], status });
+const listed = (status: InstanceStatus) => ({ endpoints: ['rest://10.0.0.1:80'], status });
 
 /** Each service has `copies` held copies, and one local instance of this status. */
-function sourcesOf(statuses: readonly string[], copies: number): HeldSources {
+function sourcesOf(statuses: readonly InstanceStatus[], copies: number): HeldSources {
   const removals: HeldRemoval[] = [];
   const services = statuses.map((status, at) => {
     const ids = Array.from({ length: copies }, (_, index) => `${at}-${index}`);
