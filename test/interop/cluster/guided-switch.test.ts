@@ -47,7 +47,9 @@ async function start(node: string, settings?: object): Promise<void> {
   site.replicas.set(node, daemon);
 }
 
+/** Does nothing if both are there already. */
 async function inviteBoth(): Promise<void> {
+  if ((await setupNow()).machines.length === 2) return;
   const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
   expect(codes).toHaveLength(2);
   const joins = await Promise.all([second, third].map((node, at) => run(node, 'join', codes[at]!)));
@@ -254,6 +256,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
   });
 
   it('switches under churn, with the rules and tokens of the last moment', async () => {
+    await inviteBoth();
     await isReady();
     const rule = '[{"match":{"service":"private"},"action":"exclude"}]';
     expect((await run(first, 'config', 'set', `rules.import=${rule}`)).error).toBe('');
