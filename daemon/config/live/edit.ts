@@ -41,7 +41,9 @@ export function editedText(text: string, edits: readonly ConfigEdit[]): string {
     }
   }
   // A document without contents would be written as the word `null`.
-  return document.contents === null ? text : printYaml(document);
+  if (document.contents === null) return text;
+  const isOfRules = edits.some(({ key }) => `${key}.`.startsWith('rules.'));
+  return isOfRules ? printYaml(document) : document.toString();
 }
 
 /** Returns the text with the values of some keys sealed; the same text if none of them is plain. */
