@@ -38,7 +38,7 @@
   });
 </script>
 
-<details bind:open={isOpen}>
+<details ontoggle={(event) => (isOpen = event.currentTarget.open)}>
   <summary>
     <IncidentLine {incident} />
     <span class="chevron quiet"><ChevronRight size={14} /></span>

@@ -32,7 +32,8 @@
     const { cluster, originServiceId } = service;
     return daemon.heldCopies({ cluster, originServiceId, text, offset: 0, limit });
   });
-  const { rows = [], total = 0 } = $derived(copies.value ?? {});
+  const rows = $derived(copies.value?.rows ?? []);
+  const total = $derived(copies.value?.total ?? 0);
 
   // The service is a new object whenever one of its figures has changed.
   $effect(() => void copies.refresh());

@@ -46,7 +46,9 @@
   const text = $derived(router.get('text'));
   const held = new Resource(() => daemon.reviewHeld({ cluster, text, offset: 0, limit }));
   const review = $derived(held.value);
-  const { sites = [], services = [], total = 0 } = $derived(review ?? {});
+  const sites = $derived(review?.sites ?? []);
+  const services = $derived(review?.services ?? []);
+  const total = $derived(review?.total ?? 0);
   const waiting = $derived(sites.filter((site) => countsOf(site).waiting > 0));
   const selected = $derived(services.filter((row) => chosen.has(keyOf(row))));
   const isConnected = $derived(daemonState.connection.state === 'connected');

@@ -39,7 +39,9 @@ it.skipIf(missing !== undefined)(
         env,
         ...(join && { join }),
       });
-      started.defer(async () => void (await daemon.stop()));
+      started.defer(async () => {
+        await daemon.stop();
+      });
       return { registry, daemon, file };
     };
     const guangzhou = await siteOf('guangzhou');
