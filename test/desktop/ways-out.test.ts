@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startDaemon } from '../support/daemon.ts';
 import { seriousFindings } from '../ui/flows/accessibility.ts';
 import { goTo } from '../ui/flows/flows.ts';
-import { isAlive, startShell, waitForProcess } from './shell.ts';
+import { isAlive, nextWindow, startShell, waitForProcess } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 
 describeShell('a shell that finds', () => {
@@ -56,18 +56,17 @@ describeShell('a shell that finds', () => {
     }
   });
 
-  it('no etcd says so in the step for three machines, and offers the fields that help', async () => {
-    const shell = await startShell(stage.screen, { config: daemonConfig(stage.registry) });
+  it('no etcd still starts with the answer "three", as one syncer that works', async () => {
+    const config = `${daemonConfig(stage.registry)}cluster: { etcdBinary: no-such-etcd }\n`;
+    const shell = await startShell(stage.screen, { config });
     try {
       const page = await shell.window();
-      await page.getByRole('link', { name: 'Machines' }).click();
-      await page.getByText('Three machines').click();
-      await page.getByLabel('The etcd program').fill(path.join(shell.folder, 'etcd'));
-      const problem = page.getByText('No etcd program was found.');
-      await problem.waitFor();
-      expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
-      await page.getByLabel('An existing etcd').fill(stage.registry.url);
-      await problem.waitFor({ state: 'detached' });
+      await page.getByRole('link', { name: 'Syncers', exact: true }).click();
+      await page.getByRole('radio', { name: 'Three' }).check();
+      await page.getByRole('button', { name: 'Start', exact: true }).click();
+      await page.getByRole('heading', { name: 'beijing is running' }).waitFor();
+      await page.getByRole('button', { name: 'Add two machines' }).waitFor();
+      expect(await shell.call('daemon', 'cluster')).toMatchObject({ value: { mode: 'single' } });
     } finally {
       await shell.close();
     }
@@ -82,7 +81,8 @@ describeShell('a shell that finds', () => {
       try {
         await waitForProcess(shell, ({ state }) => state === 'attached');
         expect(await shell.daemonPid()).toBe(daemon.pid);
-        const page = await shell.window();
+        const skip = (await shell.window()).getByRole('button', { name: 'Skip' });
+        const page = await nextWindow(shell, () => skip.click());
         await page.getByRole('navigation').getByText('lab-1').waitFor();
       } finally {
         await shell.close();
