@@ -79,7 +79,7 @@ rules:
   export:
     # Test doubles stay here.
     - { match: { service: lab-* }, action: exclude }
-    - { match: { service: payments }, to: [shanghai, guangzhou] }
+    - { match: { service: payments }, action: include, to: [shanghai, guangzhou] }
 `;
   await writeFile(path.join(home, 'syncer.yaml'), config, { mode: 0o600 });
   const app = closing(
