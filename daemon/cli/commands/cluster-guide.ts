@@ -66,6 +66,7 @@ export const switchCommand: CommandSpec = {
       const { phase, failure } = await now.call('getReplicaSetup', {});
       if (phase === 'switching') return undefined;
       const { cluster, leader = '' } = await now.call('getCluster', {});
+      if (phase === 'replica' && leader === '') return undefined;
       return { switched: phase === 'replica', cluster, leader, failure };
     });
     if (session.json) session.printJson(outcome ?? {});

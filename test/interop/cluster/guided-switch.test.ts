@@ -67,6 +67,15 @@ async function inviteBoth(): Promise<void> {
   );
 }
 
+/** Changes settings of the first machine, and waits until they are in force. */
+async function configure(...settings: string[]): Promise<void> {
+  const { log } = site.replicas.get(first)!;
+  const before = log.length;
+  expect((await run(first, 'config', 'set', ...settings)).error).toBe('');
+  const isRead = ({ msg }: { msg: string }): boolean => msg === 'the configuration was read again';
+  await poll(() => log.slice(before).find(isRead), limitMs);
+}
+
 async function isReady(): Promise<void> {
   await poll(
     async () => {
@@ -259,7 +268,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     await inviteBoth();
     await isReady();
     const rule = '[{"match":{"service":"private"},"action":"exclude"}]';
-    expect((await run(first, 'config', 'set', `rules.import=${rule}`)).error).toBe('');
+    await configure(`rules.import=${rule}`);
     await askAt(first, 'token', 'create', '--role', 'viewer', '--name', 'dashboard');
     const hidden = await farSite.applications.service({ serviceName: 'private' });
     const longestMs = await unnoticed(async () => {
@@ -297,7 +306,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     const kept = await decisionsAt(first);
     expect(new Set(kept)).toEqual(new Set(['keep']));
     // Without the decisions, nothing would hold these removals now.
-    await run(first, 'config', 'set', 'guard.count=1000', 'guard.share=1');
+    await configure('guard.count=1000', 'guard.share=1');
     await run(first, 'pause', 'shanghai');
 
     expect((await run(first, 'cluster', 'switch', '--wait', '2m')).code).toBe(0);
