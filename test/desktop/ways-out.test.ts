@@ -83,7 +83,7 @@ describeShell('a shell that finds', () => {
         expect(await shell.daemonPid()).toBe(daemon.pid);
         const skip = (await shell.window()).getByRole('button', { name: 'Skip' });
         const page = await nextWindow(shell, () => skip.click());
-        await page.getByRole('navigation').getByText('lab-1').waitFor();
+        await page.getByRole('navigation').getByText('lab-1').first().waitFor();
       } finally {
         await shell.close();
       }
