@@ -58,9 +58,9 @@
       cell: originCell,
       whole: ({ originCluster }: InstanceRow) => originCluster,
       sizedBy: ({ originCluster }: InstanceRow) => originCluster,
-      rank: 2,
+      rank: 1,
     },
-    { id: 'state', title: t('ui.instances.sync'), min: 114, cell: stateCell, rank: 1 },
+    { id: 'state', title: t('ui.instances.sync'), min: 114, cell: stateCell, rank: 2 },
     { id: 'since', title: t('ui.column.since'), min: 80, cell: sinceCell, rank: 4, spare: true },
     {
       id: 'lease_until',
