@@ -95,7 +95,7 @@ async function endpointsAt({ registry }: ReplicaSite): Promise<readonly string[]
 
 async function copiesOf(name: string): Promise<number> {
   const { services, instances } = await readRegistry(site.registry.url);
-  const service = services.find(({ key }) => key.includes(`|${name}|`));
+  const service = [...services.values()].find(({ key }) => key.includes(`|${name}|`));
   return instances.filter(({ serviceId }) => serviceId === service?.serviceId).length;
 }
 
