@@ -93,8 +93,10 @@ it.each([
     'x509: certificate has expired or is not yet valid',
   ].map((same) => [same, same, same]),
 ])('%j is translated', (error, inEnglish, inChinese) => {
-  expect(english('ui.topology.reason', { reason: error })).toBe(`Reason: ${inEnglish}.`);
-  expect(chinese('ui.topology.reason', { reason: error })).toBe(`原因：${inChinese}。`);
+  expect(english('ui.process.failed', { reason: error })).toBe(
+    `The syncer cannot start: ${inEnglish}`,
+  );
+  expect(chinese('ui.process.failed', { reason: error })).toBe(`同步器无法启动：${inChinese}`);
 });
 
 it('repeats no address, and leaves the words of the system to logs', () => {

@@ -57,7 +57,7 @@ export function topologyOf(state: State): Topology {
 }
 
 /** Returns the state of the import from a site. An open stream does not mean that anything is taken from it. */
-export function stateOfPeer(peer: Peer, state: State): string {
+function stateOfPeer(peer: Peer, state: State): string {
   if (peer.paused) return 'paused';
   return peer.link === 'connected' && refusedSites(state).has(peer.cluster) ? 'refused' : peer.link;
 }

@@ -5,8 +5,13 @@ import { readOlder } from './older.ts';
 /** A log with entries at these times, from new to old. */
 function logOf(times: readonly number[]) {
   const all = times.map((timeMs, at) => ({ timeMs, instance: `i-${at}` }) as Activity);
-  const read = async ({ beforeMs, limit }: { beforeMs: number; limit: number }) =>
-    all.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit);
+  const read = async ({
+    beforeMs = Infinity,
+    limit,
+  }: {
+    beforeMs: number | undefined;
+    limit: number;
+  }) => all.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit);
   return { all, read };
 }
 

@@ -11,7 +11,7 @@
     /** Draws a line below the header. */
     divided?: boolean;
     padded?: boolean;
-    footer?: Snippet;
+    footer?: Snippet | undefined;
     children: Snippet;
   }
   const {

@@ -60,7 +60,7 @@
     {:else if setup.obstacle !== ''}
       <p class="second">{t('ui.replicas.obstacle', { obstacle: setup.obstacle })}</p>
       {#if setup.obstacle === 'open'}
-        <div class="tools"><Button href="#/clusters">{t('ui.nav.clusters')}</Button></div>
+        <div class="tools"><Button href="#/clusters">{t('ui.page.clusters')}</Button></div>
       {/if}
     {:else}
       <p class="second">{t('ui.replicas.invite-about')}</p>

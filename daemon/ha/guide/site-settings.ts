@@ -25,7 +25,7 @@ const essentialKeys: readonly string[] = ['mode', 'clusterName', 'registry.kind'
 /** The folder in the data directory for the files that came with an invitation. */
 export const siteFilesFolder = 'site-files';
 
-export const isSiteKey = (key: string): boolean => siteKey.test(key);
+const isSiteKey = (key: string): boolean => siteKey.test(key);
 
 /** Returns the site's settings that differ from the defaults, with their secrets. Throws `tls.file-unreadable`. */
 export function siteSettingsOf(values: Values, config: Config): Setting[] {

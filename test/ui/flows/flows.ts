@@ -18,7 +18,7 @@ export async function goTo(page: Page, fragment: string, title: string): Promise
 }
 
 /** The name of a page is in the top bar, because its headline may be a verdict. */
-export async function waitForPage(page: Page, title: string): Promise<void> {
+async function waitForPage(page: Page, title: string): Promise<void> {
   await page.locator('header > .title', { hasText: title }).first().waitFor();
 }
 
