@@ -26,7 +26,8 @@
   onkeydown={(event: KeyboardEvent) => {
     if (event.key !== 'Escape' || event.defaultPrevented) return;
     // An open dialog or a focused filter handles Escape first.
-    if (document.querySelector('dialog[open], .float, [data-filter]:focus') !== null) return;
+    if (document.querySelector('dialog[open], .float:not(dialog), [data-filter]:focus') !== null)
+      return;
     close();
   }}
 />

@@ -1,6 +1,6 @@
 <!-- Compares the problems after a change with those before it, and offers to undo the change. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
@@ -9,6 +9,7 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import { overallState } from '../shell/overall-state.ts';
   import { judgeChange, type Health } from './change-verdict.ts';
   import { changeWatch, goBack, healthNow, watchedSeconds } from './change-watch.svelte.ts';
@@ -49,6 +50,15 @@
     return verdict.remaining === 0
       ? { tone: 'good', text: t('ui.watch.well', { state }) }
       : { tone: 'warn', text: t('ui.watch.as-before', { count: verdict.remaining }) };
+  });
+
+  // Once the change has passed, the watch ends, so that later trouble is not blamed on it.
+  $effect(() => {
+    if (left > 0 || judgeChange(before, healthNow()).kind !== 'no-worse') return;
+    untrack(() => {
+      toasts.done(said.text);
+      changeWatch.end();
+    });
   });
 
   onMount(() => {

@@ -88,9 +88,9 @@ it('switches language and theme at once', async ({ open }) => {
   await eventually(() => page.locator('h1').innerText()).toBe('In sync with all 2 sites');
   const background = () => page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
   await page.getByRole('button', { name: 'System' }).click();
-  await eventually(background).toBe('rgb(255, 255, 255)');
+  await eventually(background).toBe('rgb(244, 245, 247)');
   await page.getByRole('button', { name: 'Light' }).click();
-  await eventually(background).toBe('rgb(22, 24, 29)');
+  await eventually(background).toBe('rgb(11, 12, 15)');
   expect(complaints).toEqual([]);
 });
 
@@ -115,11 +115,12 @@ it('goes to each page with Ctrl and its digit', async ({ open }) => {
   const { page } = await open('calm', 'overview');
   for (const [digit, title] of [
     ['3', '352 instances'],
-    ['9', 'Settings'],
+    ['9', 'Logs'],
+    [',', expect.stringMatching(/settings? .*default/)],
     ['1', 'In sync with all 2 sites'],
   ] as const) {
     await page.keyboard.press(`Control+${digit}`);
-    await eventually(() => page.locator('h1').innerText()).toBe(title);
+    await eventually(() => page.locator('h1').innerText()).toEqual(title);
   }
 });
 
