@@ -13,14 +13,29 @@
   import CellPopover from './CellPopover.svelte';
   import { cellAt, type Sharing } from './cells.ts';
   import FoundHere from './FoundHere.svelte';
-  import * as layout from './matrix-layout.ts';
+  import {
+    fixedColumns,
+    groupHeight,
+    headHeight,
+    rowHeight,
+    headingsBefore,
+    indexesOf,
+    moved,
+    rowTop,
+    rowsInView,
+    sitesInView,
+    widthsOf,
+    within,
+    type Group,
+    type Position,
+  } from './matrix-layout.ts';
   import SiteHeading from './SiteHeading.svelte';
 
   interface Props {
     /** This site first. */
     sites: readonly string[];
     states: ReadonlyMap<string, SiteState>;
-    groups: readonly layout.Group[];
+    groups: readonly Group[];
     hasEnvironments: boolean;
     /** `undefined` while the row is loading. */
     rowAt: (index: number) => MatrixRow | undefined;
@@ -42,24 +57,23 @@
     empty,
   }: Props = $props();
   const { t } = language;
-  const { fixedColumns, rowHeight, groupHeight, headHeight } = layout;
   const titles = ['ui.column.service', 'ui.services.found-here', 'ui.services.homes'] as const;
 
   let viewport = $state<HTMLElement>();
   let [top, left, width, height] = $state([0, 0, 0, 0]);
-  let wanted = $state.raw<layout.Position>({ row: 0, column: 0 });
+  let wanted = $state.raw<Position>({ row: 0, column: 0 });
   let opened = $state.raw<{ row: MatrixRow; site: string; anchor: HTMLElement }>();
 
   const total = $derived(groups.reduce((sum, { count }) => sum + count, 0));
   const last = $derived({ row: total - 1, column: fixedColumns + sites.length - 1 });
-  const focus = $derived(layout.within(wanted, last));
-  const widths = $derived(layout.widthsOf(width, sites.length));
-  const range = $derived(layout.rowsInView(top, height, total));
+  const focus = $derived(within(wanted, last));
+  const widths = $derived(widthsOf(width, sites.length));
+  const range = $derived(rowsInView(top, height, total));
   const columns = $derived([
     ...titles.keys(),
-    ...layout
-      .indexesOf(layout.sitesInView(left, width, widths, sites.length), focus.column - fixedColumns)
-      .map((site) => site + fixedColumns),
+    ...indexesOf(sitesInView(left, width, widths, sites.length), focus.column - fixedColumns).map(
+      (site) => site + fixedColumns,
+    ),
   ]);
   const siteAt = (column: number): string => sites[column - fixedColumns] ?? '';
   const tabindexOf = (row: number, column: number): number =>
@@ -74,7 +88,7 @@
     });
   });
 
-  function activate(position: layout.Position, anchor: HTMLElement): void {
+  function activate(position: Position, anchor: HTMLElement): void {
     wanted = position;
     const site = siteAt(position.column);
     const row = position.row < 0 ? undefined : rowAt(position.row);
@@ -96,7 +110,7 @@
       activate(focus, event.target as HTMLElement);
       return;
     }
-    const target = layout.moved(focus, event, last);
+    const target = moved(focus, event, last);
     if (target === undefined) return;
     event.preventDefault();
     wanted = target;
@@ -178,17 +192,17 @@
         </div>
       {/each}
     </div>
-    {#each layout.indexesOf(range, focus.row) as index (index)}
+    {#each indexesOf(range, focus.row) as index (index)}
       {@const row = rowAt(index)}
       {@const group = groups.find(({ first }) => first === index)}
-      {@const rowIndex = 2 + index + layout.headingsBefore(index, groups)}
-      {@const rowTop = headHeight + layout.rowTop(index, groups)}
+      {@const rowIndex = 2 + index + headingsBefore(index, groups)}
+      {@const y = headHeight + rowTop(index, groups)}
       {#if group !== undefined}
         <div
           class="group"
           role="row"
           aria-rowindex={rowIndex - 1}
-          style:top={`${rowTop - groupHeight}px`}
+          style:top={`${y - groupHeight}px`}
           style:height={`${groupHeight}px`}
         >
           <div class="small" role="gridcell" aria-colspan={last.column + 1}>
@@ -204,7 +218,7 @@
         aria-busy={row === undefined}
         aria-selected={row?.id === router.get('row')}
         data-index={index}
-        style:top={`${rowTop}px`}
+        style:top={`${y}px`}
         style:height={`${rowHeight}px`}
       >
         {#each columns as column (column)}

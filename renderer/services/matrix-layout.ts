@@ -5,9 +5,9 @@ import type { Range } from '../components/row-pages.svelte.ts';
 
 export const rowHeight = 33;
 export const groupHeight = 26;
-const headHeight = 48;
+export const headHeight = 48;
 /** Service, found here, homes. */
-const fixedColumns = 3;
+export const fixedColumns = 3;
 
 const [minNameWidth, foundWidth, homesWidth] = [184, 116, 58];
 /** Sites only get more than their minimum once names have this much. */
@@ -36,7 +36,7 @@ export function groupsOf(healths: readonly Pick<HealthCount, 'health' | 'count'>
 }
 
 /** Returns how many group headings come before a row. */
-function headingsBefore(index: number, groups: readonly Group[]): number {
+export function headingsBefore(index: number, groups: readonly Group[]): number {
   return groups.filter(({ first }) => first <= index).length;
 }
 
@@ -114,7 +114,7 @@ export function moved(
   return target && within(target, last);
 }
 
-function within({ row, column }: Position, last: Position): Position {
+export function within({ row, column }: Position, last: Position): Position {
   return {
     row: Math.max(-1, Math.min(row, last.row)),
     column: Math.max(0, Math.min(column, last.column)),

@@ -27,7 +27,8 @@ function strayText(source: string): readonly string[] {
     ) {
       note(data ?? '');
     }
-    const attribute = type === 'Attribute' ? (name ?? '') : inAttribute;
+    const attribute =
+      type === 'Attribute' || type === 'StyleDirective' ? (name ?? '') : inAttribute;
     for (const value of Object.values(node)) visit(value, attribute);
   };
   visit(parse(source, { modern: true }).fragment, '');
