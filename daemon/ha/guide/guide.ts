@@ -39,7 +39,7 @@ export interface ReplicaGuide {
 const english = createTranslator('en');
 
 /** Answers the other machines from now on, and completes or undoes a switch that is under way. */
-export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): void } {
+export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): Promise<void> } {
   const { config, configAccess, closedPool, poolAdmin, modeSwitch, gossip, logger } = parts;
   const isSingle = config.mode === 'single';
   const probe = createProbe(parts);
@@ -207,6 +207,14 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
       return { dismissed: named(true), unreached: named(false), restarts: false };
     },
 
-    stop: () => watch?.cancel(),
+    async stop() {
+      watch?.cancel();
+      if (!isSingle || isSwitching) return;
+      // A waiting machine leads during any restart of this syncer, so it needs the present rules and decisions then, too.
+      const waiting = machinesOf(parts).filter(({ state }) => state === 'arrived');
+      for (const outcome of await Promise.allSettled(waiting.map(handOver))) {
+        if (outcome.status === 'rejected') logger.warn({}, errorMessage(outcome.reason));
+      }
+    },
   };
 }

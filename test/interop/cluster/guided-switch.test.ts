@@ -264,6 +264,21 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     installEtcd('exec etcd "$@"');
   });
 
+  it('keeps a new rule while the first syncer restarts, and a waiting machine leads', async () => {
+    await inviteBoth();
+    await isReady();
+    await configure('rules.import=[{"match":{"service":"secret"},"action":"exclude"}]');
+    const { applications } = farSite;
+    const secret = await applications.service({ serviceName: 'secret' });
+    const instance = await applications.instance(secret);
+    await site.replicas.get(first)!.stop();
+    await applications.instance(await applications.service({ serviceName: 'meanwhile' }));
+    await poll(async () => ((await copiesOf('meanwhile')) === 1 ? true : undefined), limitMs, 500);
+    expect(await copiesOf('secret')).toBe(0);
+    await applications.remove(secret, instance);
+    await start(first);
+  });
+
   it('switches under churn, with the rules and tokens of the last moment', async () => {
     await inviteBoth();
     await isReady();
