@@ -16,7 +16,8 @@ const fileOf = (name: string): string => path.join(root, `build/pictures/${name}
 
 await using stack = new AsyncDisposableStack();
 const { page, tray, register } = await startPicturedPool(built, stack);
-await page.setViewportSize({ width: 1_280, height: 720 });
+await page.setViewportSize({ width: 1_280, height: 800 });
+await page.mouse.move(0, 0);
 
 // Changes in every direction, so that each link has a measured delay.
 const changes = [
@@ -52,7 +53,7 @@ async function compose(window: Buffer, menu: readonly MenuLine[]): Promise<void>
     `<img id="${id}" src="data:image/png;base64,${png.toString('base64')}">`;
   const lines = menu.map(({ label, enabled }) => `<p class="${enabled ? '' : 'off'}">${label}</p>`);
   const browser = stack.adopt(await launchBrowser(), (opened) => opened.close());
-  const canvas = await browser.newPage({ viewport: { width: 1_590, height: 800 } });
+  const canvas = await browser.newPage({ viewport: { width: 1_590, height: 880 } });
   await canvas.setContent(`<style>
     body { margin: 0; border-top: 32px solid #1f2328; background: #d9dfe8; font: 13px system-ui, sans-serif; }
     #window, menu { position: absolute; border-radius: 6px; box-shadow: 0 4px 18px #0004; }

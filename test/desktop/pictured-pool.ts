@@ -33,7 +33,7 @@ export const timeout = 120_000;
 
 /** The first site is that of the window. Services have this many instances. */
 const sites = {
-  beijing: [serviceCenterSite, { accounts: 6, cart: 4, orders: 8, payments: 6, 'lab-mock': 1 }],
+  beijing: [serviceCenterSite, { ledger: 4, orders: 8, payments: 6, 'lab-mock': 1 }],
   shanghai: [nacosSite, { accounts: 4, cart: 4, search: 8, stock: 4 }],
   guangzhou: [eurekaSite, { accounts: 2, invoices: 3, prices: 6, search: 4 }],
   'plant-wuxi': [zookeeperSite, { stock: 4, 'work-orders': 3 }],
