@@ -53,6 +53,16 @@ describe('the state of a site', () => {
     expect(described(given)).toBe(expected);
   });
 
+  it.each([
+    ['connected', 'in-sync', true],
+    ['silent', 'one-way', false],
+  ])('follows its own report (%s) where it reads from another replica', (state, kind, flows) => {
+    const links = { links: [{ from: 'beijing', to: 'x', state }] } as Peer['links'];
+    const single = stateOf({ peers: [peerOf('x', { links })], outward: { x: 'left' } });
+    const replica = { ...single, identity: { ...single.identity!, leader: 'beijing-2' } };
+    expect(siteStates(replica)).toMatchObject([{ kind, outward: { flows } }]);
+  });
+
   it('is unknown, without a delay, while the daemon does not answer', () => {
     expect(siteStates(stateOf({ peers: [peerOf('x')] }), true)).toMatchObject([
       { kind: 'unknown', inward: { flows: false, delayMs: undefined } },

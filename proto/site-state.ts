@@ -88,7 +88,8 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
 
   return [...names].sort(compareNames).map((name) => {
     const peer = peers.get(name);
-    const facts = { out: outward.get(name), conditions: about.get(name) ?? [], isAllPaused };
+    const out = outwardLink(state, peer, outward.get(name));
+    const facts = { out, conditions: about.get(name) ?? [], isAllPaused };
     const found: Finding = isOutdated
       ? { kind: 'unknown' }
       : peer === undefined
@@ -156,8 +157,25 @@ interface Finding {
   readonly values?: Readonly<Record<string, TextValue>>;
 }
 
+type Outward = Pick<Link, 'state'> & Partial<Pick<Link, 'sinceMs' | 'lag'>>;
+
+/**
+ * Another site reads from only one of our replicas. The others know of that link from the site's own report, which
+ * names at least its broken links.
+ */
+function outwardLink(
+  { identity }: State,
+  peer: Peer | undefined,
+  own: Link | undefined,
+): Outward | undefined {
+  const isServedHere = own !== undefined && ['connected', 'paused', 'refused'].includes(own.state);
+  if (isServedHere || identity?.leader === undefined || peer?.links === undefined) return own;
+  const reported = peer.links.links.find(({ from }) => from === identity.cluster);
+  return reported ?? { state: 'connected' };
+}
+
 interface Facts {
-  readonly out: Link | undefined;
+  readonly out: Outward | undefined;
   readonly conditions: readonly Condition[];
   readonly isAllPaused: boolean;
 }

@@ -11,6 +11,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
+  import { changeWatch } from '../settings/change-watch.svelte.ts';
   import ChecksCard from './ChecksCard.svelte';
   import InviteCard from './InviteCard.svelte';
   import { followSyncers } from './site-syncers.svelte.ts';
@@ -67,6 +68,8 @@
   }
 
   function switchMode(): Promise<void> {
+    // Its Undo would now revert the mode instead of the change that it watched.
+    changeWatch.end();
     const order = daemon.switchToCluster({}).then(() => {
       if (cluster && setup) resource.value = { cluster, setup: { ...setup, phase: 'switching' } };
     });
