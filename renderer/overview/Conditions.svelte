@@ -148,4 +148,20 @@
       padding-top: 0;
     }
   }
+  @media (width <= 520px) {
+    ul {
+      display: block;
+    }
+    li {
+      display: flex;
+      flex-wrap: wrap;
+      column-gap: var(--space-3);
+    }
+    .first {
+      min-width: 0;
+    }
+    details {
+      flex-basis: 100%;
+    }
+  }
 </style>

@@ -46,7 +46,7 @@
         bind:value={service}
         placeholder={t('ui.lookup.service')}
         spellcheck="false"
-        size="32"
+        size="24"
       />
     </label>
     <Button disabled={service.trim() === '' || busy} onclick={() => void ask()}

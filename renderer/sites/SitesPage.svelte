@@ -123,7 +123,7 @@
         {#if rows.length === 0}
           <p class="quiet" role="status">{t('ui.sites.no-match', { text })}</p>
         {:else}
-          <SiteTable sites={rows} />
+          <div class="scroll-x"><SiteTable sites={rows} /></div>
         {/if}
       </Card>
     {/if}

@@ -85,7 +85,7 @@ describe.skipIf(missing !== undefined)(
       pauseALink(page, applications, 'shanghai', 'beijing'));
 
     it('tries the other site first, and downloads the support bundle', async () => {
-      await goTo(page, 'diagnostics', 'check');
+      await goTo(page, 'diagnostics', 'Diagnostics');
       const titles = (): Promise<string[]> =>
         page.getByRole('region', { name: 'Other sites' }).locator('h3').allTextContents();
       await expect

@@ -116,11 +116,14 @@ it('leads from a failed check to its setting, and keeps the log at its newest li
     log.evaluate((list) => {
       const last =
         list.querySelector('.line:last-child')?.getBoundingClientRect().bottom ?? Infinity;
-      return list.scrollHeight > list.clientHeight && last <= list.getBoundingClientRect().bottom;
+      return (
+        list.scrollHeight > list.clientHeight + 100 && last <= list.getBoundingClientRect().bottom
+      );
     });
   await eventually(isNewestInView).toBe(true);
   expect(await log.innerText()).not.toContain('{"');
-  await log.press('PageUp');
+  // A key would start an animation, which could pause the log again after Resume.
+  await log.evaluate((list) => list.scrollBy({ top: -100, behavior: 'instant' }));
   await page.getByText('since the pause').waitFor();
   await page.getByRole('button', { name: 'Resume', exact: true }).first().click();
   await page.getByText('Live', { exact: true }).waitFor();
