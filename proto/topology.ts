@@ -1,7 +1,7 @@
 // Derives the map of clusters, replicas and links from a state. The daemon uses it for `GetTopology`; a page that
 // already gets the state needs no further request.
 
-import type { Peer, State, Topology, TopologyCluster } from './gen/syncer/control/v1/control.ts';
+import type { State, Topology, TopologyCluster } from './gen/syncer/control/v1/control.ts';
 
 /** Returns the topology. Figures that only other clusters know are absent. */
 export function topologyOf(state: State): Topology {
@@ -54,12 +54,6 @@ export function topologyOf(state: State): Topology {
         .filter(({ from, to }) => from !== own && from !== to && clusters.has(from)),
     },
   };
-}
-
-/** Returns the state of the import from a site. An open stream does not mean that anything is taken from it. */
-function stateOfPeer(peer: Peer, state: State): string {
-  if (peer.paused) return 'paused';
-  return peer.link === 'connected' && refusedSites(state).has(peer.cluster) ? 'refused' : peer.link;
 }
 
 function refusedSites({ summary }: State): ReadonlySet<string> {

@@ -54,31 +54,31 @@ function summaryLines(session: Session, state: State, room: number): readonly st
 /** One row for each site, with both of its links. */
 function printSites(session: Session, sites: readonly SiteState[]): void {
   const { t, words } = session;
-  const figure = (value: number | undefined, format: (value: number) => string): string =>
-    value === undefined ? '–' : format(value);
+  const count = (value: number | undefined): string =>
+    value === undefined ? '–' : words.count(value);
   session.table(sites, [
     { title: t('cli.column.cluster'), cell: ({ name }) => name },
     { title: t('cli.column.state'), cell: (site) => siteCell(session, site) },
     {
       title: t('cli.column.copies'),
       align: 'right',
-      cell: ({ peer }) => figure(peer?.copies, words.count),
+      cell: ({ peer }) => count(peer?.copies),
     },
     {
       title: t('cli.column.held'),
       align: 'right',
-      cell: ({ peer }) => figure(peer?.held, words.count),
+      cell: ({ peer }) => count(peer?.held),
     },
     {
       title: t('cli.column.delay-in'),
       align: 'right',
-      cell: ({ inward }) => figure(inward.delayMs, words.duration),
+      cell: ({ inward }) => words.duration(inward.delayMs),
     },
     {
       title: t('cli.column.delay-out'),
       align: 'right',
       spare: true,
-      cell: ({ outward }) => figure(outward.delayMs, words.duration),
+      cell: ({ outward }) => words.duration(outward.delayMs),
     },
   ]);
 }

@@ -75,7 +75,8 @@ function listOf(document: Document, direction: Direction): YAMLSeq {
   // `{}` and `[]` should not grow into one long line.
   else if (group.items.length === 0) group.flow = false;
   const found: unknown = document.getIn(path, true);
-  const list = isSeq(found) ? found : (patched(document, found, []) as YAMLSeq);
+  const list = isSeq(found) ? found : patched(document, found, []);
+  if (!isSeq(list)) throw new TypeError('an empty list did not become a sequence');
   if (list.items.length === 0) list.flow = false;
   document.setIn(path, list);
   attachFirstComment(list);

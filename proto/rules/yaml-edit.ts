@@ -47,7 +47,11 @@ const maxExpansions = 10_000;
 export function expandAliases(document: Document, root: unknown): void {
   if (!isNode(root)) return;
   const anchored = new Set<Node>();
-  visit(root, { Value: (_, node) => void (node.anchor !== undefined && anchored.add(node)) });
+  visit(root, {
+    Value(_, node) {
+      if (node.anchor !== undefined) anchored.add(node);
+    },
+  });
   const anchors = new Map<string, Node>();
   let left = maxExpansions;
   visit(document, {
@@ -61,7 +65,11 @@ export function expandAliases(document: Document, root: unknown): void {
       if (!anchored.has(target) && !ancestors.includes(root) && node !== root) return undefined;
       left -= 1;
       const copy = target.clone() as Node;
-      visit(copy, { Value: (_key, inner) => void delete inner.anchor });
+      visit(copy, {
+        Value(_key, inner) {
+          delete inner.anchor;
+        },
+      });
       return withComments(copy, node);
     },
   });

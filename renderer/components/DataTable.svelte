@@ -80,7 +80,10 @@
   const total = $derived(rows.total);
   const measure = textMeasure();
   let widest: Readonly<Record<string, number>> = {};
-  const needed = $derived((widest = neededWidths(all, rows.firstPage, widest, measure)));
+  const needed = $derived.by(() => {
+    widest = neededWidths(all, rows.firstPage, widest, measure);
+    return widest;
+  });
   const columns = $derived(fittingColumns(all, width, needed));
 
   /**

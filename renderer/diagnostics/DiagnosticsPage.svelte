@@ -41,7 +41,7 @@
 
   const say = (text: Text | undefined): string =>
     text === undefined ? '' : renderText(text, t, clock.daemonMs);
-  const columns: readonly ExportColumn<Result>[] = $derived([
+  const columns = $derived<readonly ExportColumn<Result>[]>([
     { id: 'id', title: t('ui.diagnostics.column.id'), value: ({ id }) => id },
     { id: 'check', title: t('ui.diagnostics.column.check'), value: ({ id }) => checkTitle(id, t) },
     { id: 'status', title: t('ui.diagnostics.column.status'), value: ({ status }) => status },

@@ -47,7 +47,7 @@
   const isAway = $derived(daemonState.connection.state === 'lost');
   const isBroken = $derived(tail.error !== undefined || isAway);
   const parts = $derived([...new Set([...tail.parts, part])].filter((name) => name !== '').sort());
-  const columns: readonly ExportColumn<KeptLine>[] = $derived([
+  const columns = $derived<readonly ExportColumn<KeptLine>[]>([
     { id: 'time', title: t('ui.logs.time'), value: ({ line }) => new Date(line.timeMs) },
     { id: 'level', title: t('ui.logs.level'), value: ({ line }) => line.level },
     { id: 'component', title: t('ui.logs.part'), value: ({ line }) => line.part },

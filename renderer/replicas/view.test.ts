@@ -5,8 +5,13 @@ import { canHandOver, syncerRows, verdictOf } from './view.ts';
 
 function site(statuses: readonly string[], more: Partial<ClusterState>): ClusterState {
   const replicas = statuses.map((status, at) => ({
-    ...{ node: `n${at}`, address: '', version: '', status, etcd: 'started' },
-    ...{ self: at === 0, leads: more.leader === `n${at}` },
+    node: `n${at}`,
+    address: '',
+    version: '',
+    status,
+    etcd: 'started',
+    self: at === 0,
+    leads: more.leader === `n${at}`,
   }));
   return { mode: 'cluster', cluster: 'beijing', node: 'n0', role: 'follower', replicas, ...more };
 }

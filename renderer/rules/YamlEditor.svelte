@@ -89,7 +89,7 @@
     </div>
     <textarea
       bind:this={field}
-      bind:value={() => rulesDraft.text, (text) => rulesDraft.write(text)}
+      bind:value={() => rulesDraft.text, (text: string) => rulesDraft.write(text)}
       aria-label={t('ui.rules.yaml-title')}
       aria-describedby={id}
       aria-invalid={notes.some(({ tone }) => tone === 'bad')}

@@ -15,7 +15,10 @@
   <select
     {...attributes}
     {value}
-    onchange={(event) => onchange(event.currentTarget.value as Value)}
+    onchange={({ currentTarget }) => {
+      const chosen = options[currentTarget.selectedIndex];
+      if (chosen !== undefined) onchange(chosen.value);
+    }}
   >
     {#each options as option (option.value)}
       <option value={option.value}>{option.text}</option>

@@ -55,9 +55,7 @@
     const { locale } = language;
     const line = (stroke: string, more: UPlot.Series): UPlot.Series => ({
       stroke,
-      ...(stepped
-        ? { paths: UPlot.paths.stepped?.({ align: 1 }) as UPlot.Series.PathBuilder }
-        : {}),
+      ...(stepped && UPlot.paths.stepped ? { paths: UPlot.paths.stepped({ align: 1 }) } : {}),
       points: {
         show: false,
         size: 5,

@@ -48,7 +48,9 @@ export async function startPicturedPool(
   const runtime = findRuntime();
   if ('missing' in runtime) throw new Error(runtime.missing);
   const closing = <T extends { close(): unknown }>(part: T): T =>
-    stack.adopt(part, async () => void (await part.close()));
+    stack.adopt(part, async () => {
+      await part.close();
+    });
 
   const registries = new Map<string, KindOfSite>();
   let registered = 0;
@@ -112,7 +114,9 @@ rules:
     });
     daemons.set(
       cluster,
-      stack.adopt(daemon, async () => void (await daemon.stop())),
+      stack.adopt(daemon, async () => {
+        await daemon.stop();
+      }),
     );
     const invitation = await syncer(path.join(home, '.local/state/syncer/desktop'), 'invite');
     await syncer(daemon.dataDir, 'join', (JSON.parse(invitation) as { code: string }).code);

@@ -1,7 +1,7 @@
 // What somebody finds who was woken at night: no place contradicts another, and each leads on.
 
 import { expect } from 'vitest';
-import { eventually, itWithPage } from './support/open-page.ts';
+import { itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
 

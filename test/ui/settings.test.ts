@@ -117,7 +117,7 @@ it('leads from a failed check to its setting, and keeps the log at its newest li
       const last =
         list.querySelector('.line:last-child')?.getBoundingClientRect().bottom ?? Infinity;
       return (
-        list.scrollHeight > list.clientHeight + 100 && last <= list.getBoundingClientRect().bottom
+        list.scrollHeight - list.clientHeight > 100 && last <= list.getBoundingClientRect().bottom
       );
     });
   await eventually(isNewestInView).toBe(true);

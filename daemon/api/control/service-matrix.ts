@@ -152,7 +152,12 @@ function viewRow(
     return cell.kind === 'unknown' ? [] : [[site, { ...cell, sources: [] }]];
   });
   return {
-    ...{ id, domain, project, environment, app, name },
+    id,
+    domain,
+    project,
+    environment,
+    app,
+    name,
     versions: versions
       .map(({ key: { version }, serviceId }) => ({ version, serviceId }))
       .sort((left, right) => collator.compare(left.version, right.version)),

@@ -14,12 +14,21 @@ const ready: Readiness = {
   sites: ['shanghai'],
 };
 const machine = (node: string, more: Partial<MachineFacts> = {}): MachineFacts => ({
-  ...{ node, address: '10.0.0.2:30191', state: 'arrived', version: '1.0.0' },
-  ...{ etcdVersion: '3.5.1', readiness: ready, ...more },
+  node,
+  address: '10.0.0.2:30191',
+  state: 'arrived',
+  version: '1.0.0',
+  etcdVersion: '3.5.1',
+  readiness: ready,
+  ...more,
 });
 const etcd = { port: 30_192, version: '3.5.9' };
 const facts: SwitchFacts = {
-  ...{ node: 'a', version: '1.0.0', etcd, settings: undefined, sites: ['shanghai'] },
+  node: 'a',
+  version: '1.0.0',
+  etcd,
+  settings: undefined,
+  sites: ['shanghai'],
   machines: [machine('b'), machine('c')],
 };
 const withThird = (more: Partial<MachineFacts>) => ({

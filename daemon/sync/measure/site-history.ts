@@ -131,7 +131,7 @@ export class SiteHistory {
   copiesDayAgo(): number | undefined {
     const slot = slotOf(this.#clock.nowMs() - dayMs);
     const texts = [slot, slot - 1, slot + 1].map((near) =>
-      this.#store.all.get(samplePrefix + near),
+      this.#store.all.get(`${samplePrefix}${near}`),
     );
     return decodeSample(texts.find((text) => text !== undefined) ?? '', this.#own)?.copiesIn;
   }
@@ -162,7 +162,7 @@ export class SiteHistory {
   /** At a follower, completes the leader's newest sample. */
   #contribute(): void {
     const slot = slotOf(this.#clock.nowMs());
-    const text = this.#store.all.get(samplePrefix + slot);
+    const text = this.#store.all.get(`${samplePrefix}${slot}`);
     if (text === undefined || slot === this.#contributedSlot) return;
     this.#contributedSlot = slot;
     const sites = (this.#observe?.().sites ?? [])
@@ -186,7 +186,7 @@ export class SiteHistory {
       tracks.set(site, { spans: clip(spans, 0, seconds(nowMs)) });
     }
     for (const [slot] of this.#entries(samplePrefix)) {
-      if (Number(slot) > slotOf(nowMs)) this.#store.put(samplePrefix + slot, undefined);
+      if (Number(slot) > slotOf(nowMs)) this.#store.put(`${samplePrefix}${slot}`, undefined);
     }
     return {
       fromMs: nowMs,
@@ -226,17 +226,17 @@ export class SiteHistory {
   /** Takes a sample if one is due, and then drops what is too old. */
   #sample(run: Run): void {
     const slot = slotOf(run.toMs);
-    if (this.#store.all.has(samplePrefix + slot)) return;
-    this.#store.put(samplePrefix + slot, encodeSamples(run.toMs, run.observation.sites));
+    if (this.#store.all.has(`${samplePrefix}${slot}`)) return;
+    this.#store.put(`${samplePrefix}${slot}`, encodeSamples(run.toMs, run.observation.sites));
     const isTrusted = this.#clock.monotonicMs() >= run.trustedFromMs;
     const slots = this.#entries(samplePrefix).map(([name]) => Number(name));
     for (const [rank, old] of slots.sort((one, other) => other - one).entries()) {
       if (rank >= keptSamples || (isTrusted && old <= slot - keptSamples)) {
-        this.#store.put(samplePrefix + old, undefined);
+        this.#store.put(`${samplePrefix}${old}`, undefined);
       }
     }
     for (const [key] of this.#entries(outwardPrefix)) {
-      const isKept = this.#store.all.has(samplePrefix + Number.parseInt(key, 10));
+      const isKept = this.#store.all.has(`${samplePrefix}${Number.parseInt(key, 10)}`);
       if (!isKept) this.#store.put(outwardPrefix + key, undefined);
     }
     if (!isTrusted) return;

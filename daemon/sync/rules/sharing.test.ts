@@ -56,7 +56,7 @@ function outcomes(text: string, direction: string) {
     });
 }
 
-const some = <Shape extends Record<string, fc.Arbitrary<unknown>>>(shape: Shape) =>
+const some = (shape: Record<string, fc.Arbitrary<unknown>>) =>
   fc.record(shape, { requiredKeys: [], noNullPrototype: true });
 const names = {
   service: fc.constantFrom('pay-in', 'pay-*', '*'),
@@ -99,7 +99,7 @@ const anyRules = fc.record({
     rename: fc.constant({ service: '{app}-{service}' }),
   }),
   import: rulesOf(
-    { ...names, ...{ cluster: fc.constantFrom('shanghai', 'partner-*') } },
+    { ...names, cluster: fc.constantFrom('shanghai', 'partner-*') },
     {
       endpoints,
       reserve: fc.constant(2),

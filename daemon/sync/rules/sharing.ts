@@ -47,9 +47,10 @@ export function sharingEdits(
   );
   const targets =
     direction === 'export' ? [wanted] : present.map((each) => foreignTarget(wanted, each, rules));
-  const pattern = [site, ...Object.values(wanted), ...targets.flatMap(Object.values)].find((name) =>
-    /[*?]/.test(name as string),
+  const names = [wanted, ...targets].flatMap((target) =>
+    Object.values<string | undefined>({ ...target }),
   );
+  const pattern = [site, ...names].find((name) => /[*?]/.test(name ?? ''));
   if (pattern !== undefined) throw wrongArgument('name', pattern, 'a name without * and ?');
   const deciding = new Set(
     present.map(

@@ -51,7 +51,9 @@ export async function measureMatrix(
       ...(first === undefined ? {} : { join: [first.gossip] }),
       flags: ['--log-level', 'info', ...(first === undefined ? ['--ui-addr', '127.0.0.1:0'] : [])],
     });
-    stack.defer(async () => void (await daemon.stop()));
+    stack.defer(async () => {
+      await daemon.stop();
+    });
     return daemon;
   };
   say(`matrix: starting ${sites} sites with ${services} services`);

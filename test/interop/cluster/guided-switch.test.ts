@@ -40,7 +40,12 @@ async function start(node: string, settings?: object): Promise<void> {
   if (settings !== undefined) writeFileSync(fileOf(node), JSON.stringify(settings));
   const isLeftOut = (word = ''): boolean => word === '--cluster-name' || word === '--sc-addr';
   const daemon = await startDaemon({
-    ...{ cluster: site.cluster, registries: [], node, dataDir, gossipPort: gossip, rpcPort: rpc },
+    cluster: site.cluster,
+    registries: [],
+    node,
+    dataDir,
+    gossipPort: gossip,
+    rpcPort: rpc,
     flags: ['--config', fileOf(node), '--cluster-port', String(etcd)],
     wrap: (words) => words.filter((word, at) => !isLeftOut(word) && !isLeftOut(words[at - 1])),
   });

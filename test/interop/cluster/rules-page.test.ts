@@ -45,7 +45,9 @@ it(
       registries: [farSite.registry.url],
       flags: ['--profile', 'local'],
     });
-    onTestFinished(async () => void (await far.stop()), 120_000);
+    onTestFinished(async () => {
+      await far.stop();
+    }, 120_000);
     const dataDirOf = (node: string): string => site.machines.get(node)!.dataDir;
     const nodes = [...site.machines.keys()];
     await Promise.all(

@@ -55,7 +55,9 @@ it('is continued by the next leader', { timeout: 900_000 }, async () => {
   const [site, farSite] = sites.sites as [ReplicaSite, ReplicaSite];
   const flags = ['--profile', 'local'];
   const far = await startDaemon({ cluster: 'shanghai', registries: [farSite.registry.url], flags });
-  onTestFinished(async () => void (await far.stop()));
+  onTestFinished(async () => {
+    await far.stop();
+  });
   const nodes = [...site.machines.keys()];
   await Promise.all(nodes.map((node) => sites.startReplica(site, node, { join: [far.gossip] })));
   await isWhole(site);
