@@ -69,7 +69,7 @@
         <dt>{t('ui.services.registered')}</dt>
         <dd class="row tight">
           <CellSign kind={cell.kind} tone={homeTone(cell)} />
-          {t(`ui.services.registered-${cell.kind === 'home' ? 'up' : 'kept'}`, {
+          {t(cell.kind === 'home' ? 'ui.services.registered-up' : 'ui.services.registered-kept', {
             count: cell.instances,
             up: cell.up,
           })}

@@ -65,7 +65,10 @@ const names = {
 };
 const action = fc.constantFrom('include', 'exclude');
 const endpoints = fc.constant([{ from: '10.1.0.0/16', to: '10.9.0.0/16' }]);
-const rulesOf = (match: typeof names, effects: Record<string, fc.Arbitrary<unknown>>) =>
+const rulesOf = (
+  match: Record<string, fc.Arbitrary<unknown>>,
+  effects: Record<string, fc.Arbitrary<unknown>>,
+) =>
   fc.array(
     fc.oneof(
       {
