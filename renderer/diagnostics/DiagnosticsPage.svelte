@@ -41,14 +41,14 @@
 
   const say = (text: Text | undefined): string =>
     text === undefined ? '' : renderText(text, t, clock.daemonMs);
-  const columns = $derived<readonly ExportColumn<Result>[]>([
+  const columns = (): readonly ExportColumn<Result>[] => [
     { id: 'id', title: t('ui.diagnostics.column.id'), value: ({ id }) => id },
     { id: 'check', title: t('ui.diagnostics.column.check'), value: ({ id }) => checkTitle(id, t) },
     { id: 'status', title: t('ui.diagnostics.column.status'), value: ({ status }) => status },
     { id: 'finding', title: t('ui.diagnostics.column.finding'), value: ({ text }) => say(text) },
     { id: 'remedy', title: t('ui.diagnostics.remedy'), value: ({ remedy }) => say(remedy) },
     { id: 'time', title: t('ui.logs.time'), value: ({ atMs }) => new Date(atMs) },
-  ]);
+  ];
 
   onMount(() => {
     run([]);
@@ -107,7 +107,7 @@
     </p>
   {/snippet}
   {#snippet actions()}
-    <ExportMenu name="diagnostics" {columns} rows={() => sorted} />
+    <ExportMenu name="diagnostics" columns={columns()} rows={() => sorted} />
     <Button icon={Copy} disabled={results.length === 0} onclick={copy}
       >{t('ui.diagnostics.copy')}</Button
     >

@@ -47,13 +47,13 @@
   const isAway = $derived(daemonState.connection.state === 'lost');
   const isBroken = $derived(tail.error !== undefined || isAway);
   const parts = $derived([...new Set([...tail.parts, part])].filter((name) => name !== '').sort());
-  const columns = $derived<readonly ExportColumn<KeptLine>[]>([
+  const columns = (): readonly ExportColumn<KeptLine>[] => [
     { id: 'time', title: t('ui.logs.time'), value: ({ line }) => new Date(line.timeMs) },
     { id: 'level', title: t('ui.logs.level'), value: ({ line }) => line.level },
     { id: 'component', title: t('ui.logs.part'), value: ({ line }) => line.part },
     { id: 'message', title: t('ui.logs.message'), value: ({ line }) => line.message },
     { id: 'fields', title: t('ui.logs.fields'), value: ({ fields }) => fieldsText(fields) },
-  ]);
+  ];
 
   $effect(() => {
     // Paused lines belong to the filter before.
@@ -113,7 +113,7 @@
     </p>
   {/snippet}
   {#snippet actions()}
-    <ExportMenu name="log" {columns} rows={() => shown} />
+    <ExportMenu name="log" columns={columns()} rows={() => shown} />
     {#if desktop !== undefined}
       <Button icon={FolderOpen} onclick={openFolder}>{t('ui.logs.open')}</Button>
     {/if}
