@@ -55,7 +55,7 @@ it('a syncer refuses a site that it has no memory for, both say so, and it follo
       patience,
     )
     .toBe(3);
-  expect(await said(daemon, 'status')).toMatch(/ large . refused /);
+  expect(await said(daemon, 'status')).toMatch(/ large ✗ Too large /);
   expect(await said(daemon, 'diff')).toContain(
     'large has more instances than this syncer has memory for',
   );
