@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
+import { findPage } from '../../api/web/page-files.ts';
 import { loadConfig } from '../../config/load.ts';
 import { thisMachine } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
@@ -54,6 +55,8 @@ export async function startDemoSite(
       url: lab.url,
       gossip,
       async pageLink() {
+        // Throws the reason if there is no page.
+        findPage();
         const client = await connectControl(controlAddress(dataDir), { version });
         const { url } = await client.call('makeUiLink', { role: '' }).finally(() => client.close());
         return url;
@@ -74,6 +77,16 @@ async function clear(lab: LabRegistry, dataDir: string): Promise<void> {
   await rm(dataDir, { recursive: true, force: true, maxRetries: 5 });
 }
 
+/** A fresh checkout has no page, and the demo must run there too. */
+function isPageBuilt(): boolean {
+  try {
+    findPage();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function demoSyncer(
   forwardedRpcPort: number,
   flags: Readonly<Record<string, string>>,
@@ -83,7 +96,7 @@ function demoSyncer(
     flags: {
       'bind-addr': anyPort,
       'rpc-addr': anyPort,
-      'ui-addr': anyPort,
+      ...(isPageBuilt() ? { 'ui-addr': anyPort } : {}),
       profile: 'local',
       ...flags,
     },
