@@ -45,7 +45,12 @@ class Router {
   #route = $state(parseRoute(location.hash));
 
   constructor() {
-    addEventListener('hashchange', () => (this.#route = parseRoute(location.hash)));
+    addEventListener('hashchange', () => this.#follow());
+  }
+
+  #follow(): void {
+    const next = parseRoute(location.hash);
+    if (formatRoute(next) !== formatRoute(this.#route)) this.#route = next;
   }
 
   get route(): Route {
@@ -55,6 +60,8 @@ class Router {
   /** Goes to a page, as a step that the back button undoes. */
   go(page: Page, query: Readonly<Record<string, string>> = {}): void {
     location.hash = formatRoute({ page, query });
+    // `hashchange` comes later, possibly after the next key, which is meant for the new page.
+    this.#follow();
   }
 
   /** One part of the query; empty where it is not given. */

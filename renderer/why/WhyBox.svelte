@@ -88,7 +88,11 @@
   class="float"
   bind:this={dialog}
   aria-label={t('ui.search.title')}
-  onclose={() => whyBox.close()}
+  oncancel={() => whyBox.close()}
+  onclose={() => {
+    // This event comes late: the box may have been opened again since.
+    if (dialog?.open === false) whyBox.close();
+  }}
   onclick={(event) => {
     if (event.target === dialog) whyBox.close();
   }}

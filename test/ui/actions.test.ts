@@ -63,6 +63,28 @@ it('finds sites, pages, settings and services', async ({ open }) => {
   expect(complaints).toEqual([]);
 });
 
+it('stays open when it is opened right after it has led to another page', async ({ open }) => {
+  const { page } = await open('loaded', 'logs');
+  await page.keyboard.press('Control+k');
+  await page.keyboard.type('diagn');
+  await page.getByRole('option', { name: 'Diagnostics', selected: true }).waitFor();
+  // Both keys within one task, so that the second comes before the events `close` and `hashchange`.
+  await page.evaluate(async () => {
+    const late = Promise.all([
+      new Promise((resolve) => addEventListener('hashchange', resolve)),
+      new Promise((resolve) => addEventListener('close', resolve, { capture: true })),
+    ]);
+    const press = (key: KeyboardEventInit): unknown =>
+      document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { ...key, bubbles: true }));
+    press({ key: 'Enter' });
+    for (let step = 0; step < 100; step++) await Promise.resolve();
+    press({ key: 'k', ctrlKey: true });
+    await late;
+  });
+  await page.keyboard.type('guangz');
+  await page.getByRole('option', { name: 'guangzhou', selected: true }).waitFor();
+});
+
 it('answers by keyboard on every page, with suggestions while typing', async ({ open }) => {
   const { page, complaints } = await open('loaded', 'logs');
   await page.keyboard.press('Control+k');
