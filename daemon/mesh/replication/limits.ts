@@ -64,6 +64,11 @@ export interface ReplicationLimits {
   readonly badSnapshots: number;
   /** The largest message. This limits the memory that a hostile message can take. */
   readonly messageBytes: number;
+  /**
+   * Only set for a quiet stream (`tunnelLimits`): the longest interval between its heartbeats. With a higher value, the
+   * figures of an idle stream are older.
+   */
+  readonly quietMs?: number;
 }
 
 export const defaultLimits: ReplicationLimits = {
@@ -134,6 +139,15 @@ export function relayedLimits(limits: ReplicationLimits): ReplicationLimits {
     silentAfterMs: 15 * heartbeatMs,
     deafAfterMs: 30 * heartbeatMs,
   };
+}
+
+/**
+ * Returns the limits of a stream in a tunnel, for both of its ends. A tunnel closes when the other end is gone, so the
+ * stream is quiet: it has no regular heartbeats, and is never closed for silence.
+ */
+export function tunnelLimits(limits: ReplicationLimits): ReplicationLimits {
+  // The Hello may cross two links with a round trip of 300 ms and 5 % loss each.
+  return { ...limits, helloTimeoutMs: 3 * limits.helloTimeoutMs, quietMs: 3_600_000 };
 }
 
 /** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */
