@@ -2,7 +2,7 @@
 // a person types. Their registries stay on the bridge, so that they answer whatever address a machine has.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
@@ -19,8 +19,10 @@ import { askSyncer } from '../support/run-syncer.ts';
 export const limitMs = 90_000;
 
 export interface Machine {
-  /** Also the name of its site, and its host name unless `start` is given another. */
+  /** Its host name, unless `start` is given another. Also the name of its site, unless it is a further replica. */
+  readonly name: string;
   readonly cluster: string;
+  readonly home: string;
   /** Of its registry. */
   readonly url: string;
   readonly address: string;
@@ -30,8 +32,8 @@ export interface Machine {
   ip(words: string): void;
   /** Replaces its address by another one of the subnet, as DHCP does. */
   changeAddress(): void;
-  /** Registers one more instance in its registry. */
-  register(): Promise<void>;
+  /** Registers one more instance in its registry: of its own service, `of-SITE`, or of a new one. */
+  readonly register: (serviceName?: string) => Promise<void>;
   /** Returns the data directories in its home directory. */
   dataDirs(): Promise<readonly string[]>;
   /** Returns the output of a command, without line breaks. */
@@ -57,44 +59,84 @@ export async function createMachines<const Names extends readonly string[]>(
   return (await Promise.all(machines)) as never;
 }
 
-async function createMachine(
+/** What a person has set up on a machine, for every start. */
+export interface MachineOptions {
+  readonly env?: Readonly<Record<string, string>>;
+  /** The content of its configuration file. */
+  readonly settings?: object;
+  /** The program to run, if it is not the version under test. */
+  readonly program?: string;
+  /** Makes it a new machine without any settings, which is to become a replica of that site. */
+  readonly replicaOf?: Machine;
+}
+
+async function createRegistry(
   { onTestFinished }: TestContext,
   cluster: string,
-  host: Host,
   bridge: string,
-): Promise<Machine> {
-  const home = await mkdtemp(join(tmpdir(), 'syncer-'));
+): Promise<Pick<Machine, 'url' | 'register'>> {
   const registry = await startRegistry('lab', { host: bridge });
   const applications = startApplications(registry.url);
-  let daemon: TestDaemon | undefined;
-  let { address } = host;
   onTestFinished(async () => {
-    await daemon?.stop('SIGKILL');
     applications.stop();
     await registry.close();
-    await rm(home, { recursive: true, force: true });
   });
-  const serviceId = await applications.service({ serviceName: `of-${cluster}` });
-  await applications.instance(serviceId);
+  const own = await applications.service({ serviceName: `of-${cluster}` });
+  await applications.instance(own);
+  return {
+    url: registry.url,
+    async register(serviceName) {
+      await applications.instance(
+        serviceName === undefined ? own : await applications.service({ serviceName }),
+      );
+    },
+  };
+}
+
+/** `bridge` is the address at which the host reaches the test process. */
+export async function createMachine(
+  context: TestContext,
+  name: string,
+  host: Host,
+  bridge: string,
+  { env, settings, program, replicaOf }: MachineOptions = {},
+): Promise<Machine> {
+  const home = await mkdtemp(join(tmpdir(), 'syncer-'));
+  const cluster = replicaOf?.cluster ?? name;
+  const { url, register } = replicaOf ?? (await createRegistry(context, cluster, bridge));
+  let daemon: TestDaemon | undefined;
+  let { address } = host;
+  context.onTestFinished(async () => {
+    await daemon?.stop('SIGKILL');
+    await rm(home, { recursive: true, force: true, maxRetries: 5 });
+  });
+  const typed = ['--log-format', 'json'];
+  if (replicaOf === undefined) typed.push('--sc-addr', url, '--cluster-name', cluster);
+  if (settings !== undefined) {
+    typed.push('--config', join(home, 'syncer.yaml'));
+    await writeFile(join(home, 'syncer.yaml'), JSON.stringify(settings));
+  }
 
   const machine: Machine = {
+    name,
     cluster,
-    url: registry.url,
+    url,
+    home,
     get address() {
       return address;
     },
     get daemon() {
-      if (daemon === undefined) throw new Error(`${cluster} has not been started`);
+      if (daemon === undefined) throw new Error(`${name} has not been started`);
       return daemon;
     },
-    async start(flags = [], hostname = cluster) {
+    async start(flags = [], hostname = name) {
       const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', hostname];
-      const typed = ['--sc-addr', registry.url, '--cluster-name', cluster, '--log-format', 'json'];
       daemon = await startDaemon({
         cluster,
         registries: [],
         dataDir: home,
-        env: { XDG_STATE_HOME: home },
+        env: { XDG_STATE_HOME: home, ...env },
+        ...(program === undefined ? {} : { program }),
         wrap: (command) => host.wrap([...named, ...command.slice(0, 3), ...typed, ...flags]),
       });
     },
@@ -104,9 +146,7 @@ async function createMachine(
       address = address.replace(/\d+$/, (last) => String(Number(last) + 50));
       machine.ip(`addr add ${address}/24 dev eth0`);
     },
-    async register() {
-      await applications.instance(serviceId);
-    },
+    register,
     async dataDirs() {
       const entries = await readdir(join(home, 'syncer'), { withFileTypes: true });
       return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);

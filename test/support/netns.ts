@@ -31,6 +31,11 @@ export function hostsUnavailable(): string | undefined {
   return undefined;
 }
 
+/** Returns the host of an existing namespace. */
+export function hostIn(name: string, address: string): Host {
+  return { name, address, wrap: (command) => ['ip', 'netns', 'exec', name, ...command] };
+}
+
 let networks = 0;
 
 /** Creates a network with `count` hosts. */
@@ -64,7 +69,7 @@ export function createNetwork(count: number): Network {
       ip('-n', name, 'addr', 'add', `${address}/24`, 'dev', 'eth0');
       ip('-n', name, 'link', 'set', 'eth0', 'up');
       ip('-n', name, 'link', 'set', 'lo', 'up');
-      return { name, address, wrap: (command) => ['ip', 'netns', 'exec', name, ...command] };
+      return hostIn(name, address);
     });
     return {
       hosts,
