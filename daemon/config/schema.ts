@@ -133,6 +133,10 @@ export const configSchema = z.strictObject({
       flag: 'rpc-addr',
       argument: 'host:port',
     }),
+    advertise: peerAddress(30_191).exactOptional().register(keyFacts, {
+      flag: 'rpc-advertise-addr',
+      argument: 'host:port',
+    }),
   }),
   pool: z.strictObject({
     closed: z.boolean().prefault(false).register(keyFacts, {}),
@@ -173,6 +177,7 @@ export const configSchema = z.strictObject({
   peers: z.strictObject({
     static: sitePeers.prefault([]).register(keyFacts, {}),
     through: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
+    relay: z.boolean().prefault(true).register(keyFacts, {}),
   }),
   objectives: z.record(z.string(), objective).prefault({}).register(keyFacts, {}),
   canary: z.strictObject({

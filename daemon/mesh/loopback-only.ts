@@ -18,6 +18,7 @@ const outwardKeys: readonly string[] = [
   'gossip.join',
   'gossip.keys',
   'rpc.bind',
+  'rpc.advertise',
   'tls.ca',
   'tls.cert',
   'peers.static',
