@@ -5,7 +5,7 @@ import { fetch, type RequestInit } from 'undici';
 import { SyncerError } from '../../../proto/errors.ts';
 import { readConfigText } from '../../config/machine.ts';
 import type { Clock } from '../../support/clock.ts';
-import { internetAgent } from '../../support/internet-agent.ts';
+import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { readPem } from '../../support/pem-file.ts';
 import { trustSystemCas } from '../../support/system-ca.ts';
 import { isMultiTenant, oauthErrorOf } from './provider-errors.ts';

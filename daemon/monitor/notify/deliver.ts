@@ -2,7 +2,7 @@
 
 import { request, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/redact.ts';
-import { internetAgent } from '../../support/internet-agent.ts';
+import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { trustSystemCas } from '../../support/system-ca.ts';
 import { interpretResponse, retryAfterMsOf, type Delivery } from './responses.ts';
 import { oneLine, type Message } from './formats.ts';

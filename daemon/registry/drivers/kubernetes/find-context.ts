@@ -6,7 +6,7 @@ import { errorMessage } from '../../../../proto/error-message.ts';
 import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
-import { environmentProxy } from './environment-proxy.ts';
+import { environmentProxy } from '../../../support/proxy/environment-proxy.ts';
 import {
   contextOf,
   readKubeconfig,

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { request } from 'undici';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { offerSystemProxy } from '../../proto/system-proxy.ts';
+import { offerSystemProxy } from '../../../proto/system-proxy.ts';
 import { internetAgent } from './internet-agent.ts';
 
 /** Both the system's proxy and the receiver behind it. */

@@ -1,8 +1,9 @@
 // Connections to services outside the company's network: webhooks and sign-in. Registries and peers never use this.
 
-import { Socket } from 'node:net';
-import { Agent, buildConnector, Client, EnvHttpProxyAgent, type Dispatcher } from 'undici';
-import { systemProxyResolver, type ProxyResolver } from '../../proto/system-proxy.ts';
+import type { Socket } from 'node:net';
+import { Agent, buildConnector, EnvHttpProxyAgent, type Dispatcher } from 'undici';
+import { systemProxyResolver, type ProxyResolver } from '../../../proto/system-proxy.ts';
+import { connectThrough, readProxy } from './http-proxy.ts';
 
 export interface InternetOptions {
   readonly connect?: { readonly timeout?: number; readonly ca?: string };
@@ -11,6 +12,7 @@ export interface InternetOptions {
 
 /** A firewall that drops direct connections must leave enough of a request's time for the proxy. */
 const directTimeoutMs = 3_000;
+const tunnelTimeoutMs = 30_000;
 
 const proxyVariables = ['http_proxy', 'HTTP_PROXY', 'https_proxy', 'HTTPS_PROXY'];
 
@@ -37,7 +39,11 @@ function fallbackConnector(
     const proxy = await resolver(`${protocol}//${authority}/`);
     if (proxy === undefined) return direct(target);
     return brief(target).catch(async () => {
-      const httpSocket = await tunnel(proxy, authority);
+      const httpSocket = await connectThrough(
+        readProxy(proxy, 'system'),
+        authority,
+        AbortSignal.timeout(tunnelTimeoutMs),
+      );
       return isTls ? direct({ ...target, httpSocket }) : httpSocket;
     });
   };
@@ -46,19 +52,6 @@ function fallbackConnector(
       (socket) => done(null, socket),
       (error: unknown) => done(error as Error, null),
     );
-}
-
-async function tunnel(proxy: string, authority: string): Promise<Socket> {
-  const client = new Client(proxy);
-  try {
-    const request = { path: authority, headers: { host: authority } };
-    const { statusCode, socket } = await client.connect(request);
-    if (statusCode === 200 && socket instanceof Socket) return socket;
-    socket.on('error', () => undefined).destroy();
-    throw new Error(`HTTP ${statusCode} from the system's proxy ${proxy}`);
-  } finally {
-    void client.close();
-  }
 }
 
 function promised(connector: buildConnector.connector) {

@@ -1,4 +1,4 @@
-// Finds the proxy on the way to the API server in the environment, by the same rules as kubectl.
+// Finds the proxy on the way to a server in the environment, by the same rules as kubectl and other Go programs.
 
 import { BlockList, isIP } from 'node:net';
 
@@ -18,6 +18,11 @@ export function environmentProxy(server: string, env: NodeJS.ProcessEnv): string
   );
   if (proxy === '' || isDirect) return undefined;
   return proxy.includes('://') ? proxy : `http://${proxy}`;
+}
+
+/** Whether `HTTPS_PROXY` is set, in either case. */
+export function hasProxyVariable(env: NodeJS.ProcessEnv): boolean {
+  return [env.HTTPS_PROXY, env.https_proxy].some(Boolean);
 }
 
 /**
