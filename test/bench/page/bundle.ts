@@ -1,14 +1,47 @@
-// Measures how much a browser loads before it shows the page.
+// Measures how much a browser loads before it shows the overview, and the size of the whole page.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { locales } from '../../../proto/translate.ts';
+import { createFakeDaemon } from '../../ui/fake-host/daemon.ts';
+import { startFakeHost } from '../../ui/fake-host/server.ts';
+import { launchBrowser } from '../../ui/support/browser.ts';
 
-/** Returns the total size of the files of the built page in kB, compressed with gzip. */
-export function bundleKb(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /\.(js|css|html)$/.test(name),
-  );
-  const bytes = files.map((name) => gzipSync(readFileSync(path.join(folder, name))).length);
-  return Math.round(bytes.reduce((sum, size) => sum + size, 0) / 100) / 10;
+/** Scripts, style sheets and HTML in kB, compressed with gzip. */
+export interface BundleFigures {
+  /** By language. */
+  readonly firstPageKb: Readonly<Record<string, number>>;
+  /** With both languages, and the parts that are loaded later. */
+  readonly totalKb: number;
+}
+
+/** Runs in the page: notes the files that were loaded when the first heading appears. */
+const noteFiles = `new MutationObserver(() => {
+  if (document.querySelector('main h1') === null) return;
+  globalThis.loadedFiles ??= performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname);
+}).observe(document, { childList: true, subtree: true })`;
+
+export async function measureBundle(folder: string): Promise<BundleFigures> {
+  const sizeKb = (names: readonly string[]): number => {
+    const bytes = names
+      .filter((name) => /\.(js|css|html)$/.test(name))
+      .map((name) => gzipSync(readFileSync(path.join(folder, name))).length);
+    return Math.round(bytes.reduce((sum, size) => sum + size, 0) / 100) / 10;
+  };
+  const daemon = createFakeDaemon({ scenario: 'calm' });
+  await using host = await startFakeHost({ pageFolder: folder, daemon });
+  await using browser = await launchBrowser();
+  const firstPageKb: Record<string, number> = {};
+  for (const locale of locales) {
+    const page = await browser.newPage({ locale });
+    await page.addInitScript(noteFiles);
+    await page.goto(host.url);
+    await page.locator(`html[lang=${locale}] main h1`).waitFor();
+    firstPageKb[locale] = sizeKb(['index.html', ...(await page.evaluate<string[]>('loadedFiles'))]);
+  }
+  return {
+    firstPageKb,
+    totalKb: sizeKb(readdirSync(folder, { recursive: true, encoding: 'utf8' })),
+  };
 }

@@ -5,54 +5,70 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { goal, type BenchContext } from '../bench.ts';
-import { bundleKb } from './bundle.ts';
+import { chosenParts, goal, type BenchContext, type Goal } from '../bench.ts';
+import { measureBundle } from './bundle.ts';
 import { measureMatrix } from './matrix.ts';
 import { measureShell } from './shell.ts';
 import { measureTable } from './table.ts';
 import { measureTopology } from './topology.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
+const page = `${root}dist/renderer`;
 const sizes = { full: 300, quick: 60 };
 
-/**
- * Runs the benchmark. Takes about ten minutes, three if quick (with 30,000 instances, and 5 sites).
- */
-export async function runPageBench(context: BenchContext): Promise<object> {
-  const { quick, say } = context;
-  buildPageAndShell();
-  const page = `${root}dist/renderer`;
-  const bundle = bundleKb(page);
-  const shell = await measureShell(context, `${root}dist`, quick ? 2 : 5, quick ? 15 : 30);
-  if ('missing' in shell) say(`shell: not measured: ${shell.missing}`);
-  const topologyCores = await measureTopology(context, page, quick ? 10 : 20);
-  const table = await measureTable(context, quick ? sizes.quick : sizes.full);
-  const matrix = await measureMatrix(context, quick ? 5 : 20);
-  const { usableMs, idleCores } =
-    'missing' in shell ? { usableMs: undefined, idleCores: undefined } : shell;
-  return {
-    registry: 'lab',
-    quick,
-    bundleKb: bundle,
-    shell,
-    topologyCores,
-    table,
-    matrix,
-    goals: [
-      goal('page: bundle, kB gzip', { atMost: 350 }, bundle),
+/** Each part returns its figures and their goals. */
+const parts: Readonly<Record<string, (context: BenchContext) => Promise<[object, ...Goal[]]>>> = {
+  async bundle() {
+    const figures = await measureBundle(page);
+    const kb = Math.max(...Object.values(figures.firstPageKb));
+    return [figures, goal('page: bundle of the first page, kB gzip', { atMost: 350 }, kb)];
+  },
+  async shell(context) {
+    const { quick, say } = context;
+    const figures = await measureShell(context, `${root}dist`, quick ? 2 : 5, quick ? 15 : 30);
+    if ('missing' in figures) say(`shell: not measured: ${figures.missing}`);
+    const { usableMs, idleCores } = 'missing' in figures ? {} : figures;
+    return [
+      figures,
       goal('page: window usable after start of the shell, p50 ms', { atMost: 1500 }, usableMs?.p50),
       goal('page: idle shell, cores', { atMost: 0.01 }, idleCores),
-      goal('page: topology of 50 clusters, cores', { atMost: 0.05 }, topologyCores),
-      goal('page: filter of 150,000 rows, p95 ms', { atMost: 100 }, table.filterMs.p95, !quick),
-      goal(
-        'page: filter of 5,000 services at 20 sites, p95 ms',
-        { atMost: 100 },
-        matrix.filterMs.p95,
-        !quick,
-      ),
-      goal('page: worst frame while scrolling, ms', { atMost: 50 }, table.frameMs.worst, !quick),
-    ],
-  };
+    ];
+  },
+  async topology(context) {
+    const cores = await measureTopology(context, page, context.quick ? 10 : 20);
+    return [{ cores }, goal('page: topology of 50 clusters, cores', { atMost: 0.05 }, cores)];
+  },
+  async table(context) {
+    const { quick } = context;
+    const figures = await measureTable(context, quick ? sizes.quick : sizes.full);
+    return [
+      figures,
+      goal('page: filter of 150,000 rows, p95 ms', { atMost: 100 }, figures.filterMs.p95, !quick),
+      goal('page: worst frame while scrolling, ms', { atMost: 50 }, figures.frameMs.worst, !quick),
+    ];
+  },
+  async matrix(context) {
+    const figures = await measureMatrix(context, context.quick ? 5 : 20);
+    const name = 'page: filter of 5,000 services at 20 sites, p95 ms';
+    return [figures, goal(name, { atMost: 100 }, figures.filterMs.p95, !context.quick)];
+  },
+};
+
+/** Runs the benchmark, or parts of it (`page:matrix`). Takes about ten minutes, three if quick (30,000 instances, 5 sites). */
+export async function runPageBench(context: BenchContext): Promise<object> {
+  const chosen = chosenParts(context, Object.keys(parts));
+  buildPageAndShell();
+  const results: Record<string, object> = {};
+  const goals: Goal[] = [];
+  for (const [name, measure] of Object.entries(parts)) {
+    if (!chosen.includes(name)) continue;
+    const [figures, ...ofPart] = await measure(context);
+    // So that it is not lost if a later part fails.
+    context.say(`${name}: ${JSON.stringify(figures)}`);
+    results[name] = figures;
+    goals.push(...ofPart);
+  }
+  return { registry: 'lab', quick: context.quick, ...results, goals };
 }
 
 function buildPageAndShell(): void {

@@ -3,7 +3,6 @@
 
 import { startLoad } from '../../../daemon/lab/load.ts';
 import { startDaemon } from '../../support/daemon.ts';
-import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { launchBrowser } from '../../ui/support/browser.ts';
 import { syncer } from '../../web/ui-session.ts';
@@ -60,20 +59,16 @@ export async function measureTable(
   // The link opens the page.
   await page.locator('main h1').waitFor();
   await page.evaluate("location.hash = '#/instances'");
-  const status = page.locator('.tools [role=status]');
   const all = new Intl.NumberFormat('en').format(instances);
-  await poll(
-    async () => ((await status.innerText()).includes(all) ? true : undefined),
-    readLimitMs,
-    500,
-  );
+  const complete = page.getByRole('heading', { level: 1, name: `${all} instances` });
+  await complete.waitFor();
   await page.locator('[role=row][data-index="0"]').waitFor();
 
   say('filtering');
   const texts = Array.from({ length: filterCount }, (_, at) => `host-${(at * 37 + 11) % 900}`);
   const filterMs = await measureFilters(page, texts);
   await page.locator('[data-filter]').fill('');
-  await status.getByText(all).waitFor({ state: 'attached' });
+  await complete.waitFor();
   say('scrolling');
   const { times, empty } = await page.evaluate<{ times: number[]; empty: number }>(
     scroll(scrollFrames),
