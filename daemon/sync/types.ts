@@ -53,6 +53,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly lastHeardMs: number | undefined;
   /** False if it did not connect to an earlier process here either. */
   readonly wasHeard?: boolean;
+  /** Only in views, for a site that is in the member list of the pool and unknown to the engine. */
+  readonly unheard?: boolean;
   /**
    * For a site that was absent before this process started, and has not connected since: from when, in milliseconds since
    * 1970, and whether it had said goodbye.
@@ -360,6 +362,8 @@ export interface Queries {
   trace(row: InstanceRow): Trace;
   /** The rewritten endpoints that have this host, in lower case, at the other end. */
   rewrittenAt(host: string): Iterable<Rewritten>;
+  /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
+  originalEndpoints?(cluster: string): Iterable<string>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   plan(rules?: Rules): PlanView;
   /** The same in steps of one service, between which other work may run. */

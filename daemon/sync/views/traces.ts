@@ -7,6 +7,7 @@ import type { Instance } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor } from '../rules/rules.ts';
@@ -56,6 +57,16 @@ export function* rewrittenAt(state: SyncState, host: string): Iterable<Rewritten
           .map(([there, here]) => ({ ...from, here, there }))
           .filter(hasHost);
       }
+    }
+  }
+}
+
+/** Yields the endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
+export function* originalEndpoints(state: SyncState, plans: Plans, cluster: string): Iterable<string> {
+  for (const keyText of state.view.keysWithCopiesOf(cluster)) {
+    for (const { wanted } of plans.of(keyText)?.plan.unchanged ?? []) {
+      const { peer, verdict } = wanted.contribution;
+      if (peer.cluster === cluster && verdict.endpoints.length === 0) yield* wanted.endpoints;
     }
   }
 }
