@@ -96,6 +96,8 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       ...admin,
       replicas,
       guide,
+      // A waiting replica leads as soon as this syncer has left.
+      leave: (forMs) => guide.stop().then(() => mesh.leave(forMs)),
     });
 
     return {
