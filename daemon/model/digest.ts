@@ -53,6 +53,11 @@ export function differingBuckets(ours: readonly number[], theirs: readonly numbe
   return [...theirs.keys()].filter((bucket) => ours[bucket] !== theirs[bucket]);
 }
 
+/** Returns one number for all digests. It proves as much as they do, but does not show where two sets differ. */
+export function checksumOf(digests: readonly number[]): number {
+  return digests.reduce((sum, digest) => xor52(sum, digest), 0);
+}
+
 function finish(state: number): number {
   let mixed = state ^ (state >>> 16);
   mixed = Math.imul(mixed, 0x85ebca6b);

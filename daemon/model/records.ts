@@ -166,6 +166,8 @@ export interface PeerHeartbeat {
   /** True when all digests were compared in this beat and were equal. */
   readonly provenEqual: boolean;
   readonly receivedAtMs: number;
+  /** Only set on a quiet stream, which passes on one change of the canary in this time. */
+  readonly quietMs?: number | undefined;
 }
 
 /** Longest absence that a site may announce: a year. */

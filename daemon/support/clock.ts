@@ -51,3 +51,37 @@ export function every(clock: Clock, intervalMs: number, run: () => void): Timer 
   let timer = clock.after(intervalMs, tick);
   return { cancel: () => timer.cancel() };
 }
+
+/** The wall clock was set if it gains or loses this much against the monotonic one. Shorter steps hardly change a delay. */
+export const setByMs = 50;
+
+/** Notices that the wall clock was set. */
+export class ClockWatch {
+  readonly #clock: Clock;
+  #aheadMs: number;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#aheadMs = this.#nowAheadMs;
+  }
+
+  /** Whether the wall clock was set since the last `reset`. */
+  get isSet(): boolean {
+    return Math.abs(this.#nowAheadMs - this.#aheadMs) > setByMs;
+  }
+
+  reset(): void {
+    this.#aheadMs = this.#nowAheadMs;
+  }
+
+  /** Returns true once for each time that the wall clock was set. */
+  wasSet(): boolean {
+    const { isSet } = this;
+    if (isSet) this.reset();
+    return isSet;
+  }
+
+  get #nowAheadMs(): number {
+    return this.#clock.nowMs() - this.#clock.monotonicMs();
+  }
+}

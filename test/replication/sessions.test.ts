@@ -3,6 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { defaultLimits, tunnelLimits } from '../../daemon/mesh/replication/limits.ts';
 import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { MemoryExport } from './models/memory-export.ts';
@@ -14,6 +15,12 @@ import { fill, isEqual, payload } from './models/site.ts';
 const seeds = Number(process.env.TEST_SEEDS);
 /** Small, so that a handful of records makes many frames and a closed window. */
 const tight: Partial<ReplicationLimits> = { frameRecords: 3, frameBytes: 600, windowBytes: 1_500 };
+
+/** `driftMs` is the time in which a difference that no change has caused is repaired. */
+const kinds = [
+  { kind: 'direct', limits: tight, driftMs: 60_000 },
+  { kind: 'quiet', limits: tunnelLimits({ ...defaultLimits, ...tight }), driftMs: 76 * 60_000 },
+];
 
 type Step =
   | { readonly do: 'put'; readonly key: number; readonly text: string }
@@ -67,11 +74,11 @@ function acknowledged(link: MemoryLink): number | undefined {
   return link.exportEdges.statuses[0]?.acknowledgedRevision;
 }
 
-describe('a stream between two clusters', () => {
+describe.each(kinds)('a $kind stream between two clusters', ({ limits, driftMs }) => {
   it('makes the import equal to the export, whatever happens in between', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat({ max: 40 }), (steps, delayMs) => {
-        const { clock, source, sink, link } = world(20, { delayMs });
+        const { clock, source, sink, link } = world(20, { delayMs, limits });
         const wereRemoved = new Set<string>();
         let epochs = 1;
         for (const now of steps) {
@@ -116,9 +123,13 @@ describe('a stream between two clusters', () => {
         }
         link.stall(false);
         source.setHealth({ state: 'healthy', reason: '' });
-        clock.advance(60_000);
+        const calmMs = clock.nowMs();
+        const hasDrifted = steps.some((each) => each.do === 'drift');
+        clock.advance(hasDrifted ? driftMs : 60_000);
         expect(isEqual(source, sink)).toBe(true);
-        expect(sink.beats.some((beat) => beat.provenEqual)).toBe(true);
+        expect(sink.provenRevision).toBe(source.revision);
+        expect(sink.beats.at(-1)?.health.state).toBe('healthy');
+        expect(sink.beats.at(-1)?.receivedAtMs).toBeGreaterThan(calmMs + 55_000);
         expect(sink.state).toBe('connected');
         expect(acknowledged(link)).toBe(source.revision);
         for (const gone of [...sink.absent, ...sink.removed.map((removal) => removal.key)]) {
@@ -134,7 +145,7 @@ describe('a stream between two clusters', () => {
   it('resumes without a snapshot wherever it was lost after the first one', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 50 }), { minLength: 1, maxLength: 12 }), (waits) => {
-        const { clock, source, sink, link } = world(10);
+        const { clock, source, sink, link } = world(10, { limits });
         clock.advance(2_000);
         expect(sink.snapshotsEnded).toBe(1);
         waits.forEach((waitMs, index) => {
@@ -153,7 +164,7 @@ describe('a stream between two clusters', () => {
   });
 
   it('never has more in flight than the window and one frame', () => {
-    const { clock, source, sink, link } = world(200);
+    const { clock, source, sink, link } = world(200, { limits });
     link.stall(true);
     clock.advance(3_000);
     expect(acknowledged(link)).toBeUndefined();
@@ -168,7 +179,9 @@ describe('a stream between two clusters', () => {
     clock.advance(10_000);
     expect(isEqual(source, sink)).toBe(true);
   });
+});
 
+describe('a stream between two clusters', () => {
   it('sends the first change at once and the rest of a burst together', () => {
     const { clock, source, sink } = world(0, { limits: {} });
     clock.advance(2_000);

@@ -3,15 +3,16 @@
 // window.
 
 import type { ImportReport } from '../../model/import-report.ts';
-import type { ExportSource } from '../../model/records.ts';
+import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { ClockFilter } from './clock-filter.ts';
+import { ClockFilter, quietSamples } from './clock-filter.ts';
 import type { Echo, ExporterContent, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
-import type { ExporterFrame, Relayed } from './frames.ts';
+import type { ExporterFrame, HeartbeatContent, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
 import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
+import { QuietHeartbeats } from './quiet-heartbeats.ts';
 import type { RelayedStreams } from './relayed-streams.ts';
 import { SendWindow } from './send-window.ts';
 import type { EdgeFigures } from './stream-figures.ts';
@@ -50,7 +51,9 @@ export interface ExporterSessionOptions {
 export class ExporterSession {
   #options: ExporterSessionOptions;
   readonly #versions: VersionRange;
-  readonly #filter = new ClockFilter();
+  readonly #filter: ClockFilter;
+  /** Only set on a quiet stream, after the Hello. */
+  #quiet: QuietHeartbeats | undefined;
   #state: 'waiting' | 'streaming' | 'ended' = 'waiting';
   #peer: ImporterHello | undefined;
   /** The rest that the peer still needs. `undefined` before its Hello. */
@@ -72,6 +75,7 @@ export class ExporterSession {
   constructor(options: ExporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
+    this.#filter = new ClockFilter(options.limits.quietMs === undefined ? undefined : quietSamples);
     this.#heardMs = options.clock.monotonicMs();
   }
 
@@ -133,6 +137,8 @@ export class ExporterSession {
   /** Resumes sending, because the transport accepts frames again. */
   drained(): void {
     this.#isFull = false;
+    // The importer repeats the last heartbeat of a quiet stream, so no frame may overtake a change of health.
+    if (this.#quiet !== undefined && this.#hasUrgentChange) this.#sendHeartbeat();
     this.#pump();
     this.#options.relayed?.drained();
   }
@@ -195,6 +201,9 @@ export class ExporterSession {
     this.#feed = new ExportFeed({ source, clock, limits, figures }, hello.position);
     figures.acknowledgedRevision =
       hello.position?.epoch === source.epoch ? hello.position.revision : undefined;
+    if (limits.quietMs !== undefined) {
+      this.#quiet = new QuietHeartbeats(clock, limits.quietMs, source.health);
+    }
     this.#state = 'streaming';
     this.#unsubscribe = source.onChange(() => this.#onChange());
     this.#send(this.#hello(version), 0);
@@ -214,7 +223,8 @@ export class ExporterSession {
   }
 
   #receiveEcho(echo: Echo): void {
-    const { senderTimeMs: sentMs, receiverTimeMs: peerMs, provenEqual, report, followers } = echo;
+    const { senderTimeMs: sentMs, receiverTimeMs: peerMs, provenEqual, followers } = echo;
+    const report = this.#quiet === undefined ? echo.report : this.#quiet.receive(echo);
     const { clock, figures } = this.#options;
     const offsetMs = figures.clockOffsetMs ?? 0;
     if (provenEqual) figures.provenEqualMs = clock.nowMs();
@@ -237,13 +247,24 @@ export class ExporterSession {
     this.#filter.add(sentMs, peerMs, clock.nowMs(), roundTripMs);
     figures.roundTripMs = this.#filter.best?.roundTripMs;
     figures.clockOffsetMs = this.#filter.best?.offsetMs;
+    this.#quiet?.measured(figures.clockOffsetMs ?? 0);
     // Send the first figures now, so that the importer does not have to wait a second for them.
     if (isFirst) this.#sendHeartbeat();
   }
 
+  /** The health that the heartbeats carry. */
+  get #health(): ExportHealth {
+    const { ready, health } = this.#options.source;
+    return ready ? (this.#quiet?.carried(health) ?? health) : starting;
+  }
+
+  get #hasUrgentChange(): boolean {
+    return changeKeyOf(this.#options.source.ready, this.#health) !== this.#lastReported;
+  }
+
   /** Sends the first change at once, and collects the following ones for a moment. */
   #onChange(): void {
-    if (changeKeyOf(this.#options.source) !== this.#lastReported) this.#sendHeartbeat();
+    if (this.#hasUrgentChange) this.#sendHeartbeat();
     if (this.#coalesce !== undefined) {
       this.#isDirty = true;
       return;
@@ -258,14 +279,15 @@ export class ExporterSession {
   }
 
   #onBeat(): void {
-    const { clock, limits } = this.#options;
-    const quietMs = clock.monotonicMs() - this.#heardMs;
-    if (quietMs > limits.deafAfterMs) {
-      this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
+    const { clock, limits, figures } = this.#options;
+    const unheardMs = clock.monotonicMs() - this.#heardMs;
+    if (this.#quiet !== undefined) figures.report = this.#quiet.aged(figures.report);
+    else if (unheardMs > limits.deafAfterMs) {
+      this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(unheardMs / 1_000)} s` });
       return;
     }
     this.#awaitBeat();
-    this.#sendHeartbeat();
+    if (this.#quiet?.isDue(this.#health) !== false) this.#sendHeartbeat();
     this.#pump();
   }
 
@@ -279,26 +301,31 @@ export class ExporterSession {
     // If the transport is full, a heartbeat would only wait behind other frames. These also show
     // that we are alive.
     if (this.#isFull || this.#state !== 'streaming') return;
-    const { source, clock, limits, origin = here } = this.#options;
-    this.#lastReported = changeKeyOf(source);
-    const withDigests =
-      this.#feed?.isDone === true && this.#beats++ % limits.digestEveryBeats === 0;
+    const { source, clock, origin = here } = this.#options;
+    const health = this.#health;
+    this.#lastReported = changeKeyOf(source.ready, health);
     const best = this.#filter.best;
     this.#lastBeat = { wallMs: clock.nowMs(), monotonicMs: clock.monotonicMs() };
-    this.#send(
-      {
-        type: 'heartbeat',
-        position: { epoch: source.epoch, revision: source.revision },
-        senderTimeMs: this.#lastBeat.wallMs,
-        health: source.ready
-          ? source.health
-          : { state: 'unknown', reason: 'starting: nothing was read completely yet' },
-        digests: withDigests ? source.digests() : undefined,
-        roundTripMs: sum(best?.roundTripMs, origin.roundTripMs),
-        clockOffsetMs: sum(best?.offsetMs, origin.clockOffsetMs),
-      },
-      0,
-    );
+    const beat: HeartbeatContent = {
+      type: 'heartbeat',
+      position: { epoch: source.epoch, revision: source.revision },
+      senderTimeMs: this.#lastBeat.wallMs,
+      health,
+      ...this.#proof(),
+      roundTripMs: sum(best?.roundTripMs, origin.roundTripMs),
+      clockOffsetMs: sum(best?.offsetMs, origin.clockOffsetMs),
+    };
+    this.#quiet?.sent(beat);
+    this.#send(beat, 0);
+  }
+
+  /** Returns what the importer compares with its own content, if it has been sent everything. */
+  #proof(): Pick<HeartbeatContent, 'digests' | 'checksum'> {
+    const { source, limits } = this.#options;
+    if (this.#feed?.isDone !== true) return { digests: undefined };
+    if (this.#quiet !== undefined) return this.#quiet.proofOf(source);
+    const isDue = this.#beats++ % limits.digestEveryBeats === 0;
+    return { digests: isDue ? source.digests() : undefined };
   }
 
   /** Sends frames while the window is open. */
@@ -343,6 +370,7 @@ export class ExporterSession {
       content.type === 'heartbeat' || content.type === 'relayed'
         ? 0
         : this.#window.sent(bytes + frameOverheadBytes, revisionAfter(content));
+    if (sequence !== 0) this.#quiet?.sentContent();
     if (!port.send({ sequence, ...content })) this.#isFull = true;
   }
 
@@ -363,6 +391,11 @@ export class ExporterSession {
 /** What is measured of an origin that we are ourselves. */
 const here = { roundTripMs: 0, clockOffsetMs: 0 } as const;
 
+const starting: ExportHealth = {
+  state: 'unknown',
+  reason: 'starting: nothing was read completely yet',
+};
+
 /** Returns the sum of two figures, if both were measured. */
 function sum(left: number | undefined, right: number | undefined): number | undefined {
   return left === undefined || right === undefined ? undefined : left + right;
@@ -372,7 +405,7 @@ function sum(left: number | undefined, right: number | undefined): number | unde
  * Returns what peers should not learn only with the next heartbeat: whether to trust us, our canary's last change, and
  * whether our export may be passed on.
  */
-function changeKeyOf({ ready, health: { state, canary, limited } }: ExportSource): string {
+function changeKeyOf(ready: boolean, { state, canary, limited }: ExportHealth): string {
   return `${ready ? state : ''} ${canary?.originTimeMs ?? ''} ${limited === true}`;
 }
 

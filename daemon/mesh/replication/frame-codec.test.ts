@@ -108,6 +108,17 @@ const exporterFrame: fc.Arbitrary<ExporterFrame> = fc.oneof(
     roundTripMs: fc.option(time, { nil: undefined }),
     clockOffsetMs: fc.option(time, { nil: undefined }),
   }),
+  fc.record({
+    sequence: type('').map(() => 0),
+    type: type('heartbeat'),
+    position,
+    senderTimeMs: time,
+    health,
+    digests: fc.constant(undefined),
+    checksum: fc.nat().map((low) => low * 2 ** 20),
+    roundTripMs: time,
+    clockOffsetMs: time,
+  }),
   fc.record({ sequence: count, type: type('goodbye'), leaving: fc.boolean(), reason: fc.string() }),
 );
 const measured = fc.option(time, { nil: undefined });

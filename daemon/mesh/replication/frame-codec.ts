@@ -94,6 +94,9 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
         provenEqual: frame.echo.provenEqual,
         report: importReport(frame.echo.report),
         followers: frame.echo.followers.slice(0, maxSites).map(follower),
+        ...(frame.echo.wantsDigests === true ? { wantsDigests: true } : {}),
+        ...(frame.echo.wantsHeartbeats === true ? { wantsHeartbeats: true } : {}),
+        ...(frame.echo.sameCoverage === true ? { sameCoverage: true } : {}),
       };
     case 'relayed':
       return relayedPart(frame.relayed);
@@ -189,6 +192,7 @@ function exporterUnion(frame: Plain): ExporterUnion['frame'] {
           senderTimeMs: frame.senderTimeMs,
           health: healthMessage(frame.health),
           digests: [...(frame.digests ?? [])],
+          checksum: frame.checksum,
           roundTripMs: frame.roundTripMs,
           clockOffsetMs: frame.clockOffsetMs,
         },
@@ -263,6 +267,7 @@ function heartbeatContent(beat: HeartbeatMessage): HeartbeatContent {
     senderTimeMs: time('sender_time_ms', beat.senderTimeMs),
     health: healthOf(beat.health),
     digests: beat.digests.length === 0 ? undefined : digestList(beat.digests),
+    ...(beat.checksum === undefined ? {} : { checksum: beat.checksum }),
     roundTripMs: optionalTime('round_trip_ms', beat.roundTripMs),
     clockOffsetMs: optionalTime('clock_offset_ms', beat.clockOffsetMs),
   };

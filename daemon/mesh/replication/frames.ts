@@ -27,7 +27,7 @@ export interface ImporterHello {
   readonly wantedCluster: string;
 }
 
-/** The answer to a heartbeat. */
+/** The answer to a heartbeat. On a quiet stream it may answer nothing: then `senderTimeMs` is 0. */
 export interface Echo {
   readonly type: 'echo';
   readonly senderTimeMs: number;
@@ -37,6 +37,12 @@ export interface Echo {
   readonly report: ImportReport | undefined;
   /** The sites that follow the export through the sender. */
   readonly followers: readonly Follower[];
+  /** Only on a quiet stream: the heartbeat's checksum differs from ours. */
+  readonly wantsDigests?: boolean;
+  /** Only on a quiet stream: the clocks have to be measured again, or the content compared again. */
+  readonly wantsHeartbeats?: boolean;
+  /** Only on a quiet stream: the coverage of the report is that of the previous echo. */
+  readonly sameCoverage?: boolean;
 }
 
 /** A site that follows an export through another one. */
@@ -122,6 +128,8 @@ export interface HeartbeatContent {
   readonly health: ExportHealth;
   /** Only sent on an idle stream, with some of the heartbeats. */
   readonly digests: readonly number[] | undefined;
+  /** Sent on a quiet stream instead of the digests (`checksumOf`). */
+  readonly checksum?: number;
   readonly roundTripMs: number | undefined;
   /** The exporter's clock minus the importer's. */
   readonly clockOffsetMs: number | undefined;

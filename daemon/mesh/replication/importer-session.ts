@@ -3,15 +3,16 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { differingBuckets } from '../../model/digest.ts';
+import { checksumOf, differingBuckets } from '../../model/digest.ts';
 import type { ExportHealth, ImportSink, PeerHeartbeat, Position } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { BucketRepair } from './bucket-repair.ts';
-import type { ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
+import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
 import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
+import { QuietEchoes } from './quiet-echoes.ts';
 import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
@@ -42,7 +43,7 @@ export interface ImporterSessionOptions {
   readonly streams: () => number;
   /** Called when the peer is the wanted one and the stream is in use. */
   onConnected?(hello: ExporterHello): void;
-  /** Called with each heartbeat: whether the peer trusts its own registry. */
+  /** Called with each heartbeat, and as often on a quiet stream: whether the peer trusts its own registry. */
   onHealth?(isHealthy: boolean): void;
   /** Called when a whole snapshot was applied, with its number of records. */
   onSnapshot?(records: number): void;
@@ -77,12 +78,17 @@ export class ImporterSession {
   #echo: { readonly reported: readonly unknown[]; readonly atMs: number } | undefined;
   /** Set once there was a heartbeat. */
   #lastBeat: PeerHeartbeat | undefined;
+  /** Whether a snapshot has begun or ended since that heartbeat, whose position and health may then be outdated. */
+  #isBeatOutdated = false;
+  /** Only set on a quiet stream. */
+  readonly #quiet: QuietEchoes | undefined;
   #watch: Timer | undefined;
 
   constructor(options: ImporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
     this.#repairs = new BucketRepair(options);
+    if (options.limits.quietMs !== undefined) this.#quiet = new QuietEchoes(options.clock);
     this.#state = options.via === 'push' ? 'announced' : 'greeting';
     this.#heardMs = options.clock.monotonicMs();
   }
@@ -93,7 +99,7 @@ export class ImporterSession {
   }
 
   /**
-   * When the last frame arrived, monotonic. `undefined` before the peer was accepted, because
+   * When the last frame arrived, or a quiet stream was last open, monotonic. `undefined` before the peer was accepted, because
    * neither our own attempt to connect nor the answer of another cluster shows that it is alive.
    */
   get heardMs(): number | undefined {
@@ -222,6 +228,10 @@ export class ImporterSession {
     // Our Hello asked to continue from here. The exporter sends a snapshot if its log has another
     // epoch or does not reach back that far.
     this.#position = sink.position;
+    if (this.#quiet !== undefined) {
+      this.#watch?.cancel();
+      this.#awaitQuietBeat(this.#quiet);
+    }
     this.#options.onConnected?.(hello);
   }
 
@@ -229,6 +239,7 @@ export class ImporterSession {
     const { sink, clock, figures } = this.#options;
     if (this.#snapshot !== undefined) throw new FrameError('a snapshot within a snapshot');
     this.#isAwaitingSnapshot = false;
+    this.#isBeatOutdated = true;
     if (!this.#admit(records)) return;
     this.#repairs.clear();
     this.#position = undefined;
@@ -250,6 +261,7 @@ export class ImporterSession {
     if (snapshot === undefined) throw new FrameError('the end of no snapshot');
     const reason = snapshot.validationError(position, digests);
     this.#snapshot = undefined;
+    this.#isBeatOutdated = true;
     if (reason === undefined) {
       this.#badSnapshots = 0;
       this.#position = position;
@@ -282,6 +294,7 @@ export class ImporterSession {
       throw new FrameError(`'${beyond.key}' of ${beyond.revision} in a frame up to ${revision}`);
     }
     figures.recordsIn += records.length + removals.length;
+    this.#quiet?.receivedRecords();
     const nowMs = clock.nowMs();
     if (records.length > 0) sink.upsert(records, nowMs);
     if (removals.length > 0) sink.remove(removals, nowMs);
@@ -300,47 +313,85 @@ export class ImporterSession {
   }
 
   #receiveHeartbeat(beat: HeartbeatContent): void {
-    const { sink, clock, limits, figures, port, streams } = this.#options;
-    if (clock.monotonicMs() - (this.#refusedMs ?? Infinity) >= limits.refusedForMs) {
-      this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
-      return;
-    }
+    const { sink, clock, limits, figures, port } = this.#options;
+    if (this.#endsRefusal()) return;
     const receivedAtMs = clock.nowMs();
     let provenEqual = false;
+    let wantsDigests = false;
     // Digests can only be compared at exactly the same position.
     const isThere = isDeepStrictEqual(this.#position, beat.position);
     if (isThere && beat.digests !== undefined) {
       const drifted = differingBuckets(sink.digests(), beat.digests);
       provenEqual = drifted.length === 0;
-      if (provenEqual) figures.provenEqualMs = receivedAtMs;
-      else if (this.#repairs.begin(drifted))
+      if (!provenEqual && this.#repairs.begin(drifted)) {
         port.send({ type: 'bucket-request', buckets: drifted });
+      }
+    } else if (isThere && beat.checksum !== undefined) {
+      provenEqual = checksumOf(sink.digests()) === beat.checksum;
+      wantsDigests = !provenEqual;
     }
+    if (provenEqual) figures.provenEqualMs = receivedAtMs;
     // Equal lists say nothing if our registry does not answer.
     provenEqual &&= sink.isAnswering?.() !== false;
     figures.roundTripMs = beat.roundTripMs;
     figures.clockOffsetMs = beat.clockOffsetMs;
     const { position, health, clockOffsetMs, roundTripMs } = beat;
-    this.#lastBeat = { position, health, clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
+    const measured = { clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
+    this.#lastBeat = { position, health, ...measured, quietMs: limits.quietMs };
+    this.#isBeatOutdated = false;
     sink.heartbeat(this.#lastBeat);
     this.#options.onHealth?.(health.state === 'healthy');
-    const report = sink.report();
+    const echo = this.#echoOf(beat.senderTimeMs, receivedAtMs, provenEqual);
+    if (this.#quiet === undefined) this.#answer(echo);
+    else port.send(this.#quiet.sent(wantsDigests ? { ...echo, wantsDigests } : echo));
+  }
+
+  #echoOf(senderTimeMs: number, receiverTimeMs: number, provenEqual: boolean): Echo {
+    const report = this.#options.sink.report();
     const followers = this.#options.followers?.() ?? [];
-    const reported = [report, followers];
+    return { type: 'echo', senderTimeMs, receiverTimeMs, provenEqual, report, followers };
+  }
+
+  #answer(echo: Echo): void {
+    const { clock, limits, port, streams } = this.#options;
+    const reported = [echo.report, echo.followers];
     // The echo also tells the exporter that we are alive, so some are sent without any change.
     const atMs = clock.monotonicMs();
     const isDue =
       atMs - (this.#echo?.atMs ?? -Infinity) >= heartbeatScheduleOf(limits, streams()).echoMs;
-    if (!isDue && !provenEqual && isDeepStrictEqual(reported, this.#echo?.reported)) return;
+    if (!isDue && !echo.provenEqual && isDeepStrictEqual(reported, this.#echo?.reported)) return;
     this.#echo = { reported, atMs };
-    port.send({
-      type: 'echo',
-      senderTimeMs: beat.senderTimeMs,
-      receiverTimeMs: receivedAtMs,
-      provenEqual,
-      report,
-      followers,
+    port.send(echo);
+  }
+
+  /** Ends the stream if a refused export is to be asked for again. Returns whether it did. */
+  #endsRefusal(): boolean {
+    const { clock, limits } = this.#options;
+    if (clock.monotonicMs() - (this.#refusedMs ?? Infinity) < limits.refusedForMs) return false;
+    this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
+    return true;
+  }
+
+  #awaitQuietBeat(quiet: QuietEchoes): void {
+    const { clock, limits, streams } = this.#options;
+    const { heartbeatMs, gridMs } = heartbeatScheduleOf(limits, streams());
+    this.#watch = clock.after(onGrid(heartbeatMs, gridMs, clock.nowMs()), () => {
+      this.#awaitQuietBeat(quiet);
+      this.#onQuietBeat(quiet);
     });
+  }
+
+  /** Does what a heartbeat without changes would cause, because a quiet stream is only open while the peer lives. */
+  #onQuietBeat(quiet: QuietEchoes): void {
+    const { sink, clock, port } = this.#options;
+    this.#heardMs = clock.monotonicMs();
+    if (this.#endsRefusal() || this.#lastBeat === undefined) return;
+    if (!this.#isBeatOutdated) this.renew();
+    this.#options.onHealth?.(this.#lastBeat.health.state === 'healthy');
+    const echo = this.#echoOf(0, clock.nowMs(), false);
+    const wantsHeartbeats = quiet.wantsHeartbeats(sink.isAnswering?.() !== false);
+    if (wantsHeartbeats) port.send(quiet.sent({ ...echo, wantsHeartbeats }));
+    else if (quiet.hasNews(echo)) port.send(quiet.sent(echo));
   }
 
   #sendHello(): void {
@@ -376,6 +427,7 @@ export class ImporterSession {
 
   #end(end: StreamEnd): void {
     if (this.#state === 'ended') return;
+    if (this.#quiet !== undefined) this.#heardMs = this.#options.clock.monotonicMs();
     this.#state = 'ended';
     this.#watch?.cancel();
     this.#snapshot = undefined;

@@ -65,8 +65,8 @@ export interface ReplicationLimits {
   /** The largest message. This limits the memory that a hostile message can take. */
   readonly messageBytes: number;
   /**
-   * Only set for a quiet stream (`tunnelLimits`): the longest interval between its heartbeats. With a higher value, the
-   * figures of an idle stream are older.
+   * Only set for a quiet stream (`tunnelLimits`): about how often it has a heartbeat while it is idle. With a higher
+   * value, its delay, clock offset and proof of equality are older.
    */
   readonly quietMs?: number;
 }

@@ -33,7 +33,7 @@ interface StoredSample extends LagSample {
 
 export class LagMeter {
   readonly #clock: Clock;
-  readonly #lastingMs: number;
+  readonly #quietMs: number;
   readonly #samples: StoredSample[] = [];
   /** Cached, because every scrape and every page asks for it. */
   #last:
@@ -47,7 +47,7 @@ export class LagMeter {
   /** @param quietMs time after which the canary measures a quiet site; 0 turns that off */
   constructor(clock: Clock, quietMs = 0) {
     this.#clock = clock;
-    this.#lastingMs = quietMs * lastingFactor;
+    this.#quietMs = quietMs;
   }
 
   /** When the last delay was measured, monotonic; `undefined` if never. */
@@ -71,7 +71,8 @@ export class LagMeter {
     return this.#samples.slice(first).map(({ lagMs }) => lagMs);
   }
 
-  figures(): LagFigures {
+  /** @param streamQuietMs set if the peer's stream passes on the canary only this often */
+  figures(streamQuietMs = 0): LagFigures {
     const atMs = this.#clock.monotonicMs();
     const newest = this.#samples.at(-1);
     const last = this.#last;
@@ -82,17 +83,18 @@ export class LagMeter {
         return last.figures;
       }
     }
-    const figures = this.#measure();
+    const canaryMs = this.#quietMs === 0 ? 0 : Math.max(this.#quietMs, streamQuietMs);
+    const figures = this.#measure(canaryMs * lastingFactor);
     this.#last = { atMs, newest, figures };
     return figures;
   }
 
-  #measure(): LagFigures {
+  #measure(lastingMs: number): LagFigures {
     const nowMs = this.#clock.monotonicMs();
     const newest = this.#samples.at(-1);
     const ageMs = nowMs - (newest?.atMs ?? -Infinity);
     const windowMs =
-      ageMs <= this.#lastingMs ? Math.max(windowSeconds * 1000, ageMs) : windowSeconds * 1000;
+      ageMs <= lastingMs ? Math.max(windowSeconds * 1000, ageMs) : windowSeconds * 1000;
     const inWindow = this.#samples.filter(({ atMs }) => atMs >= nowMs - windowMs);
     const bounded = inWindow.filter(({ spreadMs }) => spreadMs !== undefined);
     const used = bounded.length > 0 ? bounded : inWindow;

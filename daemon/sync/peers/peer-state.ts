@@ -13,14 +13,11 @@ import type {
   Position,
   RemovalRecord,
 } from '../../model/records.ts';
-import type { Clock } from '../../support/clock.ts';
+import { ClockWatch, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
 import { SilenceClock } from './silence-clock.ts';
-
-/** Our clock was set if it gains or loses this much against the monotonic one. Shorter steps hardly change a delay. */
-const setByMs = 50;
 
 /** Receives the changes of a peer (sync/events.ts). */
 export interface PeerObserver {
@@ -62,8 +59,9 @@ export class PeerState implements ImportSink {
   #linkReason = '';
   #sinceMs: number;
   #clockOffsetMs: number | undefined;
-  /** How far our wall clock was ahead of the monotonic one when that was measured. */
-  #aheadMs = 0;
+  /** Whether our wall clock was set since that was measured. */
+  readonly #clockWatch: ClockWatch;
+  #quietMs: number | undefined;
   #roundTripMs: number | undefined;
   #provenEqualMs: number | undefined;
   /** Time of its canary's last change, as reported on this link; `undefined` before the first report. */
@@ -83,6 +81,7 @@ export class PeerState implements ImportSink {
     this.cluster = cluster;
     this.isNew = lastHeardMs === undefined;
     this.#clock = clock;
+    this.#clockWatch = new ClockWatch(clock);
     this.#observer = observer;
     this.#silence = new SilenceClock(clock, lastHeardMs, awayUntilMs);
     this.#sinceMs = clock.nowMs();
@@ -125,10 +124,14 @@ export class PeerState implements ImportSink {
   }
   /** `undefined` until it is measured, also after our own clock was set. */
   get clockOffsetMs(): number | undefined {
-    return Math.abs(this.#nowAheadMs - this.#aheadMs) > setByMs ? undefined : this.#clockOffsetMs;
+    return this.#clockWatch.isSet ? undefined : this.#clockOffsetMs;
   }
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
+  }
+  /** See `PeerHeartbeat`. */
+  get quietMs(): number | undefined {
+    return this.#quietMs;
   }
   get provenEqualMs(): number | undefined {
     return this.#provenEqualMs;
@@ -254,9 +257,10 @@ export class PeerState implements ImportSink {
     this.#silence.heard(beat.receivedAtMs);
     if (beat.clockOffsetMs !== undefined && beat.clockOffsetMs !== this.#clockOffsetMs) {
       this.#clockOffsetMs = beat.clockOffsetMs;
-      this.#aheadMs = this.#nowAheadMs;
+      this.#clockWatch.reset();
     }
     this.#roundTripMs = beat.roundTripMs ?? this.#roundTripMs;
+    this.#quietMs = beat.quietMs;
     if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
     const healthChanged = this.#setHealth(beat.health);
     const { canary } = beat.health;
@@ -306,10 +310,6 @@ export class PeerState implements ImportSink {
   }
   bucket(index: number): ReadonlyMap<string, number> {
     return this.#records.bucket(index);
-  }
-
-  get #nowAheadMs(): number {
-    return this.#clock.nowMs() - this.#clock.monotonicMs();
   }
 
   get #isAuthoritative(): boolean {

@@ -111,7 +111,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
     refused: peer.excess !== undefined,
     ...backlogOf(deps, cluster),
-    lag: deps.readBack.meter(cluster).figures(),
+    lag: deps.readBack.meter(cluster).figures(peer.quietMs),
     ...figuresOf(deps, peer),
     coverage: coverageFor(deps.state, deps.plans, peer),
   };

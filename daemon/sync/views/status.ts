@@ -123,7 +123,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     paused: pause !== undefined,
     pausedSinceMs: pause?.sinceMs,
     pausedUntilMs: pause?.untilMs,
-    lag: sources.readBack.meter(cluster).figures(),
+    lag: sources.readBack.meter(cluster).figures(peer.quietMs),
     withheld: peer.health.withheld,
     links: peer.health.links,
     registryVersion: peer.health.registryVersion,

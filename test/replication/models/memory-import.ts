@@ -38,6 +38,8 @@ export class MemoryImport implements ImportSink {
   snapshotsBegun = 0;
   snapshotsEnded = 0;
   beats: PeerHeartbeat[] = [];
+  /** The revision at which both sides were last proven to be equal. */
+  provenRevision: number | undefined;
   /** Every set of upserts, with when it came. */
   onUpsert: ((records: readonly ExportRecord[]) => void) | undefined;
   onSnapshotEnd: (() => void) | undefined;
@@ -96,6 +98,7 @@ export class MemoryImport implements ImportSink {
   }
 
   heartbeat(beat: PeerHeartbeat): void {
+    if (beat.provenEqual) this.provenRevision = beat.position.revision;
     this.beats.push(beat);
     if (this.beats.length > 1_000) this.beats = this.beats.slice(-100);
   }

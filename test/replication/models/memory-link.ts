@@ -1,7 +1,7 @@
 // A stream between an export and an import in memory: frames take their time, go through the codec,
 // and the whole may be cut at any moment. It is opened again by itself, as a dialer would.
 
-import type { ImportSink } from '../../../daemon/model/records.ts';
+import type { ExportSource, ImportSink } from '../../../daemon/model/records.ts';
 import { silentLogger, type Logger } from '../../../daemon/support/logger.ts';
 import {
   decodeExporterFrame,
@@ -16,13 +16,16 @@ import { defaultLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { ReplicationLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { VersionRange } from '../../../daemon/mesh/replication/versions.ts';
 import type { Clock } from '../../../daemon/support/clock.ts';
-import type { MemoryExport } from './memory-export.ts';
 
 export interface MemoryLinkOptions {
   readonly clock: Clock;
-  readonly source: MemoryExport;
+  readonly source: ExportSource;
   readonly sink: ImportSink;
   readonly delayMs: number;
+  /** The name of the importing site. Default: `importer`. */
+  readonly importer?: string;
+  /** Default: `clock`. */
+  readonly importerClock?: Clock;
   readonly limits?: Partial<ReplicationLimits>;
   /** How many streams both ends seem to have. */
   readonly streams?: number;
@@ -44,6 +47,8 @@ export class MemoryLink {
   bytesOnTheWay = 0;
   mostBytesOnTheWay = 0;
   echoes = 0;
+  /** What both ends have sent. */
+  readonly sent = { frames: 0, bytes: 0 };
   #options: MemoryLinkOptions;
   #cut: (() => void) | undefined;
   #isStalled = false;
@@ -59,7 +64,8 @@ export class MemoryLink {
       logger: options.importerLogger ?? silentLogger,
       ...common,
       sink,
-      cluster: 'importer',
+      clock: options.importerClock ?? clock,
+      cluster: options.importer ?? 'importer',
       node: 'importer-1',
       ...(options.importerVersions === undefined ? {} : { versions: options.importerVersions }),
     });
@@ -86,6 +92,12 @@ export class MemoryLink {
     for (const deliver of waiting) deliver();
   }
 
+  #count(frame: Buffer): Buffer {
+    this.sent.frames++;
+    this.sent.bytes += frame.length;
+    return frame;
+  }
+
   #open(): void {
     const { clock, delayMs } = this.#options;
     let isOpen = true;
@@ -106,7 +118,7 @@ export class MemoryLink {
     };
     const exporter = this.exportEdges.open('pull', 'memory', {
       send: (frame) => {
-        const encoded = encodeExporterFrame(frame);
+        const encoded = this.#count(encodeExporterFrame(frame));
         const tampered =
           this.#options.tamper === undefined ? encoded : this.#options.tamper(encoded);
         if (tampered === undefined) return true;
@@ -132,7 +144,7 @@ export class MemoryLink {
     });
     const importer = this.importEdge.open('pull', 'memory', {
       send: (frame) => {
-        const encoded = encodeImporterFrame(frame);
+        const encoded = this.#count(encodeImporterFrame(frame));
         if (frame.type === 'echo') this.echoes++;
         later(() => exporter.session.receive(decodeImporterFrame(encoded)));
       },

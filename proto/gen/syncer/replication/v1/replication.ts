@@ -95,7 +95,10 @@ export interface BucketRequest {
   buckets: number[];
 }
 
-/** Answers a heartbeat at once: measures the round trip and the offset of the clocks. */
+/**
+ * Answers a heartbeat at once: measures the round trip and the offset of the clocks. A quiet stream also has echoes
+ * that answer nothing, with a `sender_time_ms` of 0.
+ */
 export interface Echo {
   senderTimeMs: number;
   receiverTimeMs: number;
@@ -105,6 +108,12 @@ export interface Echo {
   report: ImportReport | undefined;
   /** The sites that follow this export through the importer. */
   followers: Follower[];
+  /** Only on a quiet stream: the heartbeat's checksum differs, so the importer asks for all digests. */
+  wantsDigests?: boolean | undefined;
+  /** Only on a quiet stream: the importer's clock was set, or its registry answers again. */
+  wantsHeartbeats?: boolean | undefined;
+  /** Only on a quiet stream: the coverage of the report is left out, because it has not changed. */
+  sameCoverage?: boolean | undefined;
 }
 
 /** A site that follows an export through another one. */
@@ -317,6 +326,8 @@ export interface Heartbeat {
    */
   roundTripMs?: number | undefined;
   clockOffsetMs?: number | undefined;
+  /** Only on a quiet stream, instead of `digests`: the exclusive or of them all. */
+  checksum?: number | undefined;
 }
 
 export interface BucketContent {
@@ -991,6 +1002,9 @@ function createBaseEcho(): Echo {
     provenEqual: false,
     report: undefined,
     followers: [],
+    wantsDigests: undefined,
+    wantsHeartbeats: undefined,
+    sameCoverage: undefined,
   };
 }
 
@@ -1010,6 +1024,15 @@ export const Echo: MessageFns<Echo> = {
     }
     for (const v of message.followers) {
       Follower.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.wantsDigests !== undefined) {
+      writer.uint32(48).bool(message.wantsDigests);
+    }
+    if (message.wantsHeartbeats !== undefined) {
+      writer.uint32(56).bool(message.wantsHeartbeats);
+    }
+    if (message.sameCoverage !== undefined) {
+      writer.uint32(64).bool(message.sameCoverage);
     }
     return writer;
   },
@@ -1067,6 +1090,30 @@ export const Echo: MessageFns<Echo> = {
             message.followers.push(Follower.decode(reader, reader.uint32()));
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.wantsDigests = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.wantsHeartbeats = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.sameCoverage = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1092,6 +1139,9 @@ export const Echo: MessageFns<Echo> = {
         ? ImportReport.fromPartial(object.report)
         : undefined;
     message.followers = object.followers?.map((e) => Follower.fromPartial(e)) || [];
+    message.wantsDigests = object.wantsDigests ?? undefined;
+    message.wantsHeartbeats = object.wantsHeartbeats ?? undefined;
+    message.sameCoverage = object.sameCoverage ?? undefined;
     return message;
   },
 };
@@ -3220,6 +3270,7 @@ function createBaseHeartbeat(): Heartbeat {
     digests: [],
     roundTripMs: undefined,
     clockOffsetMs: undefined,
+    checksum: undefined,
   };
 }
 
@@ -3249,6 +3300,9 @@ export const Heartbeat: MessageFns<Heartbeat> = {
     }
     if (message.clockOffsetMs !== undefined) {
       writer.uint32(57).double(message.clockOffsetMs);
+    }
+    if (message.checksum !== undefined) {
+      writer.uint32(65).fixed64(message.checksum);
     }
     return writer;
   },
@@ -3332,6 +3386,14 @@ export const Heartbeat: MessageFns<Heartbeat> = {
             message.clockOffsetMs = reader.double();
             continue;
           }
+          case 8: {
+            if (tag !== 65) {
+              break;
+            }
+
+            message.checksum = longToNumber(reader.fixed64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3359,6 +3421,7 @@ export const Heartbeat: MessageFns<Heartbeat> = {
     message.digests = object.digests?.map((e) => e) || [];
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.clockOffsetMs = object.clockOffsetMs ?? undefined;
+    message.checksum = object.checksum ?? undefined;
     return message;
   },
 };
