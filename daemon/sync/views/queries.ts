@@ -32,7 +32,7 @@ import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { syncStatus } from './status.ts';
-import { rewrittenAt, traceOf } from './traces.ts';
+import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
 
 /** The parts of the engine that the answers need. */
 export interface QueryDependencies {
@@ -83,6 +83,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => traceOf(state, deps.driver, row),
     rewrittenAt: (host) => rewrittenAt(state, host),
+    originalEndpoints: (cluster) => originalEndpoints(state, deps.plans, cluster),
     plan: (rules) => finish(previewPlan(deps, rules)),
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {
