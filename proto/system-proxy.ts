@@ -7,7 +7,7 @@ export type ProxyResolver = (url: string) => Promise<string | undefined>;
 const globalKey = Symbol.for('syncer.system-proxy');
 
 /** Called in the daemon's process, before its program is loaded. */
-export function offerSystemProxy(resolver: ProxyResolver): void {
+export function offerSystemProxy(resolver: ProxyResolver | undefined): void {
   Reflect.set(globalThis, globalKey, resolver);
 }
 

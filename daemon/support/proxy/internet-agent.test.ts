@@ -41,6 +41,7 @@ beforeEach(async () => {
 });
 afterEach(() => {
   vi.unstubAllEnvs();
+  offerSystemProxy(undefined);
   server.close();
 });
 

@@ -61,7 +61,8 @@ export function useTestNames(): void {
   const lookup = (host: string, { all }: dns.LookupOptions, done: (...all: unknown[]) => void) => {
     if (host === 'silent.test') return;
     const address = '127.0.0.1';
-    if (host !== 'near.test') setImmediate(done, new Error(`getaddrinfo ENOTFOUND ${host}`));
+    if (host !== 'near.test' && host !== address)
+      setImmediate(done, new Error(`getaddrinfo ENOTFOUND ${host}`));
     else setImmediate(done, null, all === true ? [{ address, family: 4 }] : address, 4);
   };
   const spy = vi.spyOn(dns, 'lookup').mockImplementation(lookup as typeof dns.lookup);
