@@ -315,13 +315,20 @@ export function wrongArgument(
 /** Names that remedies have in commands to copy. A shell would take one with blanks apart. */
 const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first']);
 
+/** Defaults for the parameters that older daemons do not send. */
+const addedParameters: Partial<Record<ErrorCode, MessageParameters>> = {
+  'invite.unreachable': { proxy: 'unknown' },
+  'invite.other-site': { proxy: 'none' },
+};
+
 /** Returns what is wrong and what to do, in the translator's language. */
 export function describeError(
   error: { readonly code: ErrorCode; readonly parameters: MessageParameters },
   translate: Translate,
 ): { readonly text: string; readonly remedy: string } {
   const keys = errorMessageKeys(error.code);
-  const parameters = withPlainReason(redactValues(error.parameters), translate);
+  const given = { ...addedParameters[error.code], ...error.parameters };
+  const parameters = withPlainReason(redactValues(given), translate);
   const words = Object.entries(parameters).map(([name, value]) => [
     name,
     inCommands.has(name) ? shellWord(String(value)) : value,

@@ -1,10 +1,8 @@
 // Joins a pool with an invitation. Nothing is sent before it is certain who answers.
 
 import { ChannelCredentials, status, type ServiceError } from '@grpc/grpc-js';
-import { X509Certificate } from 'node:crypto';
-import { connect, createSecureContext } from 'node:tls';
+import { createSecureContext } from 'node:tls';
 import { fromServiceError } from '../../../proto/control/error-transport.ts';
-import { SyncerError } from '../../../proto/errors.ts';
 import type {
   JoinResponse,
   PreviewResponse,
@@ -13,18 +11,18 @@ import type {
 import { readAddress } from '../../support/address.ts';
 import { enterPool, type EnrolmentTarget } from './enrolment.ts';
 import { callPool } from './call.ts';
-import { readCode, type Invitation } from './code.ts';
+import { readCode } from './code.ts';
+import { findInviter } from './find-inviter.ts';
 import { hashOf } from './invitations.ts';
 import { joiningKey } from './pool-file.ts';
 import { consentText } from './statement.ts';
-import { pemOf, readRoot, type Root } from './site-key.ts';
+import { pemOf, type Root } from './site-key.ts';
 
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
 const retryTimeoutMs = 15_000;
 /** The same while a person waits for a preview. */
 const previewRetryMs = 3_000;
-const retryIntervalMs = 500;
 
 /** Applies the settings of the site. If that rejects, the same code can be tried again. */
 export type AdoptSettings = (settings: SiteSettings, inviterHost: string) => Promise<void>;
@@ -100,74 +98,4 @@ function credentialsOf(root: Root): ChannelCredentials {
 /** Returns `address` with the port of another one. */
 function otherPort(address: string, other: string): string {
   return address.slice(0, address.lastIndexOf(':')) + other.slice(other.lastIndexOf(':'));
-}
-
-/** Returns the first address of the invitation at which the expected root answers. */
-async function findInviter(
-  { addresses, root: wanted }: Invitation,
-  nowMs: number,
-  retryForMs: number,
-): Promise<{ readonly address: string; readonly root: Root }> {
-  const untilMs = performance.now() + retryForMs;
-  for (;;) {
-    const found = await Promise.allSettled(
-      addresses.map((address) => fetchRoot(address, wanted, nowMs)),
-    );
-    for (const one of found) if (one.status === 'fulfilled') return one.value;
-    const reasons = found.flatMap((one) =>
-      one.status === 'rejected' ? [one.reason as unknown] : [],
-    );
-    const named = reasons.find((reason) => reason instanceof SyncerError);
-    if (named !== undefined) throw named;
-    if (performance.now() > untilMs) {
-      const texts = reasons.map((reason) => (reason instanceof Error ? reason.message : ''));
-      throw new SyncerError('invite.unreachable', { reasons: texts.join('; ') });
-    }
-    await new Promise((resolve) => setTimeout(resolve, retryIntervalMs));
-  }
-}
-
-/** Reads the certificates that an address shows, and hangs up. */
-function fetchRoot(
-  address: string,
-  wanted: string,
-  nowMs: number,
-): Promise<{ readonly address: string; readonly root: Root }> {
-  const { host, port } = readAddress(address);
-  return new Promise((resolve, reject) => {
-    const socket = connect({
-      host,
-      port: Number(port),
-      timeout: timeoutMs,
-      ALPNProtocols: ['h2'],
-      minVersion: 'TLSv1.3',
-      // The invitation contains the expected root.
-      rejectUnauthorized: false,
-    });
-    socket.once('error', (error: Error) => {
-      socket.destroy();
-      reject(error);
-    });
-    socket.once('timeout', () => socket.destroy(new Error(`${address} is silent`)));
-    socket.once('secureConnect', () => {
-      const { raw, issuerCertificate } = socket.getPeerCertificate(true);
-      socket.destroy();
-      // A server without a certificate does not belong to the pool either.
-      const root = readRoot(
-        (issuerCertificate as { raw?: Buffer } | undefined)?.raw ?? Buffer.of(),
-      );
-      if (root?.id.startsWith(wanted) !== true) {
-        reject(new SyncerError('invite.other-site', { address }));
-        return;
-      }
-      const { validFromDate: from, validToDate: to } = new X509Certificate(raw);
-      if (nowMs >= from.getTime() && nowMs <= to.getTime()) {
-        resolve({ address, root });
-        return;
-      }
-      const here = new Date(nowMs).toISOString();
-      const times = { here, from: from.toISOString(), to: to.toISOString() };
-      reject(new SyncerError('invite.clock', times));
-    });
-  });
 }

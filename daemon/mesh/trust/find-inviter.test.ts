@@ -1,0 +1,114 @@
+import { Server } from '@grpc/grpc-js';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { describeError, SyncerError } from '../../../proto/errors.ts';
+import { createTranslator, locales } from '../../../proto/translate.ts';
+import { systemClock } from '../../support/clock.ts';
+import { silentLogger } from '../../support/logger.ts';
+import { startProxy, useProxyVariables, useTestNames } from '../../support/proxy/proxy.fixture.ts';
+import type { TestProxy } from '../../support/proxy/proxy.fixture.ts';
+import { ClosedPool } from './closed-pool.ts';
+import { readCode } from './code.ts';
+import { createPool } from './enrolment.ts';
+import { findInviter, withShellProxy } from './find-inviter.ts';
+import { createGate } from './gate.ts';
+
+const dataDir = mkdtempSync(join(tmpdir(), 'syncer-inviter-'));
+const server = new Server();
+let pool: ClosedPool;
+let gate: ReturnType<typeof createGate>;
+let port: number;
+let proxy: TestProxy;
+
+beforeAll(async () => {
+  createPool({ dataDir, site: 'hub', node: 'hub' }, { isClosed: true, neighbours: [] }, Date.now());
+  pool = new ClosedPool(dataDir, systemClock);
+  const tokens = { list: '', learn: () => undefined, onChange: () => () => undefined };
+  gate = createGate(pool, { clock: systemClock, logger: silentLogger, greets: false, tokens });
+  port = await gate.listen(server, { host: '127.0.0.1', port: 0 });
+});
+afterAll(() => {
+  gate.close();
+  server.forceShutdown();
+  rmSync(dataDir, { recursive: true });
+});
+beforeEach(async () => {
+  proxy = await startProxy();
+  useProxyVariables(proxy.address);
+  useTestNames();
+});
+
+const invitationFor = (...hosts: string[]) =>
+  readCode(
+    pool.invite(
+      hosts.map((host) => `${host}:${port}`),
+      60_000,
+    ).code,
+  );
+const find = (...hosts: string[]) => findInviter(invitationFor(...hosts), Date.now(), 0);
+const failureOf = (search: Promise<unknown>): Promise<SyncerError> =>
+  search.then(
+    () => expect.fail('found'),
+    (error: unknown) => error as SyncerError,
+  );
+const remedyOf = (error: unknown): string =>
+  describeError(error as SyncerError, createTranslator('en')).remedy;
+
+it('finds the inviter through the proxy', async () => {
+  expect(await find('far.test')).toMatchObject({
+    address: `far.test:${port}`,
+    proxy: proxy.address,
+  });
+});
+
+it('does not wait for the time limit of a silent address once another one has answered', async () => {
+  useProxyVariables('');
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  const found = find('silent.test', 'near.test');
+  while (!timers.mock.calls.some(([, delayMs]) => delayMs === 300)) await wait(5);
+  timers.mockRestore();
+  vi.advanceTimersByTime(300);
+  expect(await found).toMatchObject({ address: `near.test:${port}`, proxy: undefined });
+});
+
+it.each([
+  [407, 'wants a login'],
+  [403, 'only port 443'],
+  [503, 'can reach the other site'],
+])('has a remedy for HTTP %i', async (status, remedy) => {
+  proxy.status = status;
+  const error = await failureOf(find('far.test'));
+  expect(error.code).toBe('invite.unreachable');
+  expect(error.message).toContain(`HTTP ${status} from the proxy ${proxy.address}`);
+  expect(remedyOf(error)).toContain(remedy);
+  expect(withShellProxy(error, { HTTPS_PROXY: proxy.address })).toBe(error);
+});
+
+it('says so if only the shell has a proxy', async () => {
+  useProxyVariables('');
+  const error = await failureOf(find('far.test'));
+  expect(remedyOf(withShellProxy(error, {}))).toContain('If this machine needs a proxy');
+  expect(remedyOf(withShellProxy(error, { https_proxy: 'p:1' }))).toContain('This shell has');
+});
+
+it('suspects the proxy if another certificate comes through it', async () => {
+  const invitation = { ...invitationFor('far.test'), root: '0'.repeat(24) };
+  const error = await failureOf(findInviter(invitation, Date.now(), 0));
+  expect(error.code).toBe('invite.other-site');
+  expect(remedyOf(error)).toContain(`the proxy ${proxy.address} may be inspecting TLS`);
+});
+
+it.each(locales)('describes the errors of an older daemon in %s', (locale) => {
+  const errors = [
+    new SyncerError('invite.unreachable', { reasons: 'hub:443 is silent' }),
+    new SyncerError('invite.other-site', { address: 'hub:443' }),
+  ];
+  for (const error of errors) {
+    expect(describeError(error, createTranslator(locale)).remedy).not.toContain('{');
+  }
+});
