@@ -13,14 +13,11 @@ if (isMainThread) {
   process.stdin.resume();
   // The pipe alone must not keep the process alive.
   process.stdin.unref();
-  // Only a daemon has this channel, not a command.
-  if (process.channel !== undefined) {
-    process.on(
-      'message',
-      connectToDesktop((question) => process.send?.(question, () => undefined)),
-    );
-    process.channel.unref();
-  }
+  process.on(
+    'message',
+    connectToDesktop((question) => process.send?.(question, () => undefined)),
+  );
+  process.channel?.unref();
 }
 
 function firstLine(): Promise<string> {

@@ -1,7 +1,7 @@
 // Starts the daemon's process: with plain Node in a checkout, and as a utility process of Electron in a package,
 // where fuses prevent anything else (build/package/README.md).
 
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { utilityProcess } from 'electron';
@@ -38,8 +38,6 @@ export interface Launcher {
 
 /** A command that only reads and writes a file; a busy machine takes seconds to load the program. */
 const runTimeoutMs = 60_000;
-/** Every key with its value and texts is less than 100 kB. */
-const largestOutputBytes = 8 * 1024 * 1024;
 
 export interface DaemonProgram {
   /** `dist/daemon/index.js`. */
@@ -57,25 +55,30 @@ export interface DaemonProgram {
  * when this process is gone, however that ended, because standard input closes then.
  */
 export function nodeLauncher(program: DaemonProgram, followParent: string): Launcher {
+  const start = (args: readonly string[], timeout?: number) => {
+    const command = ['--import', followParent, program.entry, ...args];
+    const child = spawn(nodeBinary(program.environment), command, {
+      env: program.environment,
+      stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
+      windowsHide: true,
+      timeout,
+    });
+    // The pipe breaks when the process dies first.
+    child.stdin?.on('error', () => undefined);
+    child.once('spawn', () => child.stdin?.write(`${program.sealingKey() ?? ''}\n`));
+    const send = (message: MessageToDaemon): void => void child.send(message, () => undefined);
+    child.on('message', proxyAnswerer(program, send));
+    return { child, send };
+  };
   return {
     launch: (hooks) =>
       new Promise((resolve, reject) => {
-        const args = ['--import', followParent, program.entry, ...program.args];
-        const child = spawn(nodeBinary(program.environment), args, {
-          env: program.environment,
-          stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
-          windowsHide: true,
-        });
+        const { child, send } = start(program.args);
         for (const stream of [child.stdout, child.stderr]) {
           stream?.setEncoding('utf8').on('data', hooks.onOutput);
         }
-        // The pipe breaks when the process dies first.
-        child.stdin?.on('error', () => undefined);
-        const send = (message: MessageToDaemon): void => void child.send(message, () => undefined);
-        child.on('message', proxyAnswerer(program, send));
         child.once('error', reject);
         child.once('spawn', () => {
-          child.stdin?.write(`${program.sealingKey() ?? ''}\n`);
           child.once('close', hooks.onExit);
           resolve({
             pid: child.pid ?? 0,
@@ -86,20 +89,17 @@ export function nodeLauncher(program: DaemonProgram, followParent: string): Laun
       }),
     run: (args) =>
       new Promise((resolve, reject) => {
-        const options = {
-          env: program.environment,
-          timeout: runTimeoutMs,
-          maxBuffer: largestOutputBytes,
-          windowsHide: true,
-        };
-        const command = ['--import', followParent, program.entry, ...args];
-        const node = nodeBinary(program.environment);
-        const child = execFile(node, command, options, (error, output, errors) => {
+        const { child } = start(args, runTimeoutMs);
+        let output = '';
+        let errors = '';
+        child.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
+        child.stderr?.setEncoding('utf8').on('data', (text: string) => (errors += text));
+        child.once('error', reject);
+        child.once('close', (_code, signal) => {
           // A code other than 0 has its reason in what was printed.
-          if (error === null || typeof error.code === 'number') resolve({ output, errors });
-          else reject(new Error(error.message, { cause: error }));
+          if (signal === null) resolve({ output, errors });
+          else reject(new Error(`syncer ${args[0]} was ended by ${signal}`));
         });
-        child.stdin?.on('error', () => undefined).write(`${program.sealingKey() ?? ''}\n`);
       }),
   };
 }
@@ -116,6 +116,8 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
       serviceName,
     });
     child.postMessage(program.sealingKey() ?? '');
+    const send = (message: MessageToDaemon): void => child.postMessage(message);
+    child.on('message', proxyAnswerer(program, send));
     return child;
   };
   return {
@@ -124,8 +126,6 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
         const child = fork(program.args, 'ServiceCenter Syncer daemon');
         child.stdout?.setEncoding('utf8').on('data', hooks.onOutput);
         child.stderr?.setEncoding('utf8').on('data', hooks.onOutput);
-        const send = (message: MessageToDaemon): void => child.postMessage(message);
-        child.on('message', proxyAnswerer(program, send));
         const failed = (): void => reject(new Error(`${program.entry} could not be started`));
         child.once('exit', failed);
         child.once('spawn', () => {
@@ -135,7 +135,7 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
           // `child.kill()` only sends SIGTERM.
           resolve({
             pid,
-            terminate: () => send({ type: 'terminate' }),
+            terminate: () => child.postMessage({ type: 'terminate' } satisfies MessageToDaemon),
             kill: () => killNow(child.pid),
           });
         });

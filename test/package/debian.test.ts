@@ -145,6 +145,17 @@ describe('the unit', async () => {
     expect(`/run/${setting('RuntimeDirectory')}`).toBe(operatorDirectory);
   });
 
+  it('may listen on port 443, and has no other capability', () => {
+    for (const key of ['CapabilityBoundingSet', 'AmbientCapabilities']) {
+      expect(setting(key)).toBe('CAP_NET_BIND_SERVICE');
+    }
+  });
+
+  it('takes its proxy from an optional file that the daemon cannot replace', () => {
+    expect(setting('EnvironmentFile')).toBe('-/etc/default/syncer');
+    expect(setting('ReadWritePaths')).toBe('/etc/syncer');
+  });
+
   it('opens the operator directory to its group, and the data to nobody', () => {
     const keys = ['Group', 'RuntimeDirectoryMode', 'StateDirectoryMode'];
     expect(keys.map(setting)).toEqual(['syncer', '0750', '0700']);
