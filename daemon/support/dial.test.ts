@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { offerSystemProxy, type ProxyResolver } from '../../proto/system-proxy.ts';
@@ -37,7 +36,9 @@ async function wayTo(host: string, options: Partial<DialOptions> = {}): Promise<
   const attempt = new AbortController();
   const dialled = await dial(`${host}:${port}`, { signal: attempt.signal, clock, ...options });
   attempt.abort();
-  expect(await text(dialled.socket.end('hello'))).toBe('hello');
+  dialled.socket.write('hello');
+  expect(String(await once(dialled.socket, 'data'))).toBe('hello');
+  dialled.socket.destroy();
   expect(clock.pending).toBe(0);
   return dialled.proxy ?? 'direct';
 }

@@ -24,7 +24,13 @@ const replacesMs = 60_000;
 
 /** The key of all sites that cannot be heard. */
 export const outageKey = 'outage';
-const outageCodes = ['peer-silent', 'peer-connecting', 'peer-stale', 'peer-overdue'];
+const outageCodes = [
+  'peer-silent',
+  'peer-connecting',
+  'peer-stale',
+  'peer-overdue',
+  'peer-unheard',
+];
 
 /** Returns the category of a condition of proto/health.ts; `undefined`: not for a notification. */
 function categoryOf({ code, severity }: Condition): Category | undefined {
