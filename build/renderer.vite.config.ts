@@ -22,7 +22,9 @@ export default defineConfig({
     // Inlined assets would need `data:` in more places of the content security policy.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    // The page is loaded from this machine or a local network, in one piece.
+    // Only scripts are deferred (renderer/PageView.svelte): the styles are small.
+    cssCodeSplit: false,
+    // `npm run bench -- page:bundle` judges the size.
     chunkSizeWarningLimit: 2_000,
     rolldownOptions: {
       // Compiles only the components of Bits UI that are used.

@@ -4,7 +4,7 @@
 import { errorMessage } from './error-message.ts';
 import { redactValues } from './redact.ts';
 import { fileErrors } from './system-reason.ts';
-import { createTranslator } from './translate.ts';
+import { englishCatalogue, translatorOf } from './translator.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
 import { shellWord } from './typed-text.ts';
 
@@ -278,7 +278,7 @@ export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(errorTable, text);
 }
 
-const english = createTranslator('en', 'verbatim');
+const english = translatorOf('en', englishCatalogue, 'verbatim');
 
 /** An error of the table. `message` is its English text, for logs; people get `describeError`. */
 export class SyncerError extends Error {

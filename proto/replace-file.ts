@@ -19,16 +19,14 @@ export function replaceFile(file: string, content: string, ownership: Ownership 
 
 /** `replaceFile` for a thread that must not wait for the disk. A power failure soon afterwards may bring back the old content. */
 export async function replaceFileAsync(file: string, content: string): Promise<void> {
-  for (const delayMs of process.platform === 'win32' ? retryDelaysMs : []) {
+  for (let failures = 0; ; failures += 1) {
     try {
       await writeFileAtomic(file, '', optionsFor(content));
       return;
     } catch (error) {
-      if (!isSharingViolation(error)) throw error;
-      await setTimeout(delayMs);
+      await setTimeout(retryDelayMs(error, failures));
     }
   }
-  await writeFileAtomic(file, '', optionsFor(content));
 }
 
 function optionsFor(content: string): Options {
@@ -55,19 +53,21 @@ export function renameWithRetry(from: string, to: string): void {
 }
 
 function retryOnWindows(attempt: () => void): void {
-  for (const delayMs of process.platform === 'win32' ? retryDelaysMs : []) {
+  for (let failures = 0; ; failures += 1) {
     try {
       attempt();
       return;
     } catch (error) {
-      if (!isSharingViolation(error)) throw error;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryDelayMs(error, failures));
     }
   }
-  attempt();
 }
 
-/** Windows refuses to rename a file that is open, or to rename over one. */
-function isSharingViolation(error: unknown): boolean {
-  return ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error) ?? '');
+/** Returns how long to wait before the next attempt, or throws the error if there is to be none. */
+function retryDelayMs(error: unknown, earlierFailures: number): number {
+  // Windows refuses to rename a file that is open, or to rename over one.
+  const isInUse = ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error) ?? '');
+  const delayMs = retryDelaysMs[earlierFailures];
+  if (process.platform !== 'win32' || !isInUse || delayMs === undefined) throw error;
+  return delayMs;
 }

@@ -1,6 +1,6 @@
 <!-- The application: side bar, page and notes. The address selects the page (lib/router.svelte.ts). -->
 <script lang="ts">
-  import { onMount, tick, untrack, type Component } from 'svelte';
+  import { onMount, tick, untrack } from 'svelte';
   import Button from './components/Button.svelte';
   import Notice from './components/Notice.svelte';
   import Toasts from './components/Toasts.svelte';
@@ -10,58 +10,27 @@
   import { dependOn } from './lib/depend-on.ts';
   import type { Host } from './lib/host.ts';
   import { language } from './lib/language.svelte.ts';
-  import { preferences } from './lib/preferences.svelte.ts';
   import { processState } from './lib/process-state.svelte.ts';
   import { router, type Page } from './lib/router.svelte.ts';
   import { installShortcuts } from './lib/shortcuts.ts';
+  import { unsaved } from './lib/unsaved.svelte.ts';
   import { updates } from './lib/update-state.svelte.ts';
   import { stateLabel } from './lib/labels.ts';
+  import PageView from './PageView.svelte';
   import Sidebar from './shell/Sidebar.svelte';
   import TopBar from './shell/TopBar.svelte';
-  import ActivityPage from './activity/ActivityPage.svelte';
-  import SitesPage from './sites/SitesPage.svelte';
-  import DiagnosticsPage from './diagnostics/DiagnosticsPage.svelte';
-  import RemovalsPage from './removals/RemovalsPage.svelte';
-  import InstancesPage from './instances/InstancesPage.svelte';
-  import SitePage from './site/SitePage.svelte';
-  import LogsPage from './logs/LogsPage.svelte';
-  import OverviewPage from './overview/OverviewPage.svelte';
-  import ReplicasPage from './replicas/ReplicasPage.svelte';
-  import ServicesPage from './services/ServicesPage.svelte';
-  import { rulesDraft } from './rules/draft.svelte.ts';
-  import RulesPage from './rules/RulesPage.svelte';
-  import { draftsOf } from './settings/drafts.svelte.ts';
-  import SettingsPage from './settings/SettingsPage.svelte';
   import WhyBox from './why/WhyBox.svelte';
-  import WizardPage from './wizard/WizardPage.svelte';
 
   const { host }: { host: Host } = $props();
   const { t } = language;
   setHost(untrack(() => host));
 
-  const views: Readonly<Record<Page, Component>> = {
-    overview: OverviewPage,
-    services: ServicesPage,
-    instances: InstancesPage,
-    clusters: SitesPage,
-    rules: RulesPage,
-    held: RemovalsPage,
-    activity: ActivityPage,
-    diagnostics: DiagnosticsPage,
-    logs: LogsPage,
-    settings: SettingsPage,
-    site: SitePage,
-    replicas: ReplicasPage,
-    wizard: WizardPage,
-  };
-  const View = $derived(views[router.route.page]);
   /** The wizard has a frame of its own. */
   const isAlone = $derived(router.route.page === 'wizard');
   let main = $state<HTMLElement>();
 
   onMount(() => {
     const closing = new AbortController();
-    preferences.start(host);
     const stopListening = daemonState.follow(host.daemon);
     const stopClock = clock.start();
     if (host.desktop !== undefined) {
@@ -114,8 +83,7 @@
 <!-- Only in a browser: in the desktop window this would prevent closing without an explanation. -->
 <svelte:window
   onbeforeunload={(event: BeforeUnloadEvent) => {
-    const isUnsaved = rulesDraft.isEdited || draftsOf(host.daemon).all.size > 0;
-    if (host.desktop === undefined && isUnsaved) event.preventDefault();
+    if (host.desktop === undefined && (unsaved.rules || unsaved.settings)) event.preventDefault();
   }}
 />
 <a
@@ -134,7 +102,7 @@
       <!-- An error on one page must not take the others away. -->
       {#key router.route.page}
         <svelte:boundary>
-          <View />
+          <PageView page={router.route.page} />
           {#snippet failed(error, reset)}
             <Notice
               tone="bad"

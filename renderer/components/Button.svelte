@@ -24,8 +24,6 @@
      * while no daemon would hear it.
      */
     does?: ControlMethod | undefined;
-    /** Counts every click, for example for zooming. By default, double clicks count once. */
-    repeats?: boolean;
     /** Attributes and handlers of the menu or popover that the button opens. */
     trigger?: Record<string, unknown>;
   }
@@ -41,7 +39,6 @@
     label,
     pressed,
     does,
-    repeats = false,
     trigger,
   }: Props = $props();
   const classes = $derived(['button', kind, size, children === undefined && 'square']);
@@ -58,7 +55,8 @@
     <button
       type="button"
       onclick={({ detail }) => {
-        if (detail < 2 || repeats) onclick?.();
+        // A double click counts once.
+        if (detail < 2) onclick?.();
       }}
       {...trigger}
       class={classes}

@@ -1,26 +1,26 @@
-<!-- A native select element. -->
+<!-- A native select element. Without a `label`, it is a field of a form, which gives it its name and width. -->
 <script lang="ts" generics="Value extends string">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import type { HTMLSelectAttributes } from 'svelte/elements';
 
-  interface Props {
-    label: string;
+  interface Props extends Omit<HTMLSelectAttributes, 'onchange' | 'value'> {
+    label?: string;
     value: Value;
     options: readonly { readonly value: Value; readonly text: string }[];
     onchange: (value: Value) => void;
-    disabled?: boolean;
     /** Shows the label. Otherwise only screen readers read it. */
     shown?: boolean;
   }
-  const { label, value, options, onchange, disabled = false, shown = false }: Props = $props();
+  const { label, value, options, onchange, shown = false, ...attributes }: Props = $props();
 </script>
 
-<label>
-  <span class:spoken={!shown}>{label}</span>
+<svelte:element this={label === undefined ? 'span' : 'label'} class="choice">
+  {#if label !== undefined}<span class:spoken={!shown}>{label}</span>{/if}
   <select
+    {...attributes}
     {value}
-    {disabled}
-    onchange={(event) => {
-      const chosen = options.find((option) => option.value === event.currentTarget.value);
+    onchange={({ currentTarget }) => {
+      const chosen = options[currentTarget.selectedIndex];
       if (chosen !== undefined) onchange(chosen.value);
     }}
   >
@@ -29,29 +29,37 @@
     {/each}
   </select>
   <ChevronDown size={14} />
-</label>
+</svelte:element>
 
 <style>
-  label {
+  .choice {
     position: relative;
-    display: inline-flex;
+    display: flex;
     align-items: center;
-    gap: var(--space-2);
-    white-space: nowrap;
   }
   select {
-    max-width: 220px;
-    padding-inline: 11px 30px;
-    border-color: var(--line-box);
+    padding-inline-end: 30px;
     appearance: none;
-    background: var(--surface-raised);
-    box-shadow: var(--shadow-box);
-    font-weight: 500;
     text-overflow: ellipsis;
   }
-  label > :global(svg) {
+  .choice > :global(svg) {
     position: absolute;
     inset-inline-end: 10px;
     pointer-events: none;
+  }
+  span.choice select {
+    width: 100%;
+  }
+  label.choice {
+    display: inline-flex;
+    gap: var(--space-2);
+    white-space: nowrap;
+  }
+  label.choice select {
+    max-width: 220px;
+    border-color: var(--line-box);
+    background: var(--surface-raised);
+    box-shadow: var(--shadow-box);
+    font-weight: 500;
   }
 </style>

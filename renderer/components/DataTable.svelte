@@ -4,11 +4,11 @@
 -->
 <script lang="ts" generics="Row">
   import { dependOn } from '../lib/depend-on.ts';
-  import { language } from '../lib/language.svelte.ts';
-  import { toasts } from '../lib/toasts.svelte.ts';
   import { onDestroy, untrack } from 'svelte';
   import type { Snippet } from 'svelte';
+  import { copyRows } from './copy-rows.ts';
   import {
+    filledSlots,
     fittingColumns,
     neededWidths,
     textMeasure,
@@ -20,6 +20,7 @@
   import Failed from './Failed.svelte';
   import Loading from './Loading.svelte';
   import { RowPages, type Range } from './row-pages.svelte.ts';
+  import TableHead from './TableHead.svelte';
 
   const rowHeight = 33;
   /** Rows kept drawn on both sides of the view, so that quick scrolling shows no gap. */
@@ -100,7 +101,7 @@
   let foremost = $state(0);
   let slots: readonly Slot<Row>[] = [];
   const visible = $derived.by(() => {
-    slots = Array.from({ length: slotCount }, (_, slot) => slotOf(slot, slots[slot]));
+    slots = filledSlots(slots, first, slotCount, (index) => rows.at(index));
     return [...slots.slice(foremost), ...slots.slice(0, foremost)];
   });
   /** The row that the Tab key reaches: the last focused one if it is still in the document. */
@@ -141,16 +142,6 @@
     if (rows.missing().length > 0) untrack(() => void rows.fill());
   });
 
-  /** Returns the old object if nothing has changed, so that the row is not drawn again. */
-  function slotOf(slot: number, before: Slot<Row> | undefined): Slot<Row> {
-    const index = first + ((slot - (first % slotCount) + slotCount) % slotCount);
-    const found = rows.at(index);
-    const isHere = found !== undefined;
-    const row = found ?? before?.row;
-    const isSame = before?.index === index && before.isHere === isHere && before.row === row;
-    return isSame ? before : { slot, index, row, isHere };
-  }
-
   function restart(): void {
     // Setting `scrollTop` forces a layout of the whole table, so it is skipped at the top.
     if (viewport !== undefined && scrollTop !== 0) viewport.scrollTop = 0;
@@ -175,32 +166,9 @@
     if (!isRowFocused()) foremost = slotCount === 0 ? 0 : first % slotCount;
   }
 
-  /** Copies several selected rows as lines with tabs between the cells. Rows out of view cannot be selected. */
-  function copy(event: ClipboardEvent): void {
-    const selection = getSelection();
-    if (selection === null || selection.isCollapsed || grid === undefined) return;
-    const chosen = [...grid.querySelectorAll<HTMLElement>('[role=row]')]
-      .filter((row) => selection.containsNode(row, true))
-      .sort((a, b) => Number(a.ariaRowIndex) - Number(b.ariaRowIndex));
-    if (chosen.length < 2) return;
-    const lines = chosen.map((row) =>
-      [...row.children]
-        .map((cell) => (cell as HTMLElement).innerText.replaceAll(/\s+/g, ' ').trim())
-        .join('\t'),
-    );
-    event.clipboardData?.setData('text/plain', lines.join('\n'));
-    event.preventDefault();
-    const count = chosen.filter((row) => row.dataset.index !== undefined).length;
-    toasts.done(language.t('ui.table.copied', { count, total: total ?? count }));
-  }
-
   function isRowFocused(): boolean {
     const row = document.activeElement?.closest('[data-index]') ?? null;
     return row !== null && grid?.contains(row) === true;
-  }
-
-  function sortBy(column: Column<Row>): void {
-    sorting = { by: column.id, descending: sorting.by === column.id && !sorting.descending };
   }
 
   function move(event: KeyboardEvent): void {
@@ -241,7 +209,7 @@
   bind:clientWidth={width}
   onscroll={(event) => scroll(event.currentTarget)}
   onkeydown={move}
-  oncopy={copy}
+  oncopy={(event) => copyRows(event, total)}
 >
   <div
     class="grid"
@@ -252,30 +220,7 @@
     aria-rowcount={total === undefined ? -1 : total + 1}
     aria-busy={total === undefined && rows.error === undefined}
   >
-    <div class="head line" role="row" aria-rowindex="1">
-      {#each columns as column (column.id)}
-        <div
-          role="columnheader"
-          class:numeric={column.numeric}
-          aria-sort={sorting.by === column.id
-            ? sorting.descending
-              ? 'descending'
-              : 'ascending'
-            : undefined}
-        >
-          {#if column.sortable ?? true}
-            <button type="button" onclick={() => sortBy(column)}>
-              {column.title}
-              <span aria-hidden="true"
-                >{sorting.by === column.id ? (sorting.descending ? '▾' : '▴') : ''}</span
-              >
-            </button>
-          {:else}
-            {column.title}
-          {/if}
-        </div>
-      {/each}
-    </div>
+    <TableHead {columns} bind:sorting />
     {#if total !== undefined && total > 0}
       <div class="body" role="rowgroup" style:height={`${total * rowHeight}px`}>
         {#each visible as { slot, index, row, isHere } (slot)}
@@ -351,21 +296,12 @@
   .table:has(> .grid:focus-visible) {
     outline: 2px solid var(--accent);
   }
-  .line {
+  .grid :global([role='row']) {
     display: grid;
     grid-template-columns: var(--columns);
     align-items: center;
     height: var(--row);
     border-bottom: 1px solid var(--line);
-  }
-  .head {
-    position: sticky;
-    top: 0;
-    z-index: 1;
-    background: var(--surface);
-    color: var(--text-quiet);
-    font: var(--type-small);
-    font-weight: 500;
   }
   .body {
     position: relative;
@@ -396,25 +332,17 @@
   .body .line:focus-visible {
     outline-offset: -2px;
   }
-  .line > div {
+  .grid :global([role='row'] > div) {
     overflow: hidden;
     padding: 0 var(--space-2);
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  .line > div:first-child {
+  .grid :global([role='row'] > div:first-child) {
     padding-inline-start: var(--space-4);
   }
   .numeric {
     text-align: end;
-  }
-  .head button {
-    padding: 0;
-    border: 0;
-    background: none;
-    color: inherit;
-    font-weight: inherit;
-    cursor: pointer;
   }
   .empty {
     display: grid;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fittingColumns, neededWidths, type Column } from './data-table.ts';
+import { filledSlots, fittingColumns, neededWidths, type Column } from './data-table.ts';
 
 type Row = readonly [service: string, host: string];
 const column = (id: string, more: Partial<Column<Row>>) =>
@@ -20,4 +20,12 @@ it('gives the room to the column with the long texts, and does not take it back'
 it('hides a spare column before it cuts a text, and any other only below its minimum', () => {
   const counts = [403, 402, 200, 199].map((width) => fittingColumns(columns, width, needed).length);
   expect(counts).toEqual([3, 2, 2, 1]);
+});
+
+it('gives only the slot that has left the view to the next row, and keeps its old row until that is loaded', () => {
+  const rowAt = (index: number) => ['a', 'b', 'c'][index];
+  const before = filledSlots([], 0, 3, rowAt);
+  const after = filledSlots(before, 1, 3, rowAt);
+  expect(after[0]).toEqual({ slot: 0, index: 3, row: 'a', isHere: false });
+  expect(after.map((slot, at) => slot === before[at])).toEqual([false, true, true]);
 });

@@ -1,4 +1,4 @@
-// The types of DataTable.svelte, and the choice of columns that fit.
+// The types of DataTable.svelte, the choice of columns that fit, and the reuse of row elements.
 
 import type { Snippet } from 'svelte';
 
@@ -99,4 +99,22 @@ export interface Slot<Row> {
   /** The row. While its page is loading, this is the previous row, which is hidden. */
   readonly row: Row | undefined;
   readonly isHere: boolean;
+}
+
+/** Returns the slots for `count` rows from `first` on. A slot that has not changed keeps its object, and is not drawn again. */
+export function filledSlots<Row>(
+  slots: readonly Slot<Row>[],
+  first: number,
+  count: number,
+  rowAt: (index: number) => Row | undefined,
+): readonly Slot<Row>[] {
+  return Array.from({ length: count }, (_, slot) => {
+    const before = slots[slot];
+    const index = first + ((slot - (first % count) + count) % count);
+    const found = rowAt(index);
+    const isHere = found !== undefined;
+    const row = found ?? before?.row;
+    const isSame = before?.index === index && before.isHere === isHere && before.row === row;
+    return isSame ? before : { slot, index, row, isHere };
+  });
 }

@@ -1,5 +1,6 @@
 // Turns a list into a CSV or JSON file. Names come from other machines, so a spreadsheet must neither run nor convert them.
 
+import { loadPart } from '../lib/load-part.ts';
 import type { RowPage } from './data-table.ts';
 
 export type ExportFormat = 'csv' | 'json';
@@ -46,7 +47,7 @@ export async function exportFile<Row>(
 }
 
 async function csvWriter<Row>(columns: readonly ExportColumn<Row>[]) {
-  const { stringify } = await import('csv-stringify/browser/esm/sync');
+  const { stringify } = await loadPart(import('csv-stringify/browser/esm/sync'));
   const lines = (records: (readonly string[])[]): string =>
     stringify(records, { record_delimiter: 'windows', quoted_match: /[\r\n\t;]/ });
   return {

@@ -7,6 +7,7 @@
   import { getHost } from '../lib/context.ts';
   import { formatBytes } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { loadPart } from '../lib/load-part.ts';
   import { carryOut } from '../lib/order.ts';
 
   const { daemon, desktop } = getHost();
@@ -37,7 +38,9 @@
   }
 
   async function download(files: readonly BundleFile[]): Promise<{ readonly path: string }> {
-    const { bundleFileName, zipBundle } = await import('../../proto/support-bundle/zip.ts');
+    const { bundleFileName, zipBundle } = await loadPart(
+      import('../../proto/support-bundle/zip.ts'),
+    );
     const link = document.createElement('a');
     link.download = bundleFileName(Date.now());
     link.href = URL.createObjectURL(new Blob([zipBundle(files)], { type: 'application/zip' }));

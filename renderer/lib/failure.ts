@@ -4,6 +4,7 @@
 import { describeError, isErrorCode } from '../../proto/errors.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Translate } from '../../proto/translate.ts';
+import { PartNotLoaded } from './load-part.ts';
 
 export interface Failure {
   readonly text: string;
@@ -26,6 +27,9 @@ export function isOfConnection(error: unknown): boolean {
 
 /** Returns what went wrong and what to do, in the translator's language. */
 export function describeFailure(error: unknown, translate: Translate): Failure {
+  if (error instanceof PartNotLoaded) {
+    return { text: translate('ui.failure.part'), remedy: translate('ui.failure.part-remedy') };
+  }
   if (!(error instanceof RemoteError)) {
     return { text: translate('ui.failure.unexpected', { detail: String(error) }), remedy: '' };
   }

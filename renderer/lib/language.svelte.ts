@@ -1,30 +1,45 @@
-// The reader's language, switched at once: everything that is shown asks `language.t`.
+// The reader's language, switched without a reload: everything that is shown asks `language.t`.
 
 import {
-  createTranslator,
+  englishCatalogue,
   pickLocale,
+  translatorOf,
+  type Catalogue,
   type Locale,
   type MessageKey,
   type MessageParameters,
-} from '../../proto/translate.ts';
+} from '../../proto/translator.ts';
 import { isolated } from './isolated.ts';
+import { loadPart } from './load-part.ts';
+import { noteFailure } from './order.ts';
+
+const catalogues: Readonly<Record<Locale, () => Promise<{ default: Catalogue }>>> = {
+  en: () => Promise.resolve({ default: englishCatalogue }),
+  'zh-CN': () => import('../../proto/locales/zh-CN.json'),
+};
 
 class Language {
-  #locale = $state<Locale>(pickLocale(navigator.language, {}));
-  readonly #translate = $derived(createTranslator(this.#locale));
+  #locale = $state<Locale>('en');
+  #translate = $state.raw(translatorOf('en', englishCatalogue));
+  #wanted: Locale = 'en';
 
   get locale(): Locale {
     return this.#locale;
   }
 
-  set(locale: Locale): void {
-    this.#locale = locale;
-    document.documentElement.lang = locale;
-  }
-
-  /** `system` or a locale. */
-  choose(choice: 'system' | Locale): void {
-    this.set(choice === 'system' ? pickLocale(navigator.language, {}) : choice);
+  /** If the texts cannot be loaded, it says so and the language stays. */
+  async choose(choice: 'system' | Locale): Promise<void> {
+    const locale = choice === 'system' ? pickLocale(navigator.language, {}) : choice;
+    this.#wanted = locale;
+    try {
+      const catalogue = await loadPart(catalogues[locale]());
+      if (locale !== this.#wanted || locale === this.#locale) return;
+      this.#translate = translatorOf(locale, catalogue.default);
+      this.#locale = locale;
+      document.documentElement.lang = locale;
+    } catch (error) {
+      noteFailure(error, this.t);
+    }
   }
 
   t = (key: MessageKey, parameters: MessageParameters = {}): string =>

@@ -17,19 +17,19 @@ class Preferences {
   locked = $state.raw<SettingsState['locked']>({});
   #host: Host | undefined;
 
-  /** Takes what was kept, and follows the shell's settings where there is a shell. */
-  start(host: Host): void {
+  /** Takes what was kept, and follows the shell's settings where there is a shell. Resolves when the language is loaded. */
+  async start(host: Host): Promise<void> {
     this.#host = host;
     const theme = recall('theme');
     this.#showTheme(themes.find((known) => known === theme) ?? 'system');
     const kept = recall('language');
-    language.choose(kept === 'en' || kept === 'zh-CN' ? kept : 'system');
+    const chosen = language.choose(kept === 'en' || kept === 'zh-CN' ? kept : 'system');
     host.desktop?.watchSettings(
       {},
       (settings) => {
         this.#showTheme(settings.theme);
         remember('theme', settings.theme);
-        language.choose(settings.language);
+        void language.choose(settings.language);
         remember('language', settings.language);
       },
       // The shell is gone, and this page with it.
@@ -39,6 +39,7 @@ class Preferences {
       ({ locked }) => (this.locked = locked),
       () => undefined,
     );
+    await chosen;
   }
 
   setTheme(theme: Theme): void {
@@ -49,7 +50,7 @@ class Preferences {
 
   setLanguage(locale: Locale): void {
     if (this.#notifyShell({ language: locale })) return;
-    language.set(locale);
+    void language.choose(locale);
     remember('language', locale);
   }
 

@@ -45,6 +45,8 @@ class Router {
   #route = $state(parseRoute(location.hash));
 
   constructor() {
+    // After a click on a link, `popstate` comes at once. `hashchange` may come after the next key.
+    addEventListener('popstate', () => this.#follow());
     addEventListener('hashchange', () => this.#follow());
   }
 

@@ -2,6 +2,7 @@
 
 import type { RulesState } from '../../proto/gen/syncer/control/v1/rules.ts';
 import { editedRules, readRules, type RuleEdit } from '../../proto/rules/rules-text.ts';
+import { unsaved } from '../lib/unsaved.svelte.ts';
 
 class RulesDraft {
   /** The rules in force, as they were last read. */
@@ -34,6 +35,7 @@ class RulesDraft {
   write(text: string): void {
     const { base } = this;
     this.#edited = base === undefined || text === base.rules ? undefined : { text, base };
+    unsaved.rules = this.#edited !== undefined;
   }
 
   edit(...edits: readonly RuleEdit[]): void {
@@ -42,6 +44,7 @@ class RulesDraft {
 
   discard(): void {
     this.#edited = undefined;
+    unsaved.rules = false;
   }
 
   /** Keeps the text, and compares it with the rules that are in force now. */

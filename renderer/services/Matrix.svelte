@@ -90,6 +90,8 @@
 
   function activate(position: Position, anchor: HTMLElement): void {
     wanted = position;
+    // The event of the scrolling that has brought this cell into view may still come, and must not close its popover.
+    if (viewport !== undefined) ({ scrollTop: top, scrollLeft: left } = viewport);
     const site = siteAt(position.column);
     const row = position.row < 0 ? undefined : rowAt(position.row);
     if (position.row < 0 && site !== '') router.go('site', { name: site });
@@ -159,6 +161,7 @@
   bind:clientWidth={width}
   bind:clientHeight={height}
   onscroll={({ currentTarget }) => {
+    if (currentTarget.scrollTop === top && currentTarget.scrollLeft === left) return;
     ({ scrollTop: top, scrollLeft: left } = currentTarget);
     if (opened !== undefined) close();
   }}

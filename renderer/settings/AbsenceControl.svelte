@@ -1,5 +1,6 @@
 <!-- What happens to the copies of a silent site, and after how long they are removed. -->
 <script lang="ts">
+  import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';
   import {
     hasDuration,
@@ -9,7 +10,6 @@
     type Absence,
     type Unit,
   } from './absence.ts';
-  import Select from './Select.svelte';
   import { unitLabel } from './value-words.ts';
 
   interface Props {
@@ -38,7 +38,7 @@
   }
 </script>
 
-<Select {...attributes} value={absence.kind} {options} onchange={choose} />
+<Choice {...attributes} value={absence.kind} {options} onchange={choose} />
 {#if hasDuration(absence.kind)}
   <div class="row">
     <label class="row second">
@@ -52,7 +52,7 @@
         oninput={(event) => change({ amount: event.currentTarget.value.replace(/[^\d.]/g, '') })}
       />
     </label>
-    <Select
+    <Choice
       aria-label={t('ui.settings.time-unit')}
       value={unit}
       disabled={attributes.disabled}

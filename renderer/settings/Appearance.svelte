@@ -1,10 +1,10 @@
 <!-- Language and theme, as in the side bar. They take effect at once. -->
 <script lang="ts">
-  import { locales, type Locale } from '../../proto/translate.ts';
+  import { locales, type Locale } from '../../proto/translator.ts';
   import Card from '../components/Card.svelte';
+  import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { preferences, themes, type Theme } from '../lib/preferences.svelte.ts';
-  import Select from './Select.svelte';
   import SettingRow from './SettingRow.svelte';
 
   const { t } = language;
@@ -14,7 +14,7 @@
 <Card title={t('ui.section.appearance')}>
   <SettingRow label={t('ui.settings.language')} help={lockedBy(preferences.locked.language)}>
     {#snippet children(attributes)}
-      <Select
+      <Choice
         {...attributes}
         value={language.locale}
         disabled={'language' in preferences.locked}
@@ -25,7 +25,7 @@
   </SettingRow>
   <SettingRow label={t('ui.settings.theme')} help={lockedBy(preferences.locked.theme)}>
     {#snippet children(attributes)}
-      <Select
+      <Choice
         {...attributes}
         value={preferences.theme}
         disabled={'theme' in preferences.locked}

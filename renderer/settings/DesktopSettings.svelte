@@ -5,6 +5,7 @@
   import { RemoteError } from '../../proto/ipc/verbs.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
+  import Choice from '../components/Choice.svelte';
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
   import Switch from '../components/Switch.svelte';
@@ -14,7 +15,6 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { updates } from '../lib/update-state.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
-  import Select from './Select.svelte';
   import SettingRow from './SettingRow.svelte';
   import UpdateNotice from './UpdateNotice.svelte';
 
@@ -112,7 +112,7 @@
     {/each}
     <SettingRow label={t('ui.desktop.onClose')} help={lockedBy(locked.onClose)}>
       {#snippet children(attributes)}
-        <Select
+        <Choice
           {...attributes}
           value={settings.onClose}
           disabled={'onClose' in locked}

@@ -26,13 +26,14 @@
     daemonState.connection.state !== 'connected' || whole === 'starting',
   );
 
+  const verdict = $derived(judgeChange(before, healthNow()));
+
   const said = $derived.by((): { tone: Tone; text: string } => {
     const state = stateLabel(whole);
     const worse = (reason: string) =>
       ({ tone: 'bad', text: t('ui.watch.worse', { reason }) }) as const;
     if (whole === 'failed') return worse(state);
     if (isRestarting && left > 0) return { tone: 'busy', text: t('ui.watch.restarting') };
-    const verdict = judgeChange(before, healthNow());
     if (left <= watchedSeconds - settledSeconds) {
       if (verdict.kind === 'sites-lost') {
         return worse(
@@ -54,7 +55,7 @@
 
   // Once the change has passed, the watch ends, so that later trouble is not blamed on it.
   $effect(() => {
-    if (left > 0 || judgeChange(before, healthNow()).kind !== 'no-worse') return;
+    if (left > 0 || verdict.kind !== 'no-worse') return;
     untrack(() => {
       toasts.done(said.text);
       changeWatch.end();

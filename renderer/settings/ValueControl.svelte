@@ -1,13 +1,13 @@
 <!-- The control that suits a key: a switch, a choice, a number with its unit, a file, a list, YAML or a text. -->
 <script lang="ts">
   import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
+  import Choice from '../components/Choice.svelte';
   import FileField from '../components/FileField.svelte';
   import Switch from '../components/Switch.svelte';
   import { language } from '../lib/language.svelte.ts';
   import AbsenceControl from './AbsenceControl.svelte';
   import { hiddenJson, kindOf, toText } from './keys.ts';
   import { labelOf } from './layout.ts';
-  import Select from './Select.svelte';
   import { choiceLabel, unitLabel } from './value-words.ts';
 
   interface Props {
@@ -61,7 +61,7 @@
   <AbsenceControl {...attributes} {options} {text} {onwrite} />
 {:else if options.length > 0}
   {@const isOther = field.open && !field.choices.includes(text)}
-  <Select
+  <Choice
     {...attributes}
     value={isOther ? '' : text}
     options={field.open ? [...options, { value: '', text: t('ui.settings.other') }] : options}

@@ -6,6 +6,7 @@ import type {
   RuleLoss,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { unsaved } from '../lib/unsaved.svelte.ts';
 import { fromText, kindOf, toText, type Meaning } from './keys.ts';
 
 export interface Change {
@@ -93,6 +94,7 @@ class Drafts {
   }
 
   #check(): void {
+    unsaved.settings = this.all.size > 0;
     clearTimeout(this.#timer);
     const asked = ++this.#asked;
     if (this.changes.length === 0) {

@@ -18,8 +18,14 @@ const layout = {
   },
   pool: {
     names: ['clusterName', 'node'],
-    network: ['gossip.bind', 'gossip.advertise', 'rpc.bind', 'gossip.profile'],
-    joining: ['gossip.join', 'gossip.rejoinAfterLeave', 'peers.static', 'peers.through'],
+    network: ['gossip.bind', 'gossip.advertise', 'rpc.bind', 'rpc.advertise', 'gossip.profile'],
+    joining: [
+      'gossip.join',
+      'gossip.rejoinAfterLeave',
+      'peers.static',
+      'peers.through',
+      'peers.relay',
+    ],
   },
   sync: {
     rules: under('rules', 'export', 'import'),

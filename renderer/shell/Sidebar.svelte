@@ -7,7 +7,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, pages, router, type MainPage } from '../lib/router.svelte.ts';
   import { keyOf } from '../lib/shortcuts.ts';
-  import { rulesDraft } from '../rules/draft.svelte.ts';
+  import { unsaved } from '../lib/unsaved.svelte.ts';
   import { breadcrumb } from './breadcrumb.svelte.ts';
   import { firstMaintenancePage, pageIcons } from './navigation.ts';
   import SidebarFooter from './SidebarFooter.svelte';
@@ -28,7 +28,7 @@
       : { text: formatCount(value, language.locale), tone };
   const tags = $derived<Partial<Record<MainPage, Tag | undefined>>>({
     services: count(figures?.servicesDown, 'bad'),
-    rules: rulesDraft.isEdited ? { text: t('ui.rules.draft'), tone: 'busy' } : undefined,
+    rules: unsaved.rules ? { text: t('ui.rules.draft'), tone: 'busy' } : undefined,
     held: count(figures?.held, 'held'),
   });
 </script>

@@ -1,7 +1,7 @@
 <!-- What the search offers for a text: questions about services and addresses, and places to go. -->
 <script lang="ts">
   import { Command } from 'bits-ui';
-  import { tick } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import type { Subject } from '../../proto/gen/syncer/control/v1/control.ts';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
@@ -22,9 +22,13 @@
   const { t } = language;
   const isDesktop = getHost().desktop !== undefined;
 
-  // Read once: the results must not move while somebody chooses.
-  const { identity, peers } = daemonState.state ?? {};
-  const sites = [identity, ...(peers?.peers ?? [])].flatMap((site) => site?.cluster ?? []);
+  // Read once, as soon as there is a state: the results must not move while somebody chooses.
+  const hasState = $derived(daemonState.state !== undefined);
+  const sites = $derived.by(() => {
+    if (!hasState) return [];
+    const { identity, peers } = untrack(() => daemonState.state) ?? {};
+    return [identity, ...(peers?.peers ?? [])].flatMap((site) => site?.cluster ?? []);
+  });
   const groups = $derived(findPlaces(text, { sites, isDesktop }, t));
   const meant = $derived(
     groups.flatMap(({ places }) => places).find((place) => text === '' || isMeant(place, text)),

@@ -1,22 +1,37 @@
-// Ctrl-C in `syncer demo`. test/interop/windows has the same for Windows.
+// `syncer demo` without a built page, and Ctrl-C in it. test/interop/windows has Ctrl-C for Windows.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { cleanEnvironment } from '../support/clean-environment.ts';
 import { poll } from '../support/poll.ts';
 import { syncerProgram } from '../support/syncer-program.ts';
 
+/** Copies the program to where it finds no page, as in a fresh checkout. Returns its entry. */
+async function copyWithoutPage(folder: string): Promise<string> {
+  const copy = path.join(folder, 'checkout', 'dist', 'daemon');
+  await cp(path.dirname(syncerProgram), copy, {
+    recursive: true,
+    filter: (file) => !file.endsWith('.map'),
+  });
+  await symlink(
+    fileURLToPath(new URL('../../node_modules', import.meta.url)),
+    path.join(folder, 'node_modules'),
+  );
+  return path.join(copy, path.basename(syncerProgram));
+}
+
 it(
-  'ends and removes its folders, although npm forwards a second signal for one Ctrl-C',
+  'runs without a built page, and ends and removes its folders, although npm forwards a second signal for one Ctrl-C',
   { tags: 'posix' },
   async ({ onTestFinished }) => {
     const temporary = await mkdtemp(path.join(tmpdir(), 'demo-'));
-    const demo = spawn(process.execPath, [syncerProgram, 'demo'], {
+    const demo = spawn(process.execPath, [await copyWithoutPage(temporary), 'demo'], {
       env: { ...cleanEnvironment(), TMPDIR: temporary },
     });
     const closed = once(demo, 'close');

@@ -75,7 +75,9 @@ it('stays open when it is opened right after it has led to another page', async 
       new Promise((resolve) => addEventListener('close', resolve, { capture: true })),
     ]);
     const press = (key: KeyboardEventInit): unknown =>
-      document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { ...key, bubbles: true }));
+      document.activeElement!.dispatchEvent(
+        new KeyboardEvent('keydown', { ...key, bubbles: true }),
+      );
     press({ key: 'Enter' });
     for (let step = 0; step < 100; step++) await Promise.resolve();
     press({ key: 'k', ctrlKey: true });
@@ -85,10 +87,32 @@ it('stays open when it is opened right after it has led to another page', async 
   await page.getByRole('option', { name: 'guangzhou', selected: true }).waitFor();
 });
 
+it('finds a site although the search was opened before the state had come', async ({ open }) => {
+  const { page, visit } = await open('loaded');
+  const typed = Promise.withResolvers<undefined>();
+  await page.route('**/api/watchState', (route) => typed.promise.then(() => route.fallback()));
+  await visit('logs');
+  await page.keyboard.press('Control+k');
+  await page.keyboard.type('guangz');
+  typed.resolve(undefined);
+  await page.getByRole('option', { name: 'guangzhou', selected: true }).waitFor();
+});
+
+it('gives a key to the new page, however soon after the click on its link', async ({ open }) => {
+  const { page } = await open('calm', 'overview');
+  await page.evaluate(`(async () => {
+    document.querySelector('nav a[href="#/instances"]').click();
+    for (let step = 0; step < 100; step++) await Promise.resolve();
+    document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key: '/', bubbles: true }));
+  })()`);
+  await page.locator('[data-filter]:focus').waitFor();
+});
+
 it('answers by keyboard on every page, with suggestions while typing', async ({ open }) => {
   const { page, complaints } = await open('loaded', 'logs');
   await page.keyboard.press('Control+k');
-  await page.keyboard.type('paym');
+  // At once, so that no suggestions for fewer letters are replaced after the arrow key.
+  await page.keyboard.insertText('paym');
   const box = page.getByRole('dialog');
   await box.getByRole('option', { name: /^payments / }).waitFor();
   await page.keyboard.press('ArrowDown');
@@ -123,11 +147,10 @@ it('keeps page, filter and selected row when reloaded', async ({ open }) => {
   await page.keyboard.type('orders');
   await eventually(() => page.url()).toContain('text=orders');
   await page.locator('[role=row][data-index="1"]').click();
-  await page.locator('aside').waitFor();
-  const before = await page.locator('aside h2').innerText();
+  const address = page.locator('aside code').first();
+  const before = await address.innerText();
   await page.reload();
-  await page.locator('aside').waitFor();
-  await eventually(() => page.locator('aside h2').innerText()).toBe(before);
+  await eventually(() => address.innerText()).toBe(before);
   expect(await page.locator('[data-filter]').inputValue()).toBe('orders');
   await page.keyboard.press('Escape');
   await eventually(() => page.locator('aside').count()).toBe(0);

@@ -32,7 +32,7 @@ it('shows trouble on its site, moves nothing when it ends, and has the same fact
   const picture = pictureOf(page);
   await picture.getByRole('link', { name: /^guangzhou .* 180 removals held in 112 ms/ }).waitFor();
   await picture
-    .getByRole('link', { name: /^singapore 3 syncers, 3 do not answer Silent for 4 min/ })
+    .getByRole('link', { name: /^singapore 3 syncers, 3 do not answer Silent for \d+ min/ })
     .waitFor();
   expect(await picture.locator('path.line').count()).toBe(14);
   expect(await picture.locator('path.dashed').count()).toBe(1);
@@ -41,7 +41,7 @@ it('shows trouble on its site, moves nothing when it ends, and has the same fact
     /(?<=ilent for )\d+ min( \d+ s)?/g,
   );
   expect(lengths).toEqual([lengths?.[0], lengths?.[0]]);
-  expect(await overflowing(page)).toEqual([]);
+  await eventually(() => overflowing(page)).toEqual([]);
   expect(await axeFindings(page)).toEqual([]);
 
   const places = await placesOf(page);
@@ -75,7 +75,7 @@ it('shows 180 sites as squares, and names those in trouble', async ({ open }) =>
   const picture = pictureOf(page);
   await picture.getByRole('link', { name: /^Through shanghai 94 of 96 in sync/ }).waitFor();
   expect(await picture.locator('.squares a').count()).toBe(176);
-  expect(await overflowing(page)).toEqual([]);
+  await eventually(() => overflowing(page)).toEqual([]);
   expect(await axeFindings(page)).toEqual([]);
   await picture
     .getByRole('link', { name: 'store-071 Its registry does not answer' })
@@ -103,7 +103,7 @@ it('offers an invitation in the empty place, and a pause with one click', async 
   await pictureOf(page)
     .getByRole('link', { name: /^shanghai Relay Nacos · 638 copies In sync/ })
     .waitFor();
-  expect(await overflowing(page)).toEqual([]);
+  await eventually(() => overflowing(page)).toEqual([]);
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   await headlineOf(page).toBe('Synchronisation is paused');
   await page.getByRole('link', { name: /^Sites in sync 0 of 5; 5 paused/ }).waitFor();

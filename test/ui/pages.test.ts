@@ -8,12 +8,16 @@ import { addresses as commonAddresses, waitForContent } from './flows/pages.ts';
 import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
-const minutesAgo = new Date(Date.now() - 300_000).toISOString().slice(0, 'yyyy-mm-ddThh:mm'.length);
+const minutesAgo = new Date(Date.now() - 300_000).toISOString();
 const addresses = [
   ...commonAddresses,
   `activity?service=orders&until=${minutesAgo}`,
   'settings?section=desktop',
 ];
+
+/** Runs in the page. */
+const scrollsSideways = (selector: string): string =>
+  `[...document.querySelectorAll('${selector}')].some((one) => one.scrollWidth > one.clientWidth)`;
 
 /** Runs in the page: the names in the rows whose end is beyond the edge of its cell. */
 const lettersOutOfSight = `[...document.querySelectorAll(':is([role=gridcell], [role=rowheader]):has(.start)')]
@@ -35,14 +39,16 @@ for (const scenario of ['empty', 'calm', 'loaded', 'error', 'crowded'] as const)
       // A phone, half a screen, and a whole one: nothing is beyond the edge.
       for (const width of ['loaded', 'crowded'].includes(scenario) ? [390, 700, 1_000] : [1_000]) {
         await page.setViewportSize({ width, height: 700 });
-        const tooWide = await page.evaluate(
-          "[document.documentElement, document.querySelector('main')].some((one) => one.scrollWidth > one.clientWidth)",
-        );
-        expect(tooWide, `${address} is wider than a window of ${width}`).toBe(false);
+        // Tables and pictures follow the new width a frame later.
+        await eventually(
+          () => page.evaluate(scrollsSideways('html, main')),
+          `${address} is wider than a window of ${width}`,
+        ).toBe(false);
       }
-      const beside =
-        "[...document.querySelectorAll('.scroll-x')].some((one) => one.scrollWidth > one.clientWidth)";
-      expect(await page.evaluate(beside), `a table of ${address} scrolls sideways`).toBe(false);
+      await eventually(
+        () => page.evaluate(scrollsSideways('.scroll-x')),
+        `a table of ${address} scrolls sideways`,
+      ).toBe(false);
     }
     expect(complaints).toEqual([]);
   });
@@ -54,7 +60,7 @@ it('shows the end of long names, which is where they differ', async ({ open }) =
   for (const address of ['services?text=reconciliation', 'instances?text=浦东']) {
     await visit(address);
     await page.locator('[role=row][data-index="8"] .start').first().waitFor();
-    expect(await page.evaluate(lettersOutOfSight), address).toEqual([]);
+    await eventually(() => page.evaluate(lettersOutOfSight), address).toEqual([]);
   }
   // Read aloud and on hover, it is whole.
   const origin = page.getByRole('gridcell', { name: '华东大区生产环境上海浦东数据中心-01' });
@@ -95,6 +101,22 @@ it('names the copies of an earlier time by their addresses', async ({ open }) =>
   const { page } = await open('loaded', `activity?service=orders&until=${minutesAgo}`);
   const copy = page.getByRole('table').getByRole('link').first();
   await eventually(() => copy.innerText()).toMatch(/^rest:\/\/[\d.]+:\d+$/);
+});
+
+it('says that a page or a language cannot be loaded, and shows both after a reload', async ({
+  open,
+}) => {
+  const { page, visit } = await open('calm');
+  await page.route('**/assets/{RulesPage,zh-CN}-*.js', (route) => route.abort());
+  await visit('overview');
+  const text = 'A part of this page could not be loaded.';
+  await page.getByRole('button', { name: '中文' }).click();
+  await page.getByRole('status').getByText(text).first().waitFor();
+  await page.getByRole('navigation').getByRole('link', { name: 'Rules' }).click();
+  await page.locator('main').getByText(text).waitFor();
+  await page.unrouteAll();
+  await page.getByRole('button', { name: 'Reload' }).click();
+  await page.locator('html[lang=zh-CN] main h1').waitFor();
 });
 
 it('says that its session has ended, and continues with a new one', async ({ open }) => {

@@ -34,6 +34,8 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   const offered = page.getByRole('region', { name: 'Offered from here' });
   const plan = page.getByRole('region', { name: 'Plan' });
   await offered.getByRole('button', { name: 'Add a rule' }).press('Enter');
+  // The menu takes the focus a moment after it has opened.
+  await page.getByRole('menuitem').and(page.locator(':focus')).waitFor();
   await page.getByRole('menuitem', { name: 'Offer a service to some sites only' }).press('Enter');
   await choose(page, 'service', 'search');
   await choose(page, 'site', 'shangai');

@@ -91,6 +91,24 @@ it('is used with the keyboard alone, under fixed names, among 5,000 services and
   expect(complaints).toEqual([]);
 });
 
+it('keeps the popover of a cell that is opened right after the key that scrolls to it', async ({
+  open,
+}) => {
+  const { page } = await open('crowded', 'services');
+  await rowAt(page, 0).getByRole('rowheader').getByText(/./).first().waitFor();
+  await rowAt(page, 0).getByRole('rowheader').focus();
+  // Both keys within one task, so that the second comes before the event `scroll`.
+  await page.evaluate(`(async () => {
+    const scrolled = new Promise((resolve) => addEventListener('scroll', resolve, { capture: true }));
+    for (const key of ['End', 'Enter']) {
+      document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
+      for (let step = 0; step < 100; step++) await Promise.resolve();
+    }
+    await scrolled;
+  })()`);
+  await page.getByRole('dialog').waitFor();
+});
+
 it('offers to share what a rule keeps from a site, and to stop what is shared', async ({
   open,
 }) => {

@@ -39,7 +39,9 @@ it('says whom a code joins, and joins with the syncer that has the new answers',
   } as const;
   const { page, visit } = await open('calm', 'wizard', { process });
   const { asked, keys } = await recordStart(page, 3);
-  await page.getByLabel('Name of this site').fill('上海。');
+  const name = page.getByLabel('Name of this site');
+  await eventually(() => name.inputValue()).toBe('beijing');
+  await name.fill('上海。');
   await button(page, 'Continue').click();
   await page.getByRole('radio', { name: 'Join with a code' }).check();
   const field = page.getByLabel('Invitation code');

@@ -52,6 +52,8 @@ it('finds settings, offers a control that suits each, and reviews them in words'
   const { page, visit, complaints } = await open('calm', 'settings?section=security');
   await page.getByRole('region', { name: 'In force now' }).getByText('Mutual TLS').waitFor();
   await page.getByRole('button', { name: /^Choose … ?CA of the pool/ }).click();
+  const authority = page.getByRole('textbox', { name: 'CA of the pool' });
+  await eventually(() => authority.inputValue()).toBe('/etc/syncer/chosen.pem');
   await page.getByRole('switch', { name: 'Require a closed pool' }).check();
 
   await page.getByRole('searchbox', { name: 'Search settings' }).fill('copies');

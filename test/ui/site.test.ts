@@ -58,8 +58,11 @@ it('shows the history of a site in strips, charts and words', async ({ open }) =
     .waitFor({ state: 'attached' });
 
   const delay = page.getByRole('region', { name: 'Delay', exact: true });
-  await delay.getByRole('img').hover();
-  await eventually(() => delay.locator('.tooltip').innerText()).toMatch(/To beijing\s+\d+ ms/);
+  // The chart is drawn anew for its width, and may move when another card has loaded.
+  await eventually(async () => {
+    await delay.getByRole('img').hover();
+    return (await delay.locator('.tooltip').allInnerTexts()).join();
+  }).toMatch(/To beijing\s+\d+ ms/);
   await delay.getByRole('button', { name: 'Delay as a table' }).press('Enter');
   await delay
     .getByRole('row', { name: /– \d+ ms Paused$/ })

@@ -11,7 +11,15 @@ import { buildPage, type BuiltPage } from './build-page.ts';
 import { giveDesktop } from './desktop-bridge.ts';
 
 /** Waits as long as a busy machine may need; what comes at once is seen at once. */
-export const eventually = <T>(read: () => T | Promise<T>) => expect.poll(read, { timeout: 20_000 });
+export const eventually = <T>(read: () => T | Promise<T>, message?: string) =>
+  expect.poll(read, { timeout: 20_000, ...(message === undefined ? {} : { message }) });
+
+/** Returns a time zone in which it is about noon: after midnight, a time of the day before would get its date. */
+function zoneAtNoon(): string {
+  // The sign in these names is that of POSIX: west is positive.
+  const hoursWest = new Date().getUTCHours() - 12;
+  return `Etc/GMT${hoursWest < 0 ? '' : '+'}${hoursWest}`;
+}
 
 export interface Opened {
   readonly page: Page;
@@ -29,7 +37,7 @@ interface Wish extends Partial<FakeDesktopOptions> {
   readonly standing?: 'open' | 'closed';
 }
 
-/** Opens the page for one test, at `address` if there is one. */
+/** Opens the page for one test, and with an `address`, waits until that shows the daemon's state. */
 export type Open = (scenario: Scenario, address?: string, wish?: Wish) => Promise<Opened>;
 
 /** Returns `it` for tests that open the page. Each test file calls this once. */
@@ -65,10 +73,13 @@ export function itWithPage(): TestAPI<{ open: Open }> {
             viewport: { width: 1_000, height: 700 },
             reducedMotion: 'reduce',
             locale: 'en-GB',
+            timezoneId: zoneAtNoon(),
           }),
         );
         await giveDesktop(context);
         const page = await context.newPage();
+        // A handler that is still answering a request would throw when the page closes.
+        opened.defer(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
         const complaints: string[] = [];
         page.on('pageerror', (error) => complaints.push(error.message));
         page.on('console', (message) => {
@@ -84,6 +95,10 @@ export function itWithPage(): TestAPI<{ open: Open }> {
           await page.locator('main h1').waitFor();
         };
         if (address !== undefined) await visit(address);
+        // The heading is there before the daemon's state, which enables buttons and reorders columns.
+        if (address?.startsWith('wizard') === false) {
+          await page.locator('header > .measured').waitFor({ state: 'attached' });
+        }
         return { page, url: host.url, complaints, visit, cut: () => host.cut() };
       });
     },

@@ -1,0 +1,82 @@
+// Translates messages: ICU texts in `locales/`, with keys typed by the English catalogue. Only English is imported
+// here, so that the page can load another language when it is chosen. translate.ts has all languages.
+
+import { IntlMessageFormat } from 'intl-messageformat';
+import en from './locales/en.json' with { type: 'json' };
+import { plainParameters } from './system-reason.ts';
+
+/** Dotted paths to the texts of a nested catalogue. */
+type Paths<Tree> = {
+  [Name in keyof Tree & string]: Tree[Name] extends string ? Name : `${Name}.${Paths<Tree[Name]>}`;
+}[keyof Tree & string];
+
+/** Every message there is (`errors.config.unknown-key.text`). */
+export type MessageKey = Paths<typeof en>;
+
+export type MessageParameters = Readonly<Record<string, string | number | boolean>>;
+
+/** Returns the text of a message with its placeholders filled. Never throws. */
+export type Translate = (key: MessageKey, parameters?: MessageParameters) => string;
+
+export const locales = ['en', 'zh-CN'] as const;
+export type Locale = (typeof locales)[number];
+
+export interface Catalogue {
+  readonly [name: string]: string | Catalogue;
+}
+
+export const englishCatalogue: Catalogue = en;
+
+/**
+ * Returns the translator for a language. Missing messages are in English. Errors of the system among the parameters are
+ * translated as well, except `verbatim`, for logs.
+ */
+export function translatorOf(locale: Locale, catalogue: Catalogue, errors?: 'verbatim'): Translate {
+  const formats = new Map<string, IntlMessageFormat>();
+  const translate: Translate = (key, parameters = {}) => {
+    const pattern = lookUp(catalogue, key) ?? lookUp(en, key);
+    if (pattern === undefined) return `%${key}%`;
+    try {
+      let format = formats.get(key);
+      if (format === undefined) {
+        format = new IntlMessageFormat(pattern, locale, undefined, { ignoreTag: true });
+        formats.set(key, format);
+      }
+      const plain = errors === 'verbatim' ? parameters : plainParameters(parameters, translate);
+      return String(format.format<string>({ ...plain }));
+    } catch {
+      // A parameter is missing. The raw text with its braces is still better than a stack trace.
+      return pattern;
+    }
+  };
+  return translate;
+}
+
+/**
+ * Picks the language: the flag, then SYNCER_LANG, LC_ALL, LC_MESSAGES, LANG, as POSIX orders them, and
+ * last the system's settings. Any Chinese gets `zh-CN`, everything else `en`.
+ */
+export function pickLocale(
+  flag: string | undefined,
+  environment: Readonly<Record<string, string | undefined>>,
+  systemLocale?: () => string | undefined,
+): Locale {
+  const named = [
+    flag,
+    environment.SYNCER_LANG,
+    environment.LC_ALL,
+    environment.LC_MESSAGES,
+    environment.LANG,
+  ].find((text) => text !== undefined && text !== '');
+  const request = named ?? systemLocale?.();
+  return request !== undefined && /^zh\b|^zh_/i.test(request) ? 'zh-CN' : 'en';
+}
+
+function lookUp(catalogue: Catalogue, key: string): string | undefined {
+  let node: string | Catalogue | undefined = catalogue;
+  for (const name of key.split('.')) {
+    if (typeof node !== 'object' || !Object.hasOwn(node, name)) return undefined;
+    node = node[name];
+  }
+  return typeof node === 'string' ? node : undefined;
+}
