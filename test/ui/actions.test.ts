@@ -69,20 +69,20 @@ it('stays open when it is opened right after it has led to another page', async 
   await page.keyboard.type('diagn');
   await page.getByRole('option', { name: 'Diagnostics', selected: true }).waitFor();
   // Both keys within one task, so that the second comes before the events `close` and `hashchange`.
-  await page.evaluate(async () => {
+  await page.evaluate(`(async () => {
     const late = Promise.all([
       new Promise((resolve) => addEventListener('hashchange', resolve)),
       new Promise((resolve) => addEventListener('close', resolve, { capture: true })),
     ]);
-    const press = (key: KeyboardEventInit): unknown =>
-      document.activeElement!.dispatchEvent(
+    const press = (key) =>
+      document.activeElement.dispatchEvent(
         new KeyboardEvent('keydown', { ...key, bubbles: true }),
       );
     press({ key: 'Enter' });
     for (let step = 0; step < 100; step++) await Promise.resolve();
     press({ key: 'k', ctrlKey: true });
     await late;
-  });
+  })()`);
   await page.keyboard.type('guangz');
   await page.getByRole('option', { name: 'guangzhou', selected: true }).waitFor();
 });
