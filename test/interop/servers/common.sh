@@ -55,7 +55,8 @@ launch() {
 serve() {
   until "$@" >/dev/null 2>&1; do
     kill -0 "${pids[0]}" 2>/dev/null || exit 1
-    sleep 0.1
+    # Each check starts a process, which takes processor time from the servers that are starting.
+    sleep 0.3
   done
   echo READY
   wait "${pids[0]}"

@@ -12,15 +12,31 @@ build() {
   mvn -q -B -DskipTests package
   mv target/eureka-peer.jar out
 }
-jar=${EUREKA_JAR:-$(cached "eureka/eureka-$(digest eureka).jar" build)}
+# The conformance suite starts a dozen servers. Unpacked, and with an archive of its loaded classes, a server starts in
+# half the time. An archive only fits one Java and one path, so a server runs once at the final path to make it.
+unpack() {
+  java -Djarmode=tools -jar "$packed" extract --destination out --application-filename eureka.jar
+}
+archive_classes() {
+  java "${options[@]}" -XX:ArchiveClassesAtExit=out -Xlog:cds=off -Dspring.context.exit=onRefresh -jar "$jar" \
+    "${properties[@]}" --server.port=0 --eureka.client.serviceUrl.defaultZone=http://127.0.0.1:0/eureka/
+}
+options=(-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+properties=(--server.address=127.0.0.1 --eureka.instance.hostname=127.0.0.1 --eureka.client.registerWithEureka=false
+  --eureka.client.fetchRegistry=false --logging.level.root=WARN --spring.main.banner-mode=off)
+jar=${EUREKA_JAR:-}
+if [ -z "$jar" ]; then
+  name=eureka/eureka-$(digest eureka)
+  packed=$(cached "$name.jar" build)
+  jar=$(cached "$name" unpack)/eureka.jar
+  archive=$(cached "$name-$(java -fullversion 2>&1 | cksum | cut -d' ' -f1).jsa" archive_classes)
+  options+=(-XX:SharedArchiveFile="$archive")
+fi
 if [ "${1:-}" = --install ]; then echo "$jar" && exit; fi
 
 port=${1:?usage: eureka.sh PORT [--property=value …]}
 # Unless it finds itself in defaultZone, a server replicates to localhost:8761.
 self=http://127.0.0.1:$port/eureka/
-launch java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$jar" \
-  --server.address=127.0.0.1 --server.port="$port" --eureka.instance.hostname=127.0.0.1 \
-  --eureka.client.registerWithEureka=false --eureka.client.fetchRegistry=false \
-  --eureka.client.serviceUrl.defaultZone="$self${EUREKA_PEERS:+,$EUREKA_PEERS}" \
-  --logging.level.root=WARN --spring.main.banner-mode=off "${@:2}"
+launch java "${options[@]}" -jar "$jar" "${properties[@]}" --server.port="$port" \
+  --eureka.client.serviceUrl.defaultZone="$self${EUREKA_PEERS:+,$EUREKA_PEERS}" "${@:2}"
 serve answers '"applications"' -H 'Accept: application/json' "${self}apps"
