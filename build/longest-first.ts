@@ -3,7 +3,7 @@
 
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** What takes half a minute or more, longest first. */
+/** What takes half a minute or more, longest first in each project. */
 const long = [
   'interop/cluster/chaos',
   'interop/serf/loss',
@@ -11,8 +11,30 @@ const long = [
   'interop/kinds/kinds',
   'interop/install/checkout',
   'interop/eureka/contract',
+  'interop/nacos/contract',
+  'interop/kubernetes/contract',
+  'interop/zookeeper/contract',
+  'interop/consul/contract',
+  'interop/servicecenter/contract',
+  'interop/serf/membership',
+  'interop/install/npm-package',
+  'interop/nacos/e2e',
+  'interop/eureka/e2e',
+  'interop/kinds/names',
+  'desktop/packaged',
+  'desktop/first-run',
+  'desktop/system-service',
+  'desktop/ways-out',
+  'desktop/updates',
+  'desktop/notifications',
+  'desktop/secrets',
   'ui/pages',
+  'ui/real-daemon',
   'ui/actions',
+  'ui/site',
+  'ui/rules',
+  'ui/set-up',
+  'ui/overview',
   'e2e/faults',
   'network/laptop',
   'cluster/walk-through',
@@ -31,15 +53,23 @@ const long = [
   'e2e/lost-registry',
   'fail-closed/daemons',
   'e2e/clone',
+  'drivers/nacos/cluster',
+  'drivers/servicecenter/source',
+  'gossip/worker/worker-pool',
+  'cli/run-cli',
+  'gossip/simulation/simulation',
 ];
 
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const place = ({ moduleId }: TestSpecification): number => {
-      const at = long.findIndex((name) => moduleId.endsWith(`/test/${name}.test.ts`));
+      const at = long.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
       return at === -1 ? long.length : at;
     };
-    const sorted = await super.sort(files);
-    return sorted.toSorted((one, other) => place(one) - place(other));
+    // Projects stay together, because a worker loses its loaded modules when it changes to another project.
+    const projects = Map.groupBy(await super.sort(files), ({ project }) => project);
+    return [...projects.values()].flatMap((ofProject) =>
+      ofProject.toSorted((one, other) => place(one) - place(other)),
+    );
   }
 }

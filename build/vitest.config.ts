@@ -75,6 +75,8 @@ export default defineConfig({
           globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
           include: ['test/ui/**/*.test.ts'],
           testTimeout: limitMs(240_000),
+          // These hardly wait. With more workers, the longest file would end long after the others.
+          maxWorkers: 4,
           // Not beside the others: some add network interfaces, and Chromium then aborts its requests.
           sequence: { groupOrder: 1 },
         },
