@@ -1,9 +1,15 @@
-// The client of the npm package etcd3 with two things that it has no options for: certificates that are renewed while
-// it runs, and a new token whenever etcd refuses the old one.
+// The client of the npm package etcd3 with three things that it has no options for: certificates that are renewed while
+// it runs, a new token whenever etcd refuses the old one, and a connection that is replaced only if it is broken.
 
 import { createRequire } from 'node:module';
 import type * as Grpc from '@grpc/grpc-js';
-import { Etcd3, EtcdInvalidAuthTokenError, type IOptions } from 'etcd3';
+import {
+  Etcd3,
+  EtcdInvalidAuthTokenError,
+  GRPCDeadlineExceededError,
+  GRPCUnavailableError,
+  type IOptions,
+} from 'etcd3';
 import { certificateProblem, renewed, type TlsTexts } from '../renewed-certificates.ts';
 
 /**
@@ -26,11 +32,15 @@ const connectionErrorPattern =
 
 interface PoolInternals {
   readonly authenticator: object & { invalidateMetadata(): void };
-  readonly hosts: readonly object[];
+  readonly hosts: readonly { resetAllServices(): void }[];
 }
 
 export class EtcdConnection extends Etcd3 {
   readonly #tls: TlsTexts | undefined;
+  /** Each closes the channels to one host. The next call opens new ones. */
+  readonly #resets: readonly (() => void)[];
+  /** Set from a missed deadline until the next answer or connection. */
+  #silence: symbol | undefined;
 
   /** With `tls`, connections use TLS. Each new one uses the present content of the files. */
   constructor(options: IOptions, tls: TlsTexts | undefined) {
@@ -42,8 +52,45 @@ export class EtcdConnection extends Etcd3 {
       Object.defineProperty(authenticator, 'credentials', { get });
       for (const host of hosts) Object.defineProperty(host, 'channelCredentials', { get });
     }
+    // etcd3 resets after almost any error, even a stream that we cancel ourselves, as each renewal of a lease does.
+    this.#resets = this.#internals.hosts.map((host) => {
+      const reset = host.resetAllServices.bind(host);
+      host.resetAllServices = () => undefined;
+      return reset;
+    });
     const exec = this.pool.exec.bind(this.pool) as (...call: unknown[]) => Promise<never>;
-    this.pool.exec = (...call: unknown[]) => this.#withFreshToken(() => exec(...call));
+    this.pool.exec = (...call: unknown[]) =>
+      this.#withFreshToken(() => this.#watched(exec(...call)));
+  }
+
+  override close(): void {
+    this.#disconnect();
+    super.close();
+  }
+
+  #disconnect(): void {
+    this.#silence = undefined;
+    for (const reset of this.#resets) reset();
+  }
+
+  /** Disconnects if etcd cannot be reached, or has answered nothing for two deadlines in a row. */
+  async #watched<Answer>(call: Promise<Answer>): Promise<Answer> {
+    const silence = this.#silence;
+    try {
+      const answer = await call;
+      this.#silence = undefined;
+      return answer;
+    } catch (error) {
+      if (error instanceof GRPCDeadlineExceededError) {
+        if (silence === undefined) this.#silence ??= Symbol();
+        else if (silence === this.#silence) this.#disconnect();
+      }
+      // etcd itself answers with this code while its members elect a leader.
+      if (error instanceof GRPCUnavailableError && !error.message.includes('etcdserver:')) {
+        this.#disconnect();
+      }
+      throw error;
+    }
   }
 
   get #internals(): PoolInternals {
