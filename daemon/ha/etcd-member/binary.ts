@@ -17,18 +17,22 @@ export interface EtcdProgram {
 
 /** The default of `cluster.etcdBinary`. */
 const anyEtcd = 'etcd';
+const noProgram = 'there is no such program';
 const programEnding = process.platform === 'win32' ? '.exe' : '';
 
 /** Returns the error if there is no etcd, without starting one. */
 export function missingEtcd(binary: string): SyncerError | undefined {
-  const folders = /[/\\]/.test(binary) ? [''] : (process.env.PATH ?? '').split(path.delimiter);
-  const ends = ['', programEnding];
-  const candidates = folders.flatMap((folder) =>
-    ends.map((end) => path.join(folder, binary + end)),
-  );
-  if (candidates.some(isProgram)) return undefined;
-  if (binary === anyEtcd && packagedEtcd() !== undefined) return undefined;
-  return missing(binary, 'there is no such program');
+  return programsOf(binary).length === 0 ? missing(binary, noProgram) : undefined;
+}
+
+/** Returns the files that `binary` may mean, the preferred one first. The system's own search differs without a PATH. */
+function programsOf(binary: string): readonly string[] {
+  const folders = /[/\\]/.test(binary) ? [''] : (process.env.PATH?.split(path.delimiter) ?? []);
+  const named = folders
+    .flatMap((folder) => [programEnding, ''].map((end) => path.resolve(folder, binary + end)))
+    .find(isProgram);
+  const packaged = binary === anyEtcd ? packagedEtcd() : undefined;
+  return [named, packaged].filter((file) => file !== undefined);
 }
 
 function isProgram(file: string): boolean {
@@ -46,10 +50,11 @@ function missing(binary: string, reason: string, cause?: unknown): SyncerError {
 
 /** Finds a supported etcd. Rejects with `etcd.missing` or `etcd.unsupported`. */
 export async function findEtcd(binary: string): Promise<EtcdProgram> {
+  const [preferred, packaged] = programsOf(binary);
+  if (preferred === undefined) throw missing(binary, noProgram);
   try {
-    return await inspect(binary);
+    return await inspect(preferred);
   } catch (error) {
-    const packaged = binary === anyEtcd ? packagedEtcd() : undefined;
     if (packaged === undefined) throw error;
     return inspect(packaged);
   }

@@ -82,7 +82,6 @@ export async function whileListening<Result>(
 export function createProbe(parts: GuideParts): () => Promise<SwitchFacts> {
   const { config } = parts;
   let running: Promise<SwitchFacts> | undefined;
-  let etcdVersion: string | undefined;
 
   const gather = async (): Promise<SwitchFacts> => {
     const own = {
@@ -96,10 +95,11 @@ export function createProbe(parts: GuideParts): () => Promise<SwitchFacts> {
     if (config.cluster.etcd.length > 0) return { ...own, etcd: undefined, machines: await ask(0) };
 
     const { port, etcdBinary } = config.cluster;
+    let etcdVersion: string | undefined;
     let programError: string | undefined;
     let portError: string | undefined;
     try {
-      etcdVersion ??= (await findEtcd(etcdBinary)).version;
+      etcdVersion = (await findEtcd(etcdBinary)).version;
     } catch (error) {
       programError = errorMessage(error);
     }
