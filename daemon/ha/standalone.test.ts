@@ -65,6 +65,28 @@ describe('the record of a single syncer', () => {
     expect(told.at(-1)).toBeUndefined();
   });
 
+  it('is written for a syncer that failed before etcd ran, but not again once it was forgotten', async () => {
+    const clock = new VirtualClock();
+    const memory = new MemoryEtcd(clock);
+    const etcd = memory.client();
+    const watch = watchStandalone(
+      {
+        etcd,
+        clock,
+        logger: silentLogger,
+        pool: () => [alone('failed')],
+        changed: () => undefined,
+      },
+      new AbortController().signal,
+    );
+    expect(watch.node).toBe('one');
+    await clock.advanceAsync(1_500);
+    expect(memory.value(standaloneKey)).toBe('{"node":"one"}');
+    void forgetStandalone(etcd, 'one');
+    await clock.advanceAsync(5_000);
+    expect([watch.node, memory.value(standaloneKey)]).toEqual([undefined, undefined]);
+  });
+
   it('can be deleted by hand, but only under the right name', async () => {
     const clock = new VirtualClock();
     const memory = new MemoryEtcd(clock);

@@ -65,15 +65,21 @@ export function watchStandalone(
   const { etcd, pool, changed, clock, logger } = options;
   let recorded: string | undefined;
   let isUpdating = false;
+  let hasCompared = false;
 
+  /** A syncer that was cut off before etcd first answered has no record yet. Later, a missing record was forgotten. */
+  const syncers = (): readonly PoolSyncer[] =>
+    pool().map((one) =>
+      !hasCompared && one.isSingle && one.status === 'failed' ? { ...one, status: 'alive' } : one,
+    );
   const shown = (): string | undefined =>
-    pool().find(({ status, isSingle }) => status === 'alive' && isSingle)?.name ?? recorded;
+    syncers().find(({ status, isSingle }) => status === 'alive' && isSingle)?.name ?? recorded;
 
   const update = async (): Promise<void> => {
     const { entry } = await etcd.get(standaloneKey);
     const before = recorded;
     recorded = readRecord(entry?.value);
-    const decision = decideStandaloneRecord(recorded, pool());
+    const decision = decideStandaloneRecord(recorded, syncers());
     // Guarded by what was read, because another replica may have written meanwhile.
     const guard =
       entry === undefined
@@ -92,6 +98,7 @@ export function watchStandalone(
         recorded = undefined;
       }
     }
+    hasCompared = true;
     if (before !== recorded) changed();
   };
 
