@@ -37,6 +37,8 @@ export interface ReplicaEngine extends SyncEngine {
   withheldRules(): readonly Rule[];
   /** What the review of held removals is made from. */
   readonly heldSources: HeldSources;
+  /** The first step of `stop`: plans nothing more, and drops the writes that are not done after `drainMs`. */
+  stopWriting(drainMs: number): Promise<void>;
   /** With `restarts`, the syncer starts again by itself, which is no incident. */
   stop(drainMs: number, restarts?: boolean): Promise<void>;
 }
@@ -94,7 +96,7 @@ function createLifecycle(
   parts: EngineParts,
   coordinator: EngineCoordinator,
   hooks: CommandHooks,
-): Pick<ReplicaEngine, 'start' | 'stop'> {
+): Pick<ReplicaEngine, 'start' | 'stopWriting' | 'stop'> {
   const { state, store, driver, log, decisions, objectives, canary, events } = parts;
   const markers = new ContinuityMarkers(driver, store);
   const subscriptions: (() => void)[] = [];
@@ -114,7 +116,18 @@ function createLifecycle(
     saveMarkers();
   };
 
+  let writesEnded: Promise<void> | undefined;
+  const endWrites = async (drainMs: number): Promise<void> => {
+    parts.reconciler.stop();
+    parts.absenceWatch.stop();
+    await parts.queue.drain(drainMs);
+    await canary.stop();
+  };
+  const stopWriting = (drainMs: number): Promise<void> => (writesEnded ??= endWrites(drainMs));
+
   return {
+    stopWriting,
+
     async start() {
       const saved = await store.loadState();
       await decisions.load(saved);
@@ -138,10 +151,7 @@ function createLifecycle(
     async stop(drainMs, restarts) {
       for (const unsubscribe of subscriptions) unsubscribe();
       parts.role.stop();
-      parts.reconciler.stop();
-      parts.absenceWatch.stop();
-      await parts.queue.drain(drainMs);
-      await canary.stop();
+      await stopWriting(drainMs);
       for (const part of [parts.leases, parts.readBack, parts.verifier, parts.prober]) part.stop();
       saveMarkers();
       await driver.stop();

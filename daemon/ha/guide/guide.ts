@@ -23,7 +23,7 @@ import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
 import { restartSoon, type GuideParts } from './parts.ts';
 import { callMachine, createProbe, machinesOf } from './probe.ts';
-import { ruleSettingsOf, siteSettingsOf } from './site-settings.ts';
+import { ruleSettingsOf, siteSettingsOf, withRulesInForce } from './site-settings.ts';
 
 export interface ReplicaGuide {
   setup(): Promise<ReplicaSetup>;
@@ -37,18 +37,25 @@ export interface ReplicaGuide {
 }
 
 const english = createTranslator('en');
+/** Short, because the next leader makes the remaining writes. */
+const drainMs = 500;
 
-/** Answers the other machines from now on, and completes or undoes a switch that is under way. */
+/**
+ * Answers the other machines from now on, and completes or undoes a switch that is under way. Call `stop` before this
+ * syncer leaves the pool.
+ */
 export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): Promise<void> } {
   const { config, configAccess, closedPool, poolAdmin, modeSwitch, gossip, logger } = parts;
   const isSingle = config.mode === 'single';
   const probe = createProbe(parts);
+  const settings = () => withRulesInForce(configAccess.view().values, parts.rules?.values);
   let isSwitching = false;
+  let stopped: Promise<void> | undefined;
 
   if (closedPool !== undefined)
     closedPool.siteService = {
       settings: () => ({
-        settings: siteSettingsOf(configAccess.view().values, config),
+        settings: siteSettingsOf(settings(), config),
         registryIdentity: parts.registry,
       }),
       needsEtcd: config.cluster.etcd.length === 0,
@@ -112,7 +119,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   /** The machines get what has changed since their invitation, because one of them leads before this one has joined. */
   const handOver = async (machine: NewMachine): Promise<void> => {
     if (closedPool === undefined) return;
-    const rules = ruleSettingsOf(configAccess.view().values);
+    const rules = ruleSettingsOf(settings());
     const heldJson = JSON.stringify(await parts.coordinator.store.loadHeld());
     await callMachine(closedPool, machine, 'handOver', { rules, heldJson }).catch(
       (cause: unknown) => {
@@ -135,6 +142,18 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
     }
   };
 
+  /** A waiting machine leads as soon as this syncer has left the pool, at the switch as at any other stop. */
+  const stop = async (): Promise<void> => {
+    watch?.cancel();
+    const machines = isSingle ? machinesOf(parts) : [];
+    if (machines.length === 0) return;
+    const waiting = machines.filter(({ state }) => state === 'arrived');
+    for (const outcome of await Promise.allSettled(waiting.map(handOver))) {
+      if (outcome.status === 'rejected') logger.warn({}, errorMessage(outcome.reason));
+    }
+    await parts.engine.stopWriting(drainMs);
+  };
+
   return {
     setup,
 
@@ -145,7 +164,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
         throw new SyncerError('pool.others-are-open', { sites: poolAdmin.view().waiting.join() });
       }
       // Files that cannot be read are reported here, and not at the new machine.
-      siteSettingsOf(configAccess.view().values, config);
+      siteSettingsOf(settings(), config);
       withdraw('open');
       const first = await poolAdmin.invite(request, 'replica');
       const { expiresMs, addresses, restarts } = first;
@@ -207,14 +226,6 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       return { dismissed: named(true), unreached: named(false), restarts: false };
     },
 
-    async stop() {
-      watch?.cancel();
-      if (!isSingle || isSwitching) return;
-      // A waiting machine leads during any restart of this syncer, so it needs the present rules and decisions then, too.
-      const waiting = machinesOf(parts).filter(({ state }) => state === 'arrived');
-      for (const outcome of await Promise.allSettled(waiting.map(handOver))) {
-        if (outcome.status === 'rejected') logger.warn({}, errorMessage(outcome.reason));
-      }
-    },
+    stop: () => (stopped ??= stop()),
   };
 }

@@ -1,5 +1,6 @@
 // What the guided way needs of the running daemon.
 
+import type { ActiveRules } from '../../config/live/active-rules.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
@@ -16,6 +17,8 @@ import type { ModeSwitch } from './switch.ts';
 export interface GuideParts {
   readonly config: Config;
   readonly configAccess: ConfigAccess;
+  /** The rules in force. Missing if they cannot change. */
+  readonly rules?: Pick<ActiveRules, 'values'> | undefined;
   readonly version: string;
   /** The identity by which the pool knows the registry of this site. */
   readonly registry: string;
@@ -26,7 +29,7 @@ export interface GuideParts {
   /** The syncers of this site in any state, including this one. */
   readonly syncers: () => readonly PoolMember[];
   readonly replication: Pick<Replication, 'links'>;
-  readonly engine: Pick<ReplicaEngine, 'status' | 'viewed'>;
+  readonly engine: Pick<ReplicaEngine, 'status' | 'viewed' | 'stopWriting'>;
   readonly coordinator: Pick<Coordinator, 'store' | 'inherit' | 'preferredHost'>;
   /** `undefined` unless this syncer takes part in an election. */
   readonly cluster: ClusterOperations | undefined;

@@ -4,12 +4,14 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { loadConfig } from '../../config/load.ts';
+import { defaultRuleValues } from '../../config/rule-values.ts';
 import {
   adoptSettings,
   identityEdits,
   ruleEdits,
   ruleSettingsOf,
   siteSettingsOf,
+  withRulesInForce,
 } from './site-settings.ts';
 import { applyEdits } from './switch.ts';
 
@@ -108,4 +110,12 @@ it('hands over only the rules that differ, also those that were deleted', () => 
   expect(ruleEdits(ruleSettingsOf(first.values()), second.values())).toEqual([
     { key: 'rules.export', value: [] },
   ]);
+});
+
+it('sends the rules in force, not those in the file that wait for a person', () => {
+  const first = machine({ rules: { import: [{ match: {}, action: 'exclude' }] } });
+  const values = withRulesInForce(first.values(), defaultRuleValues);
+  for (const sent of [ruleSettingsOf(values), siteSettingsOf(values, first.config())]) {
+    expect(sent).toContainEqual({ key: 'rules.import', valueJson: '[]' });
+  }
 });

@@ -5,7 +5,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Setting } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
-import { isOfRules } from '../../config/rule-values.ts';
+import {
+  differingKeys,
+  isOfRules,
+  ruleValuesOf,
+  type RuleValues,
+} from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import { isLoopback } from '../../support/address.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
@@ -26,6 +31,15 @@ const essentialKeys: readonly string[] = ['mode', 'clusterName', 'registry.kind'
 export const siteFilesFolder = 'site-files';
 
 const isSiteKey = (key: string): boolean => siteKey.test(key);
+
+/** Replaces changed rules that still wait for a person: another machine would take them as confirmed. */
+export function withRulesInForce(values: Values, inForce: RuleValues | undefined): Values {
+  if (inForce === undefined) return values;
+  const changed = differingKeys(ruleValuesOf(values), inForce);
+  return values.map((one) =>
+    changed.includes(one.key) ? { ...one, value: inForce[one.key], source: 'site' } : one,
+  );
+}
 
 /** Returns the site's settings that differ from the defaults, with their secrets. Throws `tls.file-unreadable`. */
 export function siteSettingsOf(values: Values, config: Config): Setting[] {

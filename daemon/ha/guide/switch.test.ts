@@ -55,6 +55,24 @@ it.each([
   expect(later.failure && [later.failure.reason, later.failure.detail]).toEqual(failure);
 });
 
+it('does not work alone while it is cut off from both others, which elect a leader', async () => {
+  const { file, clock, start } = machine();
+  await start().begin();
+  let view = viewOf(['alive', 'failed', 'failed']);
+  const ends: boolean[] = [];
+  start().watch(
+    () => view,
+    (hasSucceeded) => ends.push(hasSucceeded),
+  );
+  await clock.advanceAsync(600_000);
+  view = viewOf(['alive', 'alive', 'alive']);
+  await clock.advanceAsync(30_000);
+  expect([file.mode, ends]).toEqual(['cluster', []]);
+  view = viewOf(['alive', 'alive', 'alive'], 'node2');
+  await clock.advanceAsync(500);
+  expect([file.mode, ends]).toEqual(['cluster', [true]]);
+});
+
 it('never turns an established replica into a single syncer', async () => {
   const { file, start } = machine();
   file.mode = 'cluster';

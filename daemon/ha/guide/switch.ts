@@ -92,7 +92,7 @@ export class ModeSwitch {
   /** Follows the first start in cluster mode, and calls `ended` once the switch has succeeded or was undone. */
   watch(view: () => ClusterView | undefined, ended: (hasSucceeded: boolean) => void): Timer {
     const { clock, logger } = this.#options;
-    const startedMs = clock.monotonicMs();
+    let startedMs = clock.monotonicMs();
     let completeMs = startedMs;
     const timer = every(clock, pollIntervalMs, () => {
       const nowMs = clock.monotonicMs();
@@ -104,7 +104,10 @@ export class ModeSwitch {
         ended(true);
         return;
       }
-      if (replicas.filter(({ status }) => status === 'alive').length >= 3) completeMs = nowMs;
+      const alive = replicas.filter(({ status }) => status === 'alive').length;
+      // Cut off from both others, one of which probably leads: working alone would make two writers.
+      if (alive === 1) startedMs = completeMs = nowMs;
+      if (alive >= 3) completeMs = nowMs;
       const isLost = nowMs - completeMs >= machinesTimeoutMs;
       if (!isLost && nowMs - startedMs < joinTimeoutMs) return;
       timer.cancel();
