@@ -74,3 +74,39 @@ it('does not call a leader silent if etcd does not answer', async () => {
   const refused = await suspect({ two: 'dead', three: 'dead' }, false, true);
   expect(refused.verdicts).toEqual({ two: 'unconfirmed', three: 'unconfirmed' });
 });
+
+it('leaves silent leaders to their lease after two in quick succession, until a calm minute', async () => {
+  const clock = new VirtualClock();
+  let epoch = 0;
+  let liveness: Liveness = 'silent';
+  const ask = createConfirmation({
+    etcd: { ...new MemoryEtcd(clock).client(), unheardMs: () => Promise.resolve(2_000) },
+    node: 'two',
+    clock,
+    probe: () => Promise.resolve(liveness),
+    isSilent: () => false,
+    leader: () => ({ node: 'one', epoch, lease: String(epoch) }),
+    revisionBefore: () => 1,
+    replicas: () => ['one', 'two'],
+  });
+  const verdictOn = (term: number, afterMs: number): Promise<Verdict> => {
+    clock.advance(afterMs);
+    epoch = term;
+    return ask('one');
+  };
+  // Other terms, or much time, lie between these.
+  expect(await verdictOn(1, 0)).toBe('silent');
+  expect(await verdictOn(4, 5_000)).toBe('silent');
+  expect(await verdictOn(5, 60_000)).toBe('silent');
+  // This replica has led in between. A verdict is repeated if the eviction fails.
+  expect(await verdictOn(7, 5_000)).toBe('silent');
+  expect(await verdictOn(7, 500)).toBe('silent');
+
+  expect(await verdictOn(8, 5_000)).toBe('answers');
+  expect(await verdictOn(8, 50_000)).toBe('answers');
+  expect(await verdictOn(8, 50_000)).toBe('answers');
+  liveness = 'dead';
+  expect(await verdictOn(8, 0)).toBe('silent');
+  liveness = 'silent';
+  expect(await verdictOn(8, 60_000)).toBe('silent');
+});

@@ -6,6 +6,7 @@ import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
 import { retryHedged } from '../etcd-member/retry.ts';
+import { Overload } from './overload.ts';
 import type { Liveness } from './tcp-probe.ts';
 
 /** `unconfirmed`: neither the leader nor etcd answers, so nothing confirms that the leader is lost. */
@@ -13,6 +14,7 @@ export type Verdict = Liveness | 'unconfirmed';
 
 interface Leader {
   readonly node: string;
+  readonly epoch: number;
   readonly lease: string;
 }
 
@@ -49,6 +51,7 @@ export function createConfirmation(
   options: ConfirmationOptions,
 ): (leader: string) => Promise<Verdict> {
   const { etcd, probe, isSilent, node, clock } = options;
+  const overload = new Overload(clock);
 
   /** Returns whether another replica was refused just now, too. Without another replica, nothing can confirm it. */
   const isConfirmed = async ({ node: leader, lease }: Leader): Promise<boolean> => {
@@ -93,11 +96,12 @@ export function createConfirmation(
   return async (name) => {
     const leader = options.leader();
     if (leader?.node !== name) return 'answers';
-    if (!isSilent(name)) {
-      const liveness = await probe(name);
-      if (liveness === 'answers') return liveness;
-      if (liveness === 'dead' && (await isConfirmed(leader).catch(() => false))) return liveness;
+    const liveness = isSilent(name) ? 'silent' : await probe(name);
+    if (liveness === 'answers') return liveness;
+    if (liveness === 'dead') {
+      return (await isConfirmed(leader).catch(() => false)) ? liveness : checkLease(leader);
     }
-    return checkLease(leader);
+    const verdict = await checkLease(leader);
+    return verdict === 'answers' || overload.excuses(leader.epoch) ? 'answers' : verdict;
   };
 }
