@@ -13,7 +13,7 @@ export const layers = [
   ),
   'api/auth',
   ...['ha/migrate', 'ha', 'ha/election', 'ha/failure-detector', 'ha/etcd-member', 'ha/keys.ts'],
-  ...['mesh', 'mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
+  ...['mesh', 'mesh/links', 'mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
   ...['config/live', 'config'],
   ...['sync', 'sync/views', 'sync/apply', 'sync/measure', 'sync/removal', 'sync/plan'],
   ...['sync/history', 'sync/export', 'sync/peers', 'sync/local', 'sync/rules', 'sync/types.ts'],
@@ -30,6 +30,7 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   // A registry of its own, which must not share a fault with the product that it tests.
   lab: [],
   'monitor/explain': ['sync/', 'registry', 'store', 'model'],
+  'mesh/links': ['mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
   'mesh/trust': ['mesh/replication', 'mesh/gossip'],
   'mesh/membership': ['mesh/gossip', 'model'],
   'mesh/replication': ['model'],

@@ -8,7 +8,9 @@ import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
 import type { GuideParts } from '../ha/guide/parts.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
+import type { BlockingPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
+import { Links } from '../mesh/links/links.ts';
 import { Claim } from '../mesh/membership/claim.ts';
 import { createMembership } from '../mesh/membership/membership.ts';
 import { writeTags, type SyncerTags } from '../mesh/membership/tags.ts';
@@ -95,6 +97,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const { config, clock, loggerOf } = context;
   const { site, coordinator, claim, engine } = parts;
   const { security } = site;
+  const { advertise } = config.rpc;
   const tags: SyncerTags = {
     ...coordinator.tags,
     cluster: site.cluster,
@@ -105,8 +108,10 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     api: replicationApi,
     version: context.version,
     runId: randomBytes(6).toString('hex'),
+    hasLinks: security.pool !== undefined,
+    ...(advertise && { rpcAddress: hostPort(advertise.host, advertise.port) }),
   };
-  const pool = createGossipPool(
+  const gossiping = createGossipPool(
     {
       node: site.node,
       bind: security.listen(config.gossip.bind),
@@ -120,10 +125,13 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     },
     { clock, logger: loggerOf('gossip') },
   );
-  pool.answer(lookupQuery, (query) =>
-    claim.mayExport() ? answerLookup(engine, query) : undefined,
-  );
-  const gossip = await pool.start();
+  const answer = (query: IncomingQuery): Uint8Array | undefined =>
+    claim.mayExport() ? answerLookup(engine, query) : undefined;
+  gossiping.answer(lookupQuery, answer);
+  const gossip = await gossiping.start();
+  const links = startLinks(context, parts, gossiping);
+  links?.pool.answer(lookupQuery, answer);
+  const pool = links?.pool ?? gossiping;
   parts.gossipListens(ownGossipAddress(config.gossip, gossip));
   // A duplicate does not announce its departure: it may have the node name of the original, and has to find the pool
   // again when it restarts after a verdict.
@@ -135,7 +143,30 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     loggerOf('membership').error({}, event.detail);
     context.requestExit('evicted');
   });
-  return { ...parts, tags, pool, gossip };
+  return { ...parts, tags, pool, gossip, links };
+}
+
+/** In a closed pool, links reach the members that gossip cannot. */
+function startLinks(
+  { config, clock, random, loggerOf }: StartContext,
+  { site, replication, rpc }: WithReplication,
+  gossip: BlockingPool,
+): Links | undefined {
+  const closedPool = site.security.pool;
+  if (closedPool === undefined) return undefined;
+  const links = new Links({
+    closedPool,
+    gossip,
+    rpc,
+    mayRelay: config.peers.relay,
+    through: config.peers.through,
+    onRoute: (name) => replication.hurry(name),
+    clock,
+    random,
+    logger: loggerOf('links'),
+  });
+  replication.usePaths(links.paths);
+  return links;
 }
 
 export function startMembership(context: StartContext, parts: WithGossip) {
@@ -200,6 +231,7 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
     config,
     place: site.security,
     gossip: pool,
+    links: parts.links,
     rpcPort: parts.rpc.port,
     tokens: site.auth.tokens,
     closeSite,

@@ -15,7 +15,9 @@ import type {
 import type { Config } from '../config/schema.ts';
 import type { GossipPool, PoolMember } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
-import { readTags } from './membership/tags.ts';
+import type { Links } from './links/links.ts';
+import { directPaths } from './replication/paths.ts';
+import { readTags, rpcAddressOf } from './membership/tags.ts';
 import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type ExchangePeer, type Exchange } from './trust/exchange.ts';
@@ -51,6 +53,8 @@ export interface PoolAdminOptions {
   readonly config: Config;
   readonly place: PoolSetup;
   readonly gossip: GossipPool;
+  /** Only in a closed pool. */
+  readonly links?: Pick<Links, 'paths' | 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;
   /** Closes a site, which removes its copies, or reopens it. */
@@ -92,7 +96,9 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   const neighboursOf = ({ address, port, tags }: PoolMember): readonly Neighbour[] => {
     const told = readTags({ tags });
     if (told === undefined) return [];
-    const rpc = hostPort(address, told.rpcPort);
+    // The replicas of a site may share one advertised address.
+    const isOurs = told.cluster === self.site;
+    const rpc = isOurs ? hostPort(address, told.rpcPort) : rpcAddressOf({ address }, told);
     return [{ site: told.cluster, gossip: hostPort(address, port), rpc }];
   };
   const neighbours = (): readonly Neighbour[] => others().flatMap(neighboursOf);
@@ -102,6 +108,16 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       .members()
       .filter(({ name }) => name === gossip.node)
       .flatMap(neighboursOf);
+  /** The private addresses of sites that dial out are not stored: a start would wait for them. */
+  const storeNeighbours = (): void => {
+    const edges = others().filter((member) => {
+      const tags = readTags(member);
+      return tags?.dialsOut === true && tags.cluster !== self.site;
+    });
+    const dialled = others().filter((member) => !edges.includes(member));
+    const edgeSites = edges.flatMap(neighboursOf).map(({ site }) => site);
+    pool?.see(dialled.flatMap(neighboursOf), own()[0], edgeSites);
+  };
   /** Names of members without a certificate, also of those that are away. */
   const waitingNames = (): string[] => {
     const present = new Set(neighbours().map(({ site }) => site));
@@ -112,9 +128,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
   const acquaintances = (): readonly ExchangePeer[] => {
     const seen = [...neighbours(), ...(pool?.neighbours ?? [])];
-    const byAddress = new Map(seen.map(({ site, rpc }) => [rpc, { site, address: rpc }]));
-    for (const { rpc } of own()) byAddress.delete(rpc);
-    return [...byAddress.values()];
+    // Sites behind different routers may have the same address.
+    const peers = new Map(seen.map(({ site, rpc }) => [`${site} ${rpc}`, { site, address: rpc }]));
+    for (const { site, rpc } of own()) peers.delete(`${site} ${rpc}`);
+    return [...peers.values()];
   };
   /** Founded just now: the daemon is about to restart with it. */
   let begun: ClosedPool | undefined;
@@ -122,17 +139,13 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   const check = async (): Promise<void> => {
     if (pool === undefined || exchange === undefined) return;
-    pool.see(neighbours(), own()[0]);
+    storeNeighbours();
     for (const { name, status, tags } of others()) {
       const isExpelled = pool.roster.expelledSites.includes(readTags({ tags })?.cluster ?? '');
       if (status === 'failed' && isExpelled)
         void gossip.forceLeave(name, true).catch(() => undefined);
     }
-    const isAlone = !others().some(({ status }) => status === 'alive');
-    if (isAlone && pool.neighbours.length > 0 && pool.expulsion === undefined) {
-      // This works even after a month, when the key has changed: the exchange has brought the new one.
-      await gossip.join(pool.neighbours.map((one) => one.gossip)).catch(() => undefined);
-    }
+    await parts.links?.rejoin();
     // One member closes the pool; the others need not.
     if (pool.roster.isClosed || waitingNames().length > 0 || !pool.isFirst) return;
     const { told, present: asked } = await exchange.broadcast();
@@ -150,6 +163,8 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   const codeAddresses = async (given: readonly string[]): Promise<readonly string[]> => {
     if (given.length > 0) return given.map((text) => withPort(text, parts.rpcPort));
+    const { advertise } = config.rpc;
+    if (advertise !== undefined) return [hostPort(advertise.host, advertise.port)];
     const { host } = config.gossip.advertise ?? config.rpc.bind;
     const hosts = isWildcard(host) ? await ownAddresses(config.gossip.join) : [host];
     return hosts.slice(0, addressesInCode).map((one) => hostPort(one, parts.rpcPort));
@@ -182,7 +197,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   });
 
   if (pool !== undefined && ring !== undefined) {
-    exchange = startExchange(pool, acquaintances, parts);
+    exchange = startExchange(pool, acquaintances, {
+      ...parts,
+      paths: parts.links?.paths ?? directPaths,
+    });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
@@ -280,7 +298,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     stop() {
       timer?.cancel();
       // Gossip forgets its members when it leaves, and one that has just joined is not stored yet.
-      pool?.see(neighbours(), own()[0]);
+      storeNeighbours();
       for (const stop of stops) stop();
     },
   };

@@ -18,6 +18,7 @@ import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createConfigAccess } from '../../daemon/config/live/access.ts';
+import { directPaths } from '../../daemon/mesh/replication/paths.ts';
 import { choosePoolSetup, type PoolSetup } from '../../daemon/mesh/security-mode.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';
@@ -88,8 +89,9 @@ export class Machine {
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
     const server = new Server();
     this.#run = { place, tokens, server };
+    const servers = { direct: server, tunnelled: new Server() };
     this.#port ||= await freePort();
-    await place.certificates?.gate?.listen(server, { host: '127.0.0.1', port: this.#port });
+    await place.certificates?.gate?.listen(servers, { host: '127.0.0.1', port: this.#port });
     if (isLocated) place.pool?.see([], this.address);
     return this;
   }
@@ -119,6 +121,7 @@ export class Machine {
   async exchangeWith(other: Machine): Promise<void> {
     const peers = () => [{ site: other.site, address: other.address.rpc }];
     const exchange = startExchange(this.pool, peers, {
+      paths: directPaths,
       clock: this.clock,
       random: seededRandom(1),
       logger,

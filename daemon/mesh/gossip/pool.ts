@@ -57,6 +57,8 @@ export interface PoolSettings {
   /** The file that keeps members and clocks, to rejoin after a crash. `undefined` for none. */
   readonly snapshotFile: string | undefined;
   readonly rejoinAfterLeave: boolean;
+  /** As for `BlockingPool.block`. */
+  readonly blockedHosts?: readonly string[];
 }
 
 export interface JoinResult {
@@ -200,4 +202,9 @@ export interface GossipPool {
   setKeys(keys: readonly string[], plain: PlaintextPolicy): Promise<void>;
   stats(): Promise<PoolStats>;
   onEvent(listener: (event: PoolEvent) => void): () => void;
+}
+
+export interface BlockingPool extends GossipPool {
+  /** Sends nothing to these hosts and ignores what they send, so that their members fail. Replaces the last list. */
+  block(hosts: readonly string[]): Promise<void>;
 }

@@ -1,5 +1,7 @@
 // What the links of this syncer show about who can connect to whom, for the status, `doctor` and `why`.
 
+import type { Network } from './network.ts';
+
 export interface LinksStatus {
   /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
   readonly dialsOut: boolean;
@@ -39,4 +41,27 @@ export interface DialFailure {
   readonly address: string;
   readonly reason: string;
   readonly atMs: number;
+}
+
+export function statusOf(
+  { self, links, routes }: Pick<Network, 'self' | 'links' | 'routes'>,
+  failures: readonly DialFailure[],
+): LinksStatus {
+  const others = [...routes.best.values()].filter(({ member }) => member.site !== self.site);
+  const sites = [...Map.groupBy(others, ({ member }) => member.site)].map(([site, all]) => {
+    const [shortest = []] = all.map(({ relays }) => relays).sort((a, b) => a.length - b.length);
+    const dialsOut = all.every(({ member }) => member.dialsOut);
+    return [site, { dialsOut, relays: shortest.map((relay) => relay.site) }] as const;
+  });
+  return {
+    dialsOut: self.dialsOut,
+    links: links
+      .filter(({ isInUse }) => isInUse)
+      .map(({ peer, direction, address, proxy, sinceMs }) => {
+        const { site, node, relays } = routes.best.get(peer.id)?.member ?? peer;
+        return { site, node, direction, address, proxy, relays, sinceMs };
+      }),
+    sites: new Map(sites),
+    failures,
+  };
 }

@@ -1,10 +1,9 @@
 // Groups the members of the pool into clusters to replicate with: a pure function, run again on every change.
 
 import type { PoolMember } from '../gossip/pool.ts';
-import { hostPort } from '../../support/address.ts';
 import { describeMember } from './claim.ts';
 import type { RegistryComparer } from './registry-comparer.ts';
-import { readTags, type SyncerTags } from './tags.ts';
+import { readTags, rpcAddressOf, type SyncerTags } from './tags.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
 /** A cluster as the pool shows it. */
@@ -179,7 +178,7 @@ function peerOf(cluster: string, registry: string, candidates: readonly Candidat
   return {
     cluster,
     registry,
-    addresses: dialled.map(({ member, tags }) => hostPort(member.address, tags.rpcPort)),
+    addresses: [...new Set(dialled.map(({ member, tags }) => rpcAddressOf(member, tags)))],
     tls: speaker?.tags.tls ?? false,
     presence: live.length > 0 ? 'live' : silent.length > 0 ? 'silent' : 'left',
     replicates: (speaker?.tags.api ?? 0) > 0,

@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
-import { isLoopback } from '../../support/address.ts';
+import { hostPort, isLoopback } from '../../support/address.ts';
 
 const keys = {
   cluster: 'syncer-cluster-name',
@@ -24,6 +24,12 @@ const keys = {
   version: 'syncer-version',
   /** Its claim to the cluster name (claim.ts). */
   claim: 'syncer-claim',
+  /** `host:port` at which other sites reach its RPC port, if that is not its own address (`rpc.advertise`). */
+  rpcAddress: 'syncer-rpc-address',
+  /** The highest supported version of `syncer.link`. */
+  links: 'syncer-links',
+  /** Other sites cannot dial it. Never gossiped: mesh/links adds it to the list of members. */
+  dialsOut: 'syncer-dials-out',
 } as const;
 
 /** `duplicate`: it has given way to another syncer with its cluster name, and nobody may follow it. */
@@ -49,6 +55,12 @@ export interface SyncerTags {
   readonly version?: string;
   /** Missing if it is older than this tag. */
   readonly claim?: ClaimTag;
+  /** Missing if it is the member's address with `rpcPort`. */
+  readonly rpcAddress?: string;
+  /** Set if it has links: it is in a closed pool, and its version supports them. */
+  readonly hasLinks?: boolean;
+  /** Set if other sites cannot dial it. */
+  readonly dialsOut?: boolean;
   /** Random for each start. Only gossip reads it. */
   readonly runId?: string;
 }
@@ -67,6 +79,8 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
     ...(tags.claim === undefined ? {} : { [keys.claim]: claimText(tags.claim) }),
+    ...(tags.rpcAddress === undefined ? {} : { [keys.rpcAddress]: tags.rpcAddress }),
+    ...(tags.hasLinks === true ? { [keys.links]: '1' } : {}),
     ...(tags.runId === undefined ? {} : { [runIdTag]: tags.runId }),
   };
 }
@@ -78,6 +92,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   const rpcPort = portOf(tags[keys.rpcPort]);
   if (cluster === undefined || cluster === '' || rpcPort === 0) return undefined;
   const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
+  const { [keys.rpcAddress]: rpcAddress } = tags;
   return {
     cluster,
     rpcPort,
@@ -90,7 +105,19 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(tags[keys.etcdTls] === 'true' ? { etcdTls: true } : {}),
     ...(version === undefined ? {} : { version }),
     ...claimOf(tags[keys.claim] ?? ''),
+    ...(rpcAddress === undefined ? {} : { rpcAddress }),
+    ...(keys.links in tags ? { hasLinks: true } : {}),
+    ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
+}
+
+export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {
+  return { ...tags, [keys.dialsOut]: 'true' };
+}
+
+/** Returns `host:port` at which other sites dial a syncer. */
+export function rpcAddressOf({ address }: Pick<PoolMember, 'address'>, tags: SyncerTags): string {
+  return tags.rpcAddress ?? hostPort(address, tags.rpcPort);
 }
 
 function claimText(claim: ClaimTag): string {

@@ -41,10 +41,16 @@ export interface CertificateFacts {
   readonly loadError: string;
 }
 
+/** The same services twice, because a connection in a tunnel needs no pings. */
+export interface Servers {
+  readonly direct: Server;
+  readonly tunnelled: Server;
+}
+
 /** Listens instead of gRPC, and identifies the cluster behind each connection. */
 export interface Gate {
-  /** Passes permitted connections on to `server`. Returns the port. */
-  listen(server: Server, at: { readonly host: string; readonly port: number }): Promise<number>;
+  /** Passes permitted connections on to a server. Returns the port. */
+  listen(servers: Servers, at: { readonly host: string; readonly port: number }): Promise<number>;
   /**
    * Returns the cluster that the caller at `host:port` has proven to belong to, or `undefined` if no proof is needed.
    */

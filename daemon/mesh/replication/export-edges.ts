@@ -9,6 +9,7 @@ import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
 import type { ExporterFrame, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
+import { detourOf, type Tunnel } from './paths.ts';
 import type { Relay } from './relay.ts';
 import { RelayedStreams } from './relayed-streams.ts';
 import { newFigures } from './stream-figures.ts';
@@ -43,6 +44,8 @@ interface Edge {
   session: ExporterSession | undefined;
   via: 'pull' | 'push';
   address: string;
+  readonly relay: string | undefined;
+  readonly isTunnelled: boolean;
   state: LinkState;
   reason: string;
   sinceMs: number;
@@ -55,8 +58,8 @@ export class ExportEdges {
   readonly #options: ExportEdgesOptions;
   readonly #sessions = new Set<ExporterSession>();
   readonly #edges = new Map<string, Edge>();
-  /** The clusters at the other ends of the sessions; `undefined` after a change. */
-  #importers: ReadonlySet<string | undefined> | undefined;
+  /** The clusters at the other ends of the sessions without a tunnel; `undefined` after a change. */
+  #importers: ReadonlySet<string> | undefined;
 
   constructor(options: ExportEdgesOptions) {
     this.#options = options;
@@ -73,15 +76,19 @@ export class ExportEdges {
       const followers = session === undefined ? [] : figures.followers;
       const through = followers.map((follower) => {
         const pausedSinceMs = follower.report?.pausedSinceMs;
-        return { ...link, ...newFigures(), ...follower, pausedSinceMs };
+        return { ...link, ...newFigures(), ...follower, pausedSinceMs, relay: link.cluster };
       });
       return [link, ...through];
     });
   }
 
-  /** Returns whether a member of `cluster` receives our export now, from us or through another site. */
+  /** Returns whether a member of `cluster` receives our export now without a tunnel, from us or through another site. */
   isImportedBy(cluster: string): boolean {
-    this.#importers ??= new Set([...this.#sessions].map(({ peer }) => peer?.cluster));
+    this.#importers ??= new Set(
+      [...this.#edges.values()].flatMap(({ cluster: name, session, isTunnelled }) =>
+        session === undefined || isTunnelled ? [] : name,
+      ),
+    );
     return this.#importers.has(cluster) || this.#followers.includes(cluster);
   }
 
@@ -97,6 +104,7 @@ export class ExportEdges {
     via: 'pull' | 'push',
     address: string,
     port: ExporterPort,
+    tunnel?: Tunnel,
   ): { readonly session: ExporterSession; readonly figures: EdgeFigures } {
     const figures = newFigures();
     let edge: Edge | undefined;
@@ -111,6 +119,7 @@ export class ExportEdges {
       });
     const session: ExporterSession = new ExporterSession({
       ...this.#options,
+      limits: detourOf(tunnel, this.#options.limits)?.limits ?? this.#options.limits,
       relayed,
       via,
       figures,
@@ -126,7 +135,8 @@ export class ExportEdges {
       admit: (hello) => {
         const refusal =
           this.#options.impostor?.(address, hello.cluster) ?? this.#rejectionOf(hello);
-        if (refusal === undefined) edge = this.#take(hello, session, figures, via, address);
+        const way = { via, address: tunnel?.address ?? address, tunnel };
+        if (refusal === undefined) edge = this.#take(hello, session, figures, way);
         return refusal;
       },
     });
@@ -173,8 +183,7 @@ export class ExportEdges {
     hello: ImporterHello,
     session: ExporterSession,
     figures: EdgeFigures,
-    via: 'pull' | 'push',
-    address: string,
+    { via, address, tunnel }: Pick<Edge, 'via' | 'address'> & { tunnel: Tunnel | undefined },
   ): Edge {
     const { cluster, node } = hello;
     const key = `${cluster}/${node}`;
@@ -191,6 +200,8 @@ export class ExportEdges {
       session,
       via,
       address,
+      relay: tunnel?.relays[0],
+      isTunnelled: tunnel !== undefined,
       state: 'connected',
       reason: '',
       sinceMs: this.#options.clock.nowMs(),

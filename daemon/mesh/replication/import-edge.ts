@@ -10,6 +10,7 @@ import { ImporterSession } from './importer-session.ts';
 import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
+import type { Detour } from './paths.ts';
 import { RelayedStreams } from './relayed-streams.ts';
 import type { BindingOptions } from './stream-binding.ts';
 import { newFigures } from './stream-figures.ts';
@@ -62,13 +63,13 @@ export class ImportEdge {
   #node = '';
   #registryKind = '';
   /** Changes only when a stream connects, not with each attempt to reach a silent site. */
-  #relay: string | undefined;
+  #detour: Omit<Detour, 'limits'> | undefined;
   /** A refused export is asked for again and again, but logged only once. */
   #isRefused = false;
 
   constructor(options: ImportEdgeOptions) {
     this.#options = options;
-    this.#relay = options.relay;
+    this.#detour = { relay: options.relay, isTunnelled: false };
     this.#sinceMs = options.clock.nowMs();
     this.#heardMs = options.clock.monotonicMs();
     this.#unsureTimeoutMs = options.limits.unsureAfterMs;
@@ -82,7 +83,8 @@ export class ImportEdge {
       cluster: this.#options.sink.cluster,
       node: this.#node,
       registryKind: this.#registryKind,
-      relay: this.#relay,
+      relay: this.#detour?.relay,
+      isTunnelled: this.#detour?.isTunnelled === true,
       via: this.#via,
       address: this.#address,
       state: this.#state,
@@ -99,20 +101,22 @@ export class ImportEdge {
 
   /**
    * Opens a session on a new stream, or returns why not. A stream that is in use and not silent is
-   * kept, whichever side opened it. The caller must then call `start` and pass frames to the
-   * session. `own` are the limits of a stream that is relayed.
+   * kept, whichever side opened it, unless it runs in a tunnel and the peer can push directly. The caller must then call
+   * `start` and pass frames to the session.
    */
   open(
     via: 'pull' | 'push',
     address: string,
     port: ImporterPort,
-    own?: ReplicationLimits,
+    detour?: Detour,
   ): ImporterSession | StreamEnd {
     const { clock, limits } = this.#options;
     const current = this.#session;
     if (current !== undefined) {
       const quietMs = clock.monotonicMs() - (current.heardMs ?? 0);
-      if (current.isStreaming && quietMs < 2 * limits.heartbeatMs + limits.silentAfterMs / 5) {
+      const isAlive = quietMs < 2 * limits.heartbeatMs + limits.silentAfterMs / 5;
+      const isShorter = via === 'push' && this.#detour?.isTunnelled === true;
+      if (current.isStreaming && isAlive && !isShorter) {
         const other = this.#via === 'pull' ? 'we pull it' : 'it is pushed to us';
         return {
           code: 'duplicate',
@@ -127,7 +131,7 @@ export class ImportEdge {
     }
     const session: ImporterSession = new ImporterSession({
       ...this.#options,
-      limits: own ?? limits,
+      limits: detour?.limits ?? limits,
       wantedRegistry: this.wantedRegistry,
       via,
       figures: this.figures,
@@ -154,7 +158,7 @@ export class ImportEdge {
       onConnected: (hello) => {
         this.#node = hello.node;
         this.#registryKind = hello.registryKind;
-        this.#relay = own === undefined ? undefined : address;
+        this.#detour = detour;
         this.#relayed = hello.relays ? this.#streamsInside(port) : undefined;
         this.#set('connected', '');
         this.#watchSilence();

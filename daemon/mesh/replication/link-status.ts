@@ -11,8 +11,10 @@ export interface LinkStatus extends Readonly<EdgeFigures> {
   readonly node: string;
   /** Kind of the peer's registry, only for imports. Empty until known. */
   readonly registryKind: string;
-  /** Only for imports: the site through which the peer was last followed. Missing if that was directly. */
+  /** The nearest site through which the last stream ran. Missing if there was none. */
   readonly relay?: string | undefined;
+  /** Whether the last stream ran in a tunnel, with or without a relay. */
+  readonly isTunnelled?: boolean;
   /** `pull` if the importing side opened the stream, `push` if the exporting side did. */
   readonly via: 'pull' | 'push' | undefined;
   /** Address of the other end. Empty until known. */

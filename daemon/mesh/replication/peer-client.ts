@@ -17,6 +17,7 @@ import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupRecord } from './lookup.ts';
 import type { LookupAnswer, LookupQuery } from './lookup.ts';
+import type { Path } from './paths.ts';
 import { runCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
 
@@ -25,6 +26,8 @@ export interface PeerClientOptions {
   readonly address: string;
   readonly credentials: ChannelCredentials;
   readonly limits: ReplicationLimits;
+  /** A stream ends when its path is superseded. */
+  readonly path?: Path;
 }
 
 /** How long a member has to accept a connection. */
@@ -47,7 +50,11 @@ export function subscribe(
   return withClient(options, (client) => {
     const { path, requestSerialize, responseDeserialize } = replicationService.subscribe;
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
-    return runCall(call, { open, encode: encodeImporterFrame, decode: decodeExporterFrame });
+    return runCall(
+      call,
+      { open, encode: encodeImporterFrame, decode: decodeExporterFrame },
+      options.path,
+    );
   });
 }
 
@@ -59,7 +66,11 @@ export function push(
   return withClient({ ...options, more: pingOptions }, (client) => {
     const { path, requestSerialize, responseDeserialize } = replicationService.push;
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
-    return runCall(call, { open, encode: encodeExporterFrame, decode: decodeImporterFrame });
+    return runCall(
+      call,
+      { open, encode: encodeExporterFrame, decode: decodeImporterFrame },
+      options.path,
+    );
   });
 }
 

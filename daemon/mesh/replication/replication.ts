@@ -2,6 +2,7 @@
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
 import { Emitter } from '../../../proto/emitter.ts';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { GossipAddress } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -19,6 +20,7 @@ import { defaultLimits, relayedLimits } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
+import { detourOf, directPaths, type Detour, type Path, type Paths } from './paths.ts';
 import { isReachable, lookupRecords, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
 import { probeHeaders } from './probe.ts';
@@ -86,6 +88,10 @@ export interface Replication {
   connect(peer: ReplicationPeer): void;
   /** Ends replication with a peer. `left` means that it has announced leaving. */
   disconnect(cluster: string, left: boolean): void;
+  /** From now on, connections take these paths instead of always being direct. */
+  usePaths(paths: Paths): void;
+  /** Skips the back-off of a peer that is not connected, because there is a new path to it. */
+  hurry(cluster: string): void;
   links(): readonly LinkStatus[];
   /** Our certificate. `undefined` without TLS. */
   certificate(): CertificateFacts | undefined;
@@ -144,13 +150,21 @@ export function createReplication(options: ReplicationOptions): Replication {
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
   const { relayed, mayExport, through = [] } = options;
   const relay = relayed && new Relay({ ...common, followed: (name) => followed(name) });
-  const onImporter = (name: string): void => {
+  const hurry = (name: string): void => {
     const known = peers.get(name);
     if (known?.edge.isConnected === false) known.puller.hurry();
   };
-  const exports = new ExportEdges({ ...common, source, mayExport, impostor, relay, onImporter });
+  const exports = new ExportEdges({
+    ...common,
+    source,
+    mayExport,
+    impostor,
+    relay,
+    onImporter: hurry,
+  });
   const peers = new Map<string, Peer>();
-  let server: Server | undefined;
+  let paths = directPaths;
+  let servers: readonly Server[] = [];
   let unlisten = (): void => undefined;
 
   const clientOptions = (peer: ReplicationPeer, address: string): PeerClientOptions => ({
@@ -193,9 +207,10 @@ export function createReplication(options: ReplicationOptions): Replication {
   ): Promise<StreamEnd | undefined> => {
     const ends: StreamEnd[] = [];
     for (const name of through) {
+      const detour = { limits: relayedLimits(limits), relay: name, isTunnelled: false };
       const end = await peers
         .get(name)
-        ?.edge.follow((port) => openImport(edge, 'pull', name, port, relayedLimits(limits)));
+        ?.edge.follow((port) => openImport(edge, 'pull', name, port, detour));
       ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
       if (end?.code === 'left' || signal.aborted) break;
     }
@@ -209,19 +224,51 @@ export function createReplication(options: ReplicationOptions): Replication {
     const { edge, peer } = current;
     if (edge.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
     edge.wantedRegistry = peer.registry ?? '';
-    const end = isDirect(peer) ? undefined : await followThrough(current, signal);
+    // Where a tunnel is needed anyway, it costs less than a stream inside the relay's, and hides the export from the relay.
+    const isMirrored = !isDirect(peer) && paths.isDirect(peer.cluster, address);
+    const end = isMirrored ? await followThrough(current, signal) : undefined;
     if (end !== undefined) return end;
-    return subscribe(clientOptions(peer, address), (port) =>
-      openImport(edge, 'pull', address, port),
+    try {
+      return await paths.use(peer.cluster, address, (path) => pullOver(current, address, path));
+    } catch (error) {
+      const none = { code: 'lost', reason: errorMessage(error) } as const;
+      edge.failed(none);
+      return none;
+    }
+  };
+
+  const pullOver = async (current: Peer, address: string, path: Path): Promise<StreamEnd> => {
+    const { edge, peer, puller } = current;
+    const { superseded, tunnel } = path;
+    superseded?.throwIfAborted();
+    const { bytesIn } = edge.figures;
+    const end = await subscribe({ ...clientOptions(peer, path.address), path }, (port) =>
+      openImport(edge, 'pull', address, port, detourOf(tunnel, limits)),
     );
+    const wasHeard = edge.figures.bytesIn > bytesIn;
+    if (superseded?.aborted === true) puller.prefer(address);
+    else if (
+      tunnel === undefined &&
+      (end.code === 'silent' || (end.code === 'lost' && !wasHeard))
+    ) {
+      paths.directFailed(peer.cluster, address);
+    }
+    return end;
   };
 
   const bring = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
     if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
+    if (!paths.isDirect(peer.cluster, address)) {
+      return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
+    }
     if (exports.isImportedBy(peer.cluster)) {
       return { code: 'duplicate', reason: 'the export is pulled from us' };
     }
-    return push(clientOptions(peer, address), (port) => exports.open('push', address, port));
+    return paths.use(peer.cluster, address, (path) =>
+      push({ ...clientOptions(peer, address), path }, (port) =>
+        exports.open('push', address, port),
+      ),
+    );
   };
 
   /**
@@ -232,7 +279,10 @@ export function createReplication(options: ReplicationOptions): Replication {
     const { addresses } = peer;
     const at = addresses.indexOf(edge.status.address);
     for (const address of [...addresses.slice(at + 1), ...addresses.slice(0, Math.max(0, at))]) {
-      if (!(await isReachable(clientOptions(peer, address)))) continue;
+      const answers = paths.use(peer.cluster, address, (path) =>
+        isReachable(clientOptions(peer, path.address)),
+      );
+      if (!(await answers.catch(() => false))) continue;
       puller.prefer(address);
       edge.leave(`it is unsure of its registry, and ${address} may not be`);
       return;
@@ -293,7 +343,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         gossipAddress: options.gossipAddress,
         onSubscribe: (address, port) =>
           exports.openStreams < openStreams
-            ? exports.open('pull', address, port)
+            ? exports.open('pull', address, port, paths.tunnelOf(address))
             : { code: 'duplicate', reason: tooMany },
         onPush: (address, port) => {
           const session = new PushAcceptor({
@@ -310,7 +360,7 @@ export function createReplication(options: ReplicationOptions): Replication {
           };
         },
       });
-      server = started.server;
+      servers = started.servers;
       unlisten = started.unlisten;
       return { host: options.listen.host, port: started.port };
     },
@@ -336,6 +386,10 @@ export function createReplication(options: ReplicationOptions): Replication {
       exports.forget(name);
     },
 
+    usePaths: (given) => void (paths = given),
+
+    hurry,
+
     links: () => [...[...peers.values()].map(({ edge }) => edge.status), ...exports.statuses],
 
     certificate: () => certificates.facts,
@@ -348,7 +402,9 @@ export function createReplication(options: ReplicationOptions): Replication {
       let failure: unknown;
       for (const address of known.peer.addresses) {
         try {
-          return await lookupRecords(clientOptions(known.peer, address), query, limit, timeoutMs);
+          return await paths.use(name, address, (path) =>
+            lookupRecords(clientOptions(known.peer, path.address), query, limit, timeoutMs),
+          );
         } catch (error) {
           failure = error;
         }
@@ -366,32 +422,33 @@ export function createReplication(options: ReplicationOptions): Replication {
       const reason = leaving ? 'the cluster leaves the pool' : 'this syncer restarts';
       exports.stop(leaving, reason, leaving ? awayForMs : undefined);
       unlisten();
-      const closing = server;
-      if (closing !== undefined) {
-        await new Promise<void>((resolve) => {
-          const timer = setTimeout(() => {
-            closing.forceShutdown();
-            resolve();
-          }, goodbyeMs);
-          closing.tryShutdown(() => {
-            clearTimeout(timer);
-            resolve();
-          });
-        });
-      }
+      await Promise.all(servers.map(shutDown));
       certificates.close();
     },
   };
 }
 
-/** Opens a session for the import of a peer. `own` are the limits of a stream that is relayed. */
+function shutDown(server: Server): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => {
+      server.forceShutdown();
+      resolve();
+    }, goodbyeMs);
+    server.tryShutdown(() => {
+      clearTimeout(timer);
+      resolve();
+    });
+  });
+}
+
+/** Opens a session for the import of a peer. */
 function openImport(
   edge: ImportEdge,
   via: 'pull' | 'push',
   address: string,
   port: ImporterPort,
-  own?: ReplicationLimits,
+  detour?: Detour,
 ): OpenedSession<ExporterFrame> | StreamEnd {
-  const session = edge.open(via, address, port, own);
+  const session = edge.open(via, address, port, detour);
   return 'code' in session ? session : { session, figures: edge.figures };
 }

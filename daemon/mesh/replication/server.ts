@@ -2,7 +2,7 @@
 
 import { logVerbosity, Server, setLogVerbosity, status } from '@grpc/grpc-js';
 import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@grpc/grpc-js';
-import type { handleUnaryCall, Metadata } from '@grpc/grpc-js';
+import type { handleUnaryCall, Metadata, ServerOptions } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import { createServer } from 'node:net';
 import { errorMessage } from '../../../proto/error-message.ts';
@@ -55,9 +55,9 @@ const streamsPerConnection = 16;
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
 
-/** Resolves with the server and its port. Rejects with the system's error. */
+/** Resolves with the servers and their port. Rejects with the system's error. */
 export async function startReplicationServer(options: ReplicationServerOptions): Promise<{
-  readonly server: Server;
+  readonly servers: readonly Server[];
   readonly port: number;
   /** Stops accepting connections. */
   readonly unlisten: () => void;
@@ -65,11 +65,6 @@ export async function startReplicationServer(options: ReplicationServerOptions):
   const { limits, host, port, credentials } = options;
   // Otherwise gRPC would also write errors to standard error that it reports to us.
   setLogVerbosity(logVerbosity.NONE);
-  const server = new Server({
-    ...channelOptions(limits),
-    ...pingOptions,
-    'grpc.max_concurrent_streams': streamsPerConnection,
-  });
   const lookup: handleUnaryCall<LookupRequest, LookupResponse> = (call, callback) => {
     try {
       if (options.lookupHeaders !== undefined) call.sendMetadata(options.lookupHeaders());
@@ -83,7 +78,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     if (options.gossipAddress === undefined) callback({ code: status.UNIMPLEMENTED });
     else void options.gossipAddress.then((address) => callback(null, address));
   };
-  server.addService(replicationService, {
+  const service = {
     subscribe: ((call: Call) =>
       serveCall(call, {
         open: (out) => options.onSubscribe(call.getPeer(), out),
@@ -98,10 +93,18 @@ export async function startReplicationServer(options: ReplicationServerOptions):
       })) as UntypedHandleCall,
     lookup: lookup as UntypedHandleCall,
     getGossipAddress: getGossipAddress as UntypedHandleCall,
-  });
+  };
+  const serverWith = (pings: ServerOptions): Server => {
+    const limit = { 'grpc.max_concurrent_streams': streamsPerConnection };
+    const made = new Server({ ...channelOptions(limits), ...pings, ...limit });
+    made.addService(replicationService, service);
+    return made;
+  };
+  const server = serverWith(pingOptions);
   if (options.gate !== undefined) {
-    const taken = await options.gate.listen(server, { host, port });
-    return { server, port: taken, unlisten: () => undefined };
+    const tunnelled = serverWith({});
+    const taken = await options.gate.listen({ direct: server, tunnelled }, { host, port });
+    return { servers: [server, tunnelled], port: taken, unlisten: () => undefined };
   }
   const injector = server.createConnectionInjector(credentials);
   const places = new ConnectionLimiter(maxConnections);
@@ -111,5 +114,5 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     if (places.take(socket)) injector.injectConnection(socket);
   });
   const { port: bound } = await listenOn(listener, { host, port }, '--rpc-addr');
-  return { server, port: bound, unlisten: () => void listener.close() };
+  return { servers: [server], port: bound, unlisten: () => void listener.close() };
 }

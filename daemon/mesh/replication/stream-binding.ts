@@ -5,6 +5,7 @@ import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { StreamEnd } from './frames.ts';
 import { endStatus, isClean, statusEnd } from './grpc-service.ts';
+import type { Path } from './paths.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 
 /** The common functions of both kinds of session. */
@@ -67,6 +68,7 @@ export function serveCall<In, Out>(
 export function runCall<In, Out>(
   call: ClientDuplexStream<Bytes, Bytes>,
   options: BindingOptions<In, Out>,
+  path?: Path,
 ): Promise<StreamEnd> {
   return new Promise((resolve) => {
     const bound = bind(call, options, (end) => {
@@ -84,10 +86,14 @@ export function runCall<In, Out>(
     call.on('status', (result) => {
       // Earlier frames may not have reached the 'data' event yet.
       setImmediate(() => {
-        if (result.code === status.OK) bound.session.lost('the peer closed the stream');
+        const failure = path?.failure?.();
+        if (failure !== undefined) bound.session.lost(failure);
+        else if (result.code === status.OK) bound.session.lost('the peer closed the stream');
         else bound.session.abort(statusEnd(result));
       });
     });
+    const superseded = path?.superseded;
+    superseded?.addEventListener('abort', () => bound.session.lost(String(superseded.reason)));
     bound.session.start();
   });
 }

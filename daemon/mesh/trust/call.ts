@@ -1,6 +1,13 @@
 // Calls the pool service of another syncer.
 
-import { Client, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import {
+  Client,
+  Metadata,
+  status,
+  type ChannelCredentials,
+  type ServiceError,
+} from '@grpc/grpc-js';
+import { errorMessage } from '../../../proto/error-message.ts';
 import {
   PoolServiceService,
   type DismissRequest,
@@ -12,15 +19,20 @@ import {
   type Knowledge,
   type PreviewRequest,
   type PreviewResponse,
+  type QueryRequest,
+  type QueryResponse,
   type Readiness,
   type ReadinessRequest,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { dial, hasProxyFor } from '../../support/dial.ts';
+import { forwardLocally, type LocalForward } from '../../support/local-forward.ts';
 
 interface Methods {
   readonly join: readonly [JoinRequest, JoinResponse];
   readonly preview: readonly [PreviewRequest, PreviewResponse];
   readonly exchange: readonly [Knowledge, Knowledge];
+  readonly query: readonly [QueryRequest, QueryResponse];
   readonly shareTokens: readonly [SiteTokens, SiteTokens];
   readonly reportReadiness: readonly [ReadinessRequest, Readiness];
   readonly handOver: readonly [HandOverRequest, HandOverResponse];
@@ -30,17 +42,23 @@ interface Methods {
 /** Enough for all statements of a pool with hundreds of sites. */
 const maxMessageBytes = 16 * 1024 * 1024;
 
+interface Callee {
+  readonly address: string;
+  readonly credentials: ChannelCredentials;
+  readonly timeoutMs: number;
+  /** It was last reached through a proxy. */
+  readonly preferProxy?: boolean;
+}
+
 /** Asks; rejects with the `ServiceError`. */
 export async function callPool<Name extends keyof Methods>(
   name: Name,
   request: Methods[Name][0],
-  to: {
-    readonly address: string;
-    readonly credentials: ChannelCredentials;
-    readonly timeoutMs: number;
-  },
+  to: Callee,
 ): Promise<Methods[Name][1]> {
-  const client = new Client(to.address, to.credentials, {
+  const deadline = Date.now() + to.timeoutMs;
+  const forward = hasProxyFor(to.address) ? await dialForGrpc(to) : undefined;
+  const client = new Client(forward?.address ?? to.address, to.credentials, {
     'grpc.max_receive_message_length': maxMessageBytes,
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_http_proxy': 0,
@@ -56,7 +74,7 @@ export async function callPool<Name extends keyof Methods>(
         requestSerialize as (value: Methods[Name][0]) => Buffer,
         responseDeserialize as (bytes: Buffer) => Methods[Name][1],
         request,
-        { deadline: Date.now() + to.timeoutMs },
+        { deadline },
         (error: ServiceError | null, answer?: Methods[Name][1]) => {
           if (error !== null) reject(error);
           else if (answer === undefined) reject(new Error('a question without an answer'));
@@ -66,5 +84,18 @@ export async function callPool<Name extends keyof Methods>(
     });
   } finally {
     client.close();
+    forward?.close();
+  }
+}
+
+/** gRPC itself would use a proxy even where a direct connection works. Rejects like a call. */
+async function dialForGrpc(to: Callee): Promise<LocalForward> {
+  try {
+    const { socket } = await dial(to.address, { ...to, signal: AbortSignal.timeout(to.timeoutMs) });
+    return await forwardLocally(socket);
+  } catch (error) {
+    const details = errorMessage(error);
+    const outcome = { code: status.UNAVAILABLE, details, metadata: new Metadata() };
+    throw Object.assign(new Error(details, { cause: error }), outcome);
   }
 }

@@ -17,6 +17,8 @@ import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
 import { writeCode } from './code.ts';
 import { hashOf, Invitations, shortId } from './invitations.ts';
+import type { LinkService } from './link-service.ts';
+import { updatedNeighbours, withReached } from './neighbours.ts';
 import {
   poolText,
   readPool,
@@ -75,6 +77,8 @@ export class ClosedPool {
   readonly sinceStart: Statement[] = [];
   /** Missing until the daemon has started. */
   siteService: SiteService | undefined;
+  /** Set before `located` resolves. */
+  linkService: LinkService | undefined;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
@@ -88,6 +92,7 @@ export class ClosedPool {
   #file: StoredFile | undefined;
   #keys: readonly PoolKey[];
   #neighbours: readonly Neighbour[];
+  #dialsOut: boolean;
   #certificate: IssuedCertificate;
   #own: Neighbour | undefined;
 
@@ -105,6 +110,7 @@ export class ClosedPool {
     this.#unconfirmed = new Set(hasOtherMembers ? content.invitations.map((one) => one.hash) : []);
     this.#keys = content.keys;
     this.#neighbours = content.neighbours;
+    this.#dialsOut = content.dialsOut === true;
     this.#certificate = key.issue(clock.nowMs());
   }
 
@@ -137,6 +143,16 @@ export class ClosedPool {
     return this.#neighbours;
   }
 
+  /** Whether other sites could not dial this syncer when they last tried. */
+  get dialsOut(): boolean {
+    return this.#dialsOut;
+  }
+
+  set dialsOut(dialsOut: boolean) {
+    this.#dialsOut = dialsOut;
+    this.#save();
+  }
+
   /** Resolves once this member knows its own addresses, which a syncer that joins needs. */
   get located(): Promise<void> {
     return this.#located.promise;
@@ -165,7 +181,7 @@ export class ClosedPool {
   /** The TLS settings for a connection with `site`, or with any member of the pool. */
   tls(site?: string): SecureContextOptions {
     const { chain, key } = this.certificate;
-    const sites = site === undefined ? this.roster.sites.map(({ name }) => name) : [site];
+    const sites = site === undefined ? this.roster.siteNames : [site];
     const ca = sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf));
     return { minVersion: 'TLSv1.3', cert: chain, key, ca };
   }
@@ -356,18 +372,26 @@ export class ClosedPool {
     this.#sign(signStatement<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
   }
 
-  /** Remembers the addresses of the other members, and how they reach this member. */
-  see(neighbours: readonly Neighbour[], own: Neighbour | undefined): void {
+  /** Remembers the addresses of the other members, and how they reach this member. `edges` are sites that dial out. */
+  see(
+    neighbours: readonly Neighbour[],
+    own: Neighbour | undefined,
+    edges: readonly string[] = [],
+  ): void {
     this.#own = own;
     if (own !== undefined) this.#located.resolve(undefined);
-    const seen = new Set(neighbours.map(({ site }) => site));
-    const { expelledSites } = this.roster;
-    const away = this.#neighbours.filter(
-      ({ site, rpc }) => !seen.has(site) && !expelledSites.includes(site) && rpc !== own?.rpc,
-    );
-    const known = [...neighbours, ...away];
-    if (JSON.stringify(known) === JSON.stringify(this.#neighbours)) return;
-    this.#neighbours = known;
+    const dropped = [...edges, ...this.roster.expelledSites];
+    this.#store(updatedNeighbours(this.#neighbours, { neighbours, own, dropped }));
+  }
+
+  /** Keeps a stored address that has worked, although its site announces another one. */
+  reached(site: string, rpc: string): void {
+    this.#store(withReached(this.#neighbours, site, rpc));
+  }
+
+  #store(neighbours: readonly Neighbour[]): void {
+    if (JSON.stringify(neighbours) === JSON.stringify(this.#neighbours)) return;
+    this.#neighbours = neighbours;
     this.#save();
   }
 
@@ -428,6 +452,7 @@ export class ClosedPool {
       keys: [...this.#keys],
       invitations: [...this.#invitations.kept],
       neighbours: [...this.#neighbours],
+      ...(this.#dialsOut && { dialsOut: true }),
       ...changes,
     });
   }

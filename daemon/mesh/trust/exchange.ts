@@ -1,11 +1,12 @@
 // Members exchange what they know of the pool: new statements at once, and everything from time to time, so that members that
-// were away or cannot be dialled learn it within seconds.
+// were away learn it within seconds. Members that cannot be dialled learn it over their links (mesh/links/statements.ts).
 
 import { Metadata } from '@grpc/grpc-js';
 import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import type { Paths } from '../replication/paths.ts';
 import { callPool } from './call.ts';
 import { credentialsFor } from './certificates.ts';
 import type { ClosedPool } from './closed-pool.ts';
@@ -25,7 +26,7 @@ export interface Exchange {
   stop(): void;
 }
 
-/** Pause between two exchanges with a random member. Members that nobody can dial learn of changes this late. */
+/** Pause between two exchanges with a random member. Older versions that nobody can dial learn of changes this late. */
 const intervalMs = 4_000;
 const timeoutMs = 5_000;
 /** How many members we forward new statements to, so that the number of informed members multiplies at each step. */
@@ -73,20 +74,21 @@ function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
 export function startExchange(
   pool: ClosedPool,
   acquaintances: () => readonly ExchangePeer[],
-  { clock, random, logger }: { clock: Clock; random: Random; logger: Logger },
+  { paths, clock, random, logger }: { paths: Paths; clock: Clock; random: Random; logger: Logger },
 ): Exchange {
   let timer: Timer | undefined;
   const known = (): readonly ExchangePeer[] =>
     acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
 
-  /** `isNews` is true if the member does not know everything that we know. */
+  const isDirect = ({ site, address }: ExchangePeer): boolean => paths.isDirect(site, address);
+
+  /** `isPush` is true if the member does not know everything that we know. */
   const ask = async ({ site, address }: ExchangePeer, isPush: boolean): Promise<boolean> => {
     try {
       const call = (question: Knowledge): Promise<Knowledge> =>
-        callPool('exchange', question, {
-          address,
-          credentials: credentialsFor(pool, site),
-          timeoutMs,
+        paths.use(site, address, (path) => {
+          const credentials = credentialsFor(pool, site);
+          return callPool('exchange', question, { address: path.address, credentials, timeoutMs });
         });
       const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
@@ -111,7 +113,7 @@ export function startExchange(
     while (left.length > 0 && chosen.length < count) {
       chosen.push(...left.splice(Math.floor(random.next() * left.length), 1));
     }
-    return chosen;
+    return chosen.filter(isDirect);
   };
   const exchangeNow = (): void => {
     timer = clock.after(intervalMs * (0.75 + 0.5 * random.next()), exchangeNow);
@@ -123,8 +125,7 @@ export function startExchange(
   };
   const stopListening = pool.onChange(({ isOurs }) => {
     // Our own statements go to all members, because nobody else knows them yet.
-    if (isOurs) void broadcast();
-    else for (const one of randomPeers(fanOut)) void ask(one, true);
+    for (const one of isOurs ? known().filter(isDirect) : randomPeers(fanOut)) void ask(one, true);
   });
   exchangeNow();
   return {

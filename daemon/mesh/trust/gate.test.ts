@@ -23,7 +23,7 @@ import { consentText } from './statement.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'syncer-gate-'));
 const day = 86_400_000;
-const server = new Server();
+const servers = { direct: new Server(), tunnelled: new Server() };
 const ours = tokensOf('a');
 let pool: ClosedPool;
 let gate: ReturnType<typeof createGate>;
@@ -65,11 +65,11 @@ beforeAll(async () => {
   pool = new ClosedPool(newPool('beijing'), clock);
   pool.see([], { site: 'beijing', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
   gate = createGate(pool, { clock, logger: silentLogger, greets: false, tokens: ours });
-  address = `127.0.0.1:${await gate.listen(server, { host: '127.0.0.1', port: 0 })}`;
+  address = `127.0.0.1:${await gate.listen(servers, { host: '127.0.0.1', port: 0 })}`;
 });
 afterAll(() => {
   gate.close();
-  server.forceShutdown();
+  for (const server of Object.values(servers)) server.forceShutdown();
   rmSync(directory, { recursive: true });
 });
 
@@ -218,7 +218,10 @@ it('gives its keys to nobody without a certificate, even while the pool is still
   const inner = new Server();
   const parts = { clock: systemClock, logger: silentLogger, tokens: tokensOf('b') };
   const open = createGate(closing, { ...parts, greets: false });
-  const port = await open.listen(inner, { host: '127.0.0.1', port: 0 });
+  const port = await open.listen(
+    { direct: inner, tunnelled: new Server() },
+    { host: '127.0.0.1', port: 0 },
+  );
   const to = { credentials: ChannelCredentials.createInsecure(), timeoutMs: 5_000 };
   const question = { statements: [], keys: [], digest: '' };
   const asked = callPool('exchange', question, { address: `127.0.0.1:${port}`, ...to });

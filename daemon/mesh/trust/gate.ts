@@ -1,8 +1,13 @@
 // The port of a closed pool. Callers with a certificate of the pool reach replication, and are known by their site.
 // All others can only present an invitation.
 
+import { Buffer } from 'node:buffer';
 import { Metadata, Server, ServerCredentials, type ServiceError } from '@grpc/grpc-js';
-import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
+import type {
+  handleUnaryCall,
+  UntypedHandleCall,
+  UntypedServiceImplementation,
+} from '@grpc/grpc-js';
 import { createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
@@ -14,6 +19,8 @@ import {
   type Knowledge,
   type PreviewRequest,
   type PreviewResponse,
+  type QueryRequest,
+  type QueryResponse,
   type ReadinessRequest,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
@@ -26,6 +33,7 @@ import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { identifyCaller, type Caller } from './caller.ts';
+import { linkProtocol } from './link-service.ts';
 import type { StandbyService } from './site-service.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 
@@ -76,7 +84,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     requestCert: true,
     // Callers without a certificate may still have an invitation.
     rejectUnauthorized: false,
-    ALPNProtocols: ['h2'],
+    ALPNProtocols: [linkProtocol, 'h2'],
     handshakeTimeout: handshakeTimeoutMs,
   });
   const refresh = (): void => {
@@ -171,9 +179,8 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
   return {
     siteOf: (address) => callers.get(address)?.site,
 
-    async listen(server, { host, port }) {
-      const members = server.createConnectionInjector(ServerCredentials.createInsecure());
-      server.addService(PoolServiceService, {
+    async listen(servers, { host, port }) {
+      const service: UntypedServiceImplementation = {
         join: ((_call, callback) => {
           callback(toServiceError(new Error('a member needs no invitation')));
         }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
@@ -191,11 +198,28 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           if (isSame) pool.caughtUp();
           callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
         }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+        query: ((call, callback) => {
+          const caller = callers.get(call.getPeer());
+          const from = caller && pool.roster.admissionOf(caller.root)?.node;
+          if (from === undefined || pool.linkService === undefined) {
+            callback(refusal(pool, caller));
+            return;
+          }
+          pool.linkService.answer({ ...call.request, from }).then(
+            (payload) => callback(null, { payload: payload && Buffer.from(payload) }),
+            (error: unknown) => callback(toServiceError(error)),
+          );
+        }) satisfies handleUnaryCall<QueryRequest, QueryResponse>,
         shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
         reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
         handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),
         dismiss: withinSite(() => standby().dismiss()),
-      });
+      };
+      const injectorOf = (server: Server): ReturnType<Server['createConnectionInjector']> => {
+        server.addService(PoolServiceService, service);
+        return server.createConnectionInjector(ServerCredentials.createInsecure());
+      };
+      const [members, tunnelled] = [injectorOf(servers.direct), injectorOf(servers.tunnelled)];
       tls.on('secureConnection', (socket: TLSSocket) => {
         const caller = identifyCaller(pool, socket, clock.nowMs());
         const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -205,14 +229,18 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           open.delete(socket);
           if (callers.get(address) === caller) callers.delete(address);
         });
-        if (caller.site !== undefined) {
-          members.injectConnection(socket);
-          return;
+        if (caller.site === undefined) {
+          if (!unauthenticated.take(socket)) return;
+          const timeout = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
+          socket.once('close', () => clearTimeout(timeout));
         }
-        if (!unauthenticated.take(socket)) return;
-        const timeout = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
-        socket.once('close', () => clearTimeout(timeout));
-        inside.injectConnection(socket);
+        if (socket.alpnProtocol === linkProtocol) {
+          socket.on('error', () => undefined);
+          // The port opens before the links have started.
+          void pool.located.then(() => pool.linkService?.accept(socket, caller));
+        } else if (caller.site === undefined) inside.injectConnection(socket);
+        else if (pool.linkService?.isTunnel(address) === true) tunnelled.injectConnection(socket);
+        else members.injectConnection(socket);
       });
       tls.on('tlsClientError', (error: NodeJS.ErrnoException) => {
         // Replicas check like this, several times a second, that we are alive (ha/failure-detector/tcp-probe.ts).
@@ -224,9 +252,11 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
       const listener = createServer((socket) => {
         socket.on('error', () => undefined);
         if (!places.take(socket)) return;
-        const greeting = greets
-          ? setTimeout(() => socket.end('\0'), greetAfterMs)
-          : setTimeout(() => socket.destroy(), handshakeTimeoutMs);
+        // Otherwise a caller behind a slow proxy would never get to its first byte.
+        const greeting =
+          greets && pool.linkService?.seesOlder() !== false
+            ? setTimeout(() => socket.end('\0'), greetAfterMs)
+            : setTimeout(() => socket.destroy(), handshakeTimeoutMs);
         socket.once('close', () => clearTimeout(greeting));
         socket.once('readable', () => {
           clearTimeout(greeting);

@@ -11,7 +11,13 @@ import { Roster } from './roster.ts';
 import { makeSiteKey, readSiteKey, type SiteKey } from './site-key.ts';
 
 const poolKey = z.object({ number: z.int().min(0), key: z.string() });
-const neighbour = z.object({ site: z.string(), gossip: z.string(), rpc: z.string() });
+const neighbour = z.object({
+  site: z.string(),
+  gossip: z.string(),
+  rpc: z.string(),
+  /** The site has answered at `rpc`, although it announces another address. */
+  isReached: z.boolean().exactOptional(),
+});
 
 const contentSchema = z.object({
   site: z.string(),
@@ -38,6 +44,8 @@ const contentSchema = z.object({
   ),
   /** Where the others were last seen, for a syncer that was away. */
   neighbours: z.array(neighbour),
+  /** Other sites could not dial this syncer when they last tried. */
+  dialsOut: z.boolean().exactOptional(),
 });
 
 export type PoolContent = z.output<typeof contentSchema>;

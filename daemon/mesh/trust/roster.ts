@@ -23,6 +23,7 @@ export class Roster {
   readonly founder: RootId;
   readonly #heard = new Map<string, Statement>();
   readonly #roots = new Map<RootId, Root>();
+  readonly #firstAdmissions = new Map<RootId, Admission>();
   #verdict: Verdict;
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
@@ -62,6 +63,11 @@ export class Roster {
     return [...byName].map(([name, members]) => ({ name, members }));
   }
 
+  /** In the order in which we have learnt of them. */
+  get siteNames(): readonly string[] {
+    return [...new Set(this.#sites.values())];
+  }
+
   /** Returns the site that a root represents; `undefined` if there is none. */
   siteOf(root: RootId): string | undefined {
     return this.#sites.get(root);
@@ -69,7 +75,7 @@ export class Roster {
 
   /** Returns the admission of a root, even after its expulsion. */
   admissionOf(root: RootId): Admission | undefined {
-    return this.#admissions().find(({ admits }) => admits?.id === root);
+    return this.#firstAdmissions.get(root);
   }
 
   /** Also works after its expulsion. */
@@ -116,7 +122,11 @@ export class Roster {
     if (!isGenuine(statement, root) || this.signedBy(statement.by).length >= maxStatementsPerRoot)
       return false;
     this.#heard.set(statement.id, statement);
-    if (admits !== undefined) this.#roots.set(admits.id, admits);
+    if (admits === undefined) return true;
+    this.#roots.set(admits.id, admits);
+    if (statement.kind === 'admit' && !this.#firstAdmissions.has(admits.id)) {
+      this.#firstAdmissions.set(admits.id, statement);
+    }
     return true;
   }
 

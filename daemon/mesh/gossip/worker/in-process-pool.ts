@@ -7,9 +7,10 @@ import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
 import { memberlistConfig } from '../memberlist/config.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';
-import type { GossipPool, PoolSettings } from '../pool.ts';
+import type { BlockingPool, GossipPool, PoolSettings } from '../pool.ts';
 import { decodeKey } from '../serf/keyring-file.ts';
 import { Serf } from '../serf/serf.ts';
+import { blocking } from '../transport/blocking-transport.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
 import { createPoolEvents, type PoolEvents } from './pool-events.ts';
 
@@ -21,7 +22,7 @@ export interface InProcessPoolOptions {
 }
 
 /** A pool that does not watch the network. It advertises what its owner says, and loopback for a wildcard. */
-export interface MovablePool extends GossipPool {
+export interface MovablePool extends BlockingPool {
   advertise(host: string): Promise<void>;
 }
 
@@ -43,11 +44,13 @@ class InProcessPool implements MovablePool {
   readonly #events: PoolEvents;
   readonly #answers: Parameters<GossipPool['answer']>[] = [];
   #serf: Serf | undefined;
+  #blocked: ReadonlySet<string>;
 
   constructor(settings: PoolSettings, options: InProcessPoolOptions) {
     this.node = settings.node;
     this.#settings = settings;
     this.#options = options;
+    this.#blocked = new Set(settings.blockedHosts);
     this.#events = createPoolEvents(options.logger);
   }
 
@@ -89,6 +92,8 @@ class InProcessPool implements MovablePool {
 
   advertise: MovablePool['advertise'] = async (host) => this.#started().advertise(host);
 
+  block: MovablePool['block'] = async (hosts) => void (this.#blocked = new Set(hosts));
+
   sendEvent: GossipPool['sendEvent'] = async (name, payload, coalesce) =>
     this.#started().userEvent(name, payload, coalesce);
 
@@ -114,6 +119,7 @@ class InProcessPool implements MovablePool {
     const { keyringFile, snapshotFile, rejoinAfterLeave, plain } = this.#settings;
     return new Serf({
       ...this.#options,
+      openTransport: blocking(this.#options.openTransport, (host) => this.#blocked.has(host)),
       tags,
       keyringFile,
       snapshotFile,

@@ -36,6 +36,7 @@ export type Call =
   | { readonly op: 'keys'; readonly operation: KeyOperation; readonly key: string | undefined }
   | { readonly op: 'setKeys'; readonly keys: readonly string[]; readonly plain: PlaintextPolicy }
   | { readonly op: 'advertise'; readonly host: string }
+  | { readonly op: 'block'; readonly hosts: readonly string[] }
   | { readonly op: 'stats' };
 
 export type Returned<Op extends Call['op']> = Awaited<ReturnType<MovablePool[Op]>>;

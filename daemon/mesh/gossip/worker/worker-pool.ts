@@ -8,7 +8,14 @@ import { sleep, type Clock } from '../../../support/clock.ts';
 import { listenError } from '../../../support/listen-error.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
-import type { GossipPool, IncomingQuery, PoolEvent, PoolMember, PoolSettings } from '../pool.ts';
+import type {
+  BlockingPool,
+  GossipPool,
+  IncomingQuery,
+  PoolEvent,
+  PoolMember,
+  PoolSettings,
+} from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import { hostPort } from '../../../support/address.ts';
 import { addressToAdvertise, watchAddress } from './address-watcher.ts';
@@ -33,7 +40,7 @@ class GossipWorkerError extends Error {
 export function createGossipPool(
   settings: PoolSettings,
   options: { readonly logger: Logger; readonly clock: Clock },
-): GossipPool {
+): BlockingPool {
   return new WorkerPool(settings, options);
 }
 
@@ -45,7 +52,7 @@ interface PendingCall {
 type Handler = Parameters<GossipPool['answer']>[1];
 type Phase = 'new' | 'running' | 'ending' | 'ended';
 
-class WorkerPool implements GossipPool {
+class WorkerPool implements BlockingPool {
   readonly node: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -122,6 +129,11 @@ class WorkerPool implements GossipPool {
   setKeys: GossipPool['setKeys'] = async (keys, plain) => {
     this.#settings = { ...this.#settings, keys, plain };
     await this.#call({ op: 'setKeys', keys, plain });
+  };
+
+  block: BlockingPool['block'] = async (hosts) => {
+    this.#settings = { ...this.#settings, blockedHosts: hosts };
+    await this.#call({ op: 'block', hosts });
   };
 
   stats: GossipPool['stats'] = async () => ({

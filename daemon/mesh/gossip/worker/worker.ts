@@ -123,6 +123,8 @@ function run(wanted: Call): Promise<unknown> {
       return pool.setKeys(wanted.keys, wanted.plain);
     case 'advertise':
       return pool.advertise(wanted.host);
+    case 'block':
+      return pool.block(wanted.hosts);
     case 'stats':
       return stats();
   }

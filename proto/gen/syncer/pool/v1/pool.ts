@@ -110,6 +110,16 @@ export interface PreviewResponse {
   replica: boolean;
 }
 
+export interface QueryRequest {
+  name: string;
+  payload: Buffer;
+}
+
+export interface QueryResponse {
+  /** Missing if the member has no answer. */
+  payload?: Buffer | undefined;
+}
+
 /** What members know of their pool. */
 export interface Knowledge {
   statements: SignedText[];
@@ -1058,6 +1068,128 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
   },
 };
 
+function createBaseQueryRequest(): QueryRequest {
+  return { name: '', payload: Buffer.alloc(0) };
+}
+
+export const QueryRequest: MessageFns<QueryRequest> = {
+  encode(message: QueryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== '') {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.payload.length !== 0) {
+      writer.uint32(18).bytes(message.payload);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.payload = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<QueryRequest>): QueryRequest {
+    return QueryRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QueryRequest>): QueryRequest {
+    const message = createBaseQueryRequest();
+    message.name = object.name ?? '';
+    message.payload = object.payload ?? Buffer.alloc(0);
+    return message;
+  },
+};
+
+function createBaseQueryResponse(): QueryResponse {
+  return { payload: undefined };
+}
+
+export const QueryResponse: MessageFns<QueryResponse> = {
+  encode(message: QueryResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.payload !== undefined) {
+      writer.uint32(10).bytes(message.payload);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.payload = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<QueryResponse>): QueryResponse {
+    return QueryResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QueryResponse>): QueryResponse {
+    const message = createBaseQueryResponse();
+    message.payload = object.payload ?? undefined;
+    return message;
+  },
+};
+
 function createBaseKnowledge(): Knowledge {
   return { statements: [], keys: [], digest: '' };
 }
@@ -1453,6 +1585,18 @@ export const PoolServiceService = {
     responseSerialize: (value: Knowledge): Buffer => Buffer.from(Knowledge.encode(value).finish()),
     responseDeserialize: (value: Buffer): Knowledge => Knowledge.decode(value),
   },
+  /** Between members that gossip does not connect: a query as in gossip, to one member. */
+  query: {
+    path: '/syncer.pool.v1.PoolService/Query' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: QueryRequest): Buffer =>
+      Buffer.from(QueryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): QueryRequest => QueryRequest.decode(value),
+    responseSerialize: (value: QueryResponse): Buffer =>
+      Buffer.from(QueryResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
+  },
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: {
     path: '/syncer.pool.v1.PoolService/ShareTokens' as const,
@@ -1508,6 +1652,8 @@ export interface PoolServiceServer extends UntypedServiceImplementation {
   preview: handleUnaryCall<PreviewRequest, PreviewResponse>;
   /** Between members: both sides end with all that either of them knew. */
   exchange: handleUnaryCall<Knowledge, Knowledge>;
+  /** Between members that gossip does not connect: a query as in gossip, to one member. */
+  query: handleUnaryCall<QueryRequest, QueryResponse>;
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: handleUnaryCall<SiteTokens, SiteTokens>;
   /** From a single syncer to the replicas that wait for it: could they take over now? */
@@ -1566,6 +1712,22 @@ export interface PoolServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: Knowledge) => void,
+  ): ClientUnaryCall;
+  /** Between members that gossip does not connect: a query as in gossip, to one member. */
+  query(
+    request: QueryRequest,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
+  ): ClientUnaryCall;
+  query(
+    request: QueryRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
+  ): ClientUnaryCall;
+  query(
+    request: QueryRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
   ): ClientUnaryCall;
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens(

@@ -1,0 +1,299 @@
+// Starts the links of a member of a closed pool, and connects them with gossip, trust and replication.
+
+import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../../proto/error-message.ts';
+import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import type { BlockingPool, GossipPool, PoolMember } from '../gossip/pool.ts';
+import { readTags, rpcAddressOf } from '../membership/tags.ts';
+import type { Paths } from '../replication/paths.ts';
+import type { ClosedPool } from '../trust/closed-pool.ts';
+import { DialBack } from './dial-back.ts';
+import { addressesToJoin, hasOlderSyncer, hostsToBlock } from './gossip-scope.ts';
+import type { GossipSituation } from './gossip-scope.ts';
+import { acceptLink, answersDirectly, dialLink, OlderVersionError } from './handshake.ts';
+import type { Target } from './handshake.ts';
+import { LinkDialer } from './link-dialer.ts';
+import { LinkedPool } from './linked-pool.ts';
+import { Network, type MemberLink } from './network.ts';
+import { shareStatements } from './statements.ts';
+import { statusOf, type LinksStatus } from './status.ts';
+import { spareLinkOf, targetsOf } from './targets.ts';
+import { TunnelPaths } from './tunnel-paths.ts';
+import { TunnelServer } from './tunnel-server.ts';
+
+export interface LinksOptions {
+  readonly closedPool: ClosedPool;
+  /** Started. */
+  readonly gossip: BlockingPool;
+  /** Where replication listens. */
+  readonly rpc: { readonly host: string; readonly port: number };
+  /** `peers.relay`. */
+  readonly mayRelay: boolean;
+  /** `peers.through`. */
+  readonly through: readonly string[];
+  /** Called when a site has got a route. */
+  onRoute(site: string): void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** The longest pause between attempts at a member: without any relay, with one, and with one while we dial out. */
+const maxWaitMs = { alone: 3_000, linked: 30_000, edge: 600_000 } as const;
+/** If no member has said by then whether it can dial us, gossip is joined all the same. */
+const undecidedMs = 4_000;
+
+export class Links {
+  /** Leaving or closing it ends the links, too. */
+  readonly pool: GossipPool;
+  readonly paths: Paths;
+  readonly #options: LinksOptions;
+  readonly #network: Network;
+  readonly #linked: LinkedPool;
+  readonly #paths: TunnelPaths;
+  readonly #dialer: LinkDialer;
+  readonly #pinned: readonly string[];
+  readonly #stopSharing: () => void;
+  /** Addresses at which a version without links has answered. */
+  readonly #older = new Set<string>();
+  #blocked: readonly string[] = [];
+  #needsProxy = false;
+  #isDecided = false;
+  #isScheduled = false;
+  #isStopped = false;
+
+  constructor(options: LinksOptions) {
+    const { closedPool, gossip, through, clock, random, logger } = options;
+    this.#options = options;
+    this.#pinned = through.includes(closedPool.site) ? [] : through;
+    const server = new TunnelServer(options.rpc);
+    const id = randomBytes(9).toString('base64url');
+    const network = (this.#network = new Network({
+      self: this.#describe(Member.create({ id, dialsOut: closedPool.dialsOut })),
+      pinned: this.#pinned,
+      serve: (stream, open) => server.serve(stream, open),
+      clock,
+      logger,
+    }));
+    const answers = (target: Target, signal: AbortSignal): Promise<boolean> =>
+      answersDirectly(closedPool, target, signal);
+    const { tunnelOf } = server;
+    this.paths = this.#paths = new TunnelPaths({ network, answers, tunnelOf, clock, random });
+    const stop = (hasLeft: boolean): void => this.#stop(hasLeft);
+    this.pool = this.#linked = new LinkedPool({ ...options, network, paths: this.paths, stop });
+    this.#dialer = new LinkDialer({
+      targets: () => this.#targets(),
+      connect: (target, signal) => this.#connect(target, signal),
+      maxWaitMs: () => this.#maxWaitMs(),
+      onFailure: (failure, isRepeated) =>
+        logger[isRepeated ? 'debug' : 'info'](failure, `no link with ${failure.site}`),
+      clock,
+      random,
+    });
+    const isAlive = (node: string): boolean =>
+      gossip.members().some(({ name, status }) => name === node && status === 'alive');
+    const dialBack = new DialBack({ network, answers, isAlive, clock, random });
+    this.#stopSharing = shareStatements(network, closedPool);
+    closedPool.linkService = {
+      accept: (socket, caller) => {
+        if (this.#isStopped) socket.destroy();
+        acceptLink(network, socket, caller, (member) => dialBack.guess(member)).catch(
+          (error: unknown) => logger.debug({ error: errorMessage(error) }, 'no link was made'),
+        );
+      },
+      isTunnel: (caller) => tunnelOf(caller) !== undefined,
+      seesOlder: () => network.self.seesOlder,
+      answer: (query) => this.#linked.answerQuery(query),
+    };
+    network.onRoutes((changes) => {
+      for (const { before, now } of changes) this.#takeRoute(before?.member, now?.member);
+      this.#schedule();
+    });
+    network.onMessage((from, content) => {
+      if (content.$case !== 'reachable') return;
+      from.isReachable = content.reachable;
+      this.#schedule();
+    });
+    network.onLink(() => {
+      // At once, because the routes that follow the Hello must not be dialled directly.
+      this.#judge();
+      this.#schedule();
+    });
+    gossip.onEvent((event) => {
+      if ('member' in event) this.#schedule();
+    });
+    closedPool.onChange(() => this.#schedule());
+    clock.after(undecidedMs, () => this.#decide());
+    this.#schedule();
+  }
+
+  status(): LinksStatus {
+    return statusOf(this.#network, this.#dialer.failures);
+  }
+
+  /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
+  async rejoin(): Promise<void> {
+    const { closedPool, gossip } = this.#options;
+    this.#schedule();
+    const addresses = closedPool.expulsion === undefined ? addressesToJoin(this.#situation()) : [];
+    if (addresses.length > 0) await gossip.join(addresses).catch(() => undefined);
+  }
+
+  /** Many changes of one turn are handled together. */
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      if (this.#isStopped) return;
+      this.#judge();
+      spareLinkOf(this.#network)?.link.close('it is no longer needed');
+      this.#dialer.check();
+      const blocked = hostsToBlock(this.#situation());
+      if (isDeepStrictEqual(blocked, this.#blocked)) return;
+      this.#blocked = blocked;
+      // A worker that is restarted just now begins with this list.
+      this.#options.gossip.block(blocked).catch(() => undefined);
+    });
+  }
+
+  /** Finds out whether we dial out, and announces what has changed about us. */
+  #judge(): void {
+    const { closedPool, logger } = this.#options;
+    const { self, links, routes } = this.#network;
+    if (this.#isStopped) return;
+    const foreign = links.filter(({ peer }) => peer.site !== self.site);
+    const isReachable = foreign.some((link) => link.direction === 'in' || link.isReachable);
+    const dialsOut = foreign.length === 0 ? self.dialsOut : !isReachable;
+    const described = this.#describe({ ...self, dialsOut });
+    if (!isDeepStrictEqual(described, self)) routes.self = described;
+    if (dialsOut !== self.dialsOut) {
+      const text = dialsOut
+        ? `other sites cannot connect to ${described.rpc}: this syncer dials out`
+        : 'other sites can connect to this syncer again';
+      logger.info({ dialsOut }, text);
+      closedPool.dialsOut = dialsOut;
+      this.#paths.moved();
+      this.#linked.report(self.node);
+      void this.rejoin();
+    }
+    if (foreign.length > 0) this.#decide();
+  }
+
+  #decide(): void {
+    if (this.#isDecided || this.#isStopped) return;
+    this.#isDecided = true;
+    void this.rejoin();
+  }
+
+  #describe(self: Member): Member {
+    const { closedPool, gossip, mayRelay } = this.#options;
+    const own = gossip.members().find(({ name }) => name === gossip.node);
+    const tags = own && readTags(own);
+    if (own === undefined || tags === undefined) return self;
+    return {
+      ...self,
+      site: closedPool.site,
+      node: own.name,
+      host: own.address,
+      port: own.port,
+      tags: own.tags,
+      rpc: rpcAddressOf(own, tags),
+      relays: mayRelay && !self.dialsOut,
+      seesOlder: hasOlderSyncer(this.#gossiped()),
+    };
+  }
+
+  /** Passes a changed route on to the paths and to the list of members. */
+  #takeRoute(before: Member | undefined, now: Member | undefined): void {
+    const changed = now ?? before;
+    if (changed === undefined || this.#isStopped) return;
+    // Of two runs with one name, the earlier one is the original, unless it has just crashed.
+    const runs = [...this.#network.routes.best.values()].filter(
+      ({ member }) => member.node === changed.node,
+    );
+    const route = runs.find(({ link, member }) => link.isOpen && !member.hasLeft) ?? runs[0];
+    const member = route?.member ?? changed;
+    if (before !== undefined && before.rpc !== member.rpc) this.#paths.update(before, undefined);
+    this.#paths.update(member, route);
+    this.#linked.update(member, route !== undefined);
+    if (before === undefined) this.#options.onRoute(member.site);
+  }
+
+  #targets(): ReturnType<typeof targetsOf> {
+    const { roster, neighbours, expulsion } = this.#options.closedPool;
+    if (!roster.isClosed || expulsion !== undefined) return [];
+    const alive = this.#gossiped().flatMap((member) => {
+      const tags = readTags(member);
+      if (member.status !== 'alive' || tags?.hasLinks !== true) return [];
+      return { site: tags.cluster, address: rpcAddressOf(member, tags) };
+    });
+    return targetsOf(this.#network, {
+      sites: roster.siteNames,
+      pinned: this.#pinned,
+      stored: neighbours.map(({ site, rpc: address }) => ({ site, address })),
+      alive,
+    });
+  }
+
+  async #connect(target: Target, signal: AbortSignal): Promise<void> {
+    const { closedPool } = this.#options;
+    const network = this.#network;
+    const preferProxy = this.#needsProxy;
+    let link: MemberLink;
+    try {
+      link = await dialLink(network, closedPool, target, { signal, preferProxy });
+    } catch (error) {
+      if (error instanceof OlderVersionError) {
+        this.#older.add(target.address);
+        this.#decide();
+      }
+      throw error;
+    }
+    this.#older.delete(target.address);
+    this.#needsProxy = link.proxy !== undefined;
+    if (target.address !== link.peer.rpc) closedPool.reached(target.site, target.address);
+  }
+
+  #maxWaitMs(): number {
+    const { self, links } = this.#network;
+    if (!links.some(({ peer, isOpen }) => isOpen && peer.relays)) return maxWaitMs.alone;
+    return self.dialsOut ? maxWaitMs.edge : maxWaitMs.linked;
+  }
+
+  #situation(): GossipSituation {
+    const { site, neighbours, roster } = this.#options.closedPool;
+    const { self, routes } = this.#network;
+    const members = [self, ...[...routes.best.values()].map(({ member }) => member)];
+    const hasOlder =
+      members.some(({ seesOlder }) => seesOlder) ||
+      neighbours.some(({ rpc }) => this.#older.has(rpc));
+    // Gossip would spread a replica's false suspicions through another replica that takes part.
+    const keepsApart = members.every((member) => member.site !== site || member.dialsOut);
+    let scope: GossipSituation['scope'] = 'pool';
+    if (roster.isClosed && !hasOlder) {
+      if (keepsApart) scope = 'site';
+      else if (self.dialsOut || !this.#isDecided) scope = 'undecided';
+    }
+    return { site, gossiped: this.#gossiped(), neighbours, scope };
+  }
+
+  #gossiped(): readonly PoolMember[] {
+    const { gossip } = this.#options;
+    return gossip.members().filter(({ name }) => name !== gossip.node);
+  }
+
+  #stop(hasLeft: boolean): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#dialer.stop();
+    this.#stopSharing();
+    const { routes } = this.#network;
+    routes.self = { ...routes.self, hasLeft };
+    this.#network.close('the syncer stops');
+  }
+}

@@ -1,0 +1,41 @@
+// Connects the tunnels that end at this member with its own RPC port, where they are checked like any other caller.
+
+import { connect } from 'node:net';
+import { pipeline } from 'node:stream';
+import type { Open } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { isWildcard, plainAddress } from '../../support/address.ts';
+import type { Tunnel } from '../replication/paths.ts';
+import type { TunnelStream } from './tunnels.ts';
+
+export class TunnelServer {
+  readonly #rpc: { readonly host: string; readonly port: number };
+  /** By the `host:port` from which each one is connected. */
+  readonly #tunnels = new Map<string, Tunnel>();
+
+  /** `rpc` is where this syncer listens. */
+  constructor({ host, port }: { readonly host: string; readonly port: number }) {
+    const loopback = host === '::' ? '::1' : '127.0.0.1';
+    this.#rpc = { host: isWildcard(host) ? loopback : host, port };
+  }
+
+  readonly tunnelOf = (caller: string): Tunnel | undefined =>
+    this.#tunnels.get(plainAddress(caller));
+
+  /** Returns false for an unknown service. A tunnel leads to nothing else in this network. */
+  serve(stream: TunnelStream, { service, from, relays }: Open): boolean {
+    if (service === 'ping') stream.end().resume();
+    // Not before there is something to send: a replica takes a silent caller for a liveness probe.
+    else if (service === 'rpc') stream.once('readable', () => this.#connect(stream, from, relays));
+    return service === 'ping' || service === 'rpc';
+  }
+
+  #connect(stream: TunnelStream, address: string, relays: readonly string[]): void {
+    const socket = connect({ ...this.#rpc, noDelay: true }, () => {
+      const caller = `${socket.localAddress ?? ''}:${socket.localPort ?? 0}`;
+      this.#tunnels.set(caller, { address, relays });
+      socket.once('close', () => this.#tunnels.delete(caller));
+      pipeline(stream, socket, stream, () => undefined);
+    });
+    socket.on('error', () => stream.destroy());
+  }
+}
