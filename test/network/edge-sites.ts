@@ -1,7 +1,8 @@
 // Hubs and edge sites on the network of `internet.ts`, and what the tests of edge sites ask about them.
 
-import type { TestContext } from 'vitest';
+import { expect, type TestContext } from 'vitest';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { blameless, judgeHistory, readHistory } from '../support/checker/history.ts';
 import { createInternet, internetUnavailable, type Internet } from '../support/internet.ts';
 import type { Host } from '../support/netns.ts';
 import { poll } from '../support/poll.ts';
@@ -63,6 +64,13 @@ export async function allConnected(machines: readonly Machine[]): Promise<void> 
       return true;
     };
     await poll(look, limitMs, 250);
+  }
+}
+
+/** Checks in the whole history of their registries that no copy was removed, has expired or was registered twice. */
+export async function expectCopiesKept(machines: readonly Machine[]): Promise<void> {
+  for (const { cluster, url } of machines) {
+    expect(judgeHistory(await readHistory(url)), cluster).toEqual(blameless);
   }
 }
 

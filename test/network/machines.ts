@@ -168,15 +168,23 @@ export async function createMachine(
   return machine;
 }
 
-/** Registers an instance at each site, and waits until every registry holds exactly what it should. */
-export async function changesCross(machines: readonly Machine[]): Promise<void> {
+/**
+ * Registers an instance at each site, and waits until every registry holds exactly what it should. The copies of
+ * `absent` sites are not compared.
+ */
+export async function changesCross(
+  machines: readonly Machine[],
+  absent: readonly Machine[] = [],
+): Promise<void> {
   for (const machine of machines) await machine.register();
   const differences = async (): Promise<true> => {
     const read = machines.map(async ({ cluster, url }) => ({
       cluster,
       content: await readRegistry(url),
     }));
-    const [first] = compareSites(await Promise.all(read));
+    const first = compareSites(await Promise.all(read)).find(
+      ({ detail }) => !absent.some(({ cluster }) => detail.startsWith(`${cluster}/`)),
+    );
     if (first !== undefined) throw new Error(`${first.site} ${first.kind} ${first.detail}`);
     return true;
   };
