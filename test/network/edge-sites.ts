@@ -26,7 +26,7 @@ export function createEdgeNetwork(context: TestContext): EdgeNetwork {
       const machine = await createMachine(context, name, host, internet.ownAddress, options);
       await machine.start();
       context.onTestFailed(() => {
-        const lines = machine.daemon.log.slice(-80).map((line) => JSON.stringify(line));
+        const lines = machine.daemon.log.slice(-100).map((line) => JSON.stringify(line));
         console.error(`the log of ${name}:\n${lines.join('\n')}`);
       });
       return machine;
