@@ -13,6 +13,7 @@ import type { Answer, GroupName, HostBridge } from '../../proto/ipc/bridge.ts';
 import type { VersionResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { poll } from '../support/poll.ts';
+import { zoneAtNoon } from '../support/time-zone.ts';
 import type { Screen } from './screen.ts';
 
 /** Longest that anything of the shell may take on a busy machine. */
@@ -125,6 +126,7 @@ export function environmentOf(
     XDG_CACHE_HOME: path.join(folder, 'cache'),
     XDG_CONFIG_HOME: path.join(folder, 'config'),
     LANG: 'en_US.UTF-8',
+    TZ: zoneAtNoon(),
     ...environment,
   };
 }
