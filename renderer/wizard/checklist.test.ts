@@ -56,6 +56,11 @@ it('ticks off what the daemon reports', () => {
   });
 });
 
+it('does not say that others reach a machine that only dials out', () => {
+  const { texts } = listOf({ identity: { cluster: 'beijing', dialsOut: true } });
+  expect(texts[1]).toBe(t('ui.wizard.tick.dials-out'));
+});
+
 it('ticks off nothing while no daemon has these answers', () => {
   expect(listOf({}, { state: undefined })).toMatchObject({
     tones: 'unknown unknown unknown unknown',

@@ -39,8 +39,8 @@ const found = (tone: Tone, text: string): Finding => ({ tone, text, remedy: '' }
 const causes: Readonly<Record<TickId, RegExp>> = {
   registry: /^(registry-|same-registry)/,
   ports: /^$/,
-  pool: /^(join-|pool-|name-|peer-(connecting|silent|name-refused))/,
-  copy: /^(?!registry-|same-registry|join-|pool-|name-|peer-(connecting|silent|name-refused))/,
+  pool: /^(join-|pool-|name-|peer-(connecting|unheard|silent|name-refused))/,
+  copy: /^(?!registry-|same-registry|join-|pool-|name-|peer-(connecting|unheard|silent|name-refused))/,
   replica: /^etcd-/,
 };
 
@@ -56,6 +56,8 @@ const judges: Readonly<Record<TickId, Judge>> = {
     if (own === undefined) return found('busy', t('ui.wizard.tick.opening'));
     const ports = { gossip: String(own.port), rpc: own.tags['syncer-rpc-port'] ?? '?' };
     if (pool?.standing === 'local') return found('good', t('ui.wizard.tick.local', ports));
+    // Other sites reach it through a tunnel, not at its ports.
+    if (identity?.dialsOut === true) return found('good', t('ui.wizard.tick.dials-out'));
     // With `push` this syncer has made the connection, which says nothing about its own ports.
     const caller = links?.links.find(
       ({ from, transport }) => from === identity?.cluster && transport === 'subscribe',

@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
 import { chosenParts, goal, type BenchContext, type Goal } from '../bench.ts';
 import { measureBundle } from './bundle.ts';
 import { measureMatrix } from './matrix.ts';
@@ -60,13 +61,22 @@ export async function runPageBench(context: BenchContext): Promise<object> {
   buildPageAndShell();
   const results: Record<string, object> = {};
   const goals: Goal[] = [];
+  const failed: string[] = [];
   for (const [name, measure] of Object.entries(parts)) {
     if (!chosen.includes(name)) continue;
-    const [figures, ...ofPart] = await measure(context);
-    // So that it is not lost if a later part fails.
-    context.say(`${name}: ${JSON.stringify(figures)}`);
-    results[name] = figures;
-    goals.push(...ofPart);
+    context.signal.throwIfAborted();
+    try {
+      const [figures, ...ofPart] = await measure(context);
+      context.say(`${name}: ${JSON.stringify(figures)}`);
+      results[name] = figures;
+      goals.push(...ofPart);
+    } catch (error) {
+      context.say(`${name}: ${inspect(error)}`);
+      failed.push(name);
+    }
+  }
+  if (failed.length > 0) {
+    throw new Error(`failed: ${failed.join(', ')}; the other parts: ${JSON.stringify(goals)}`);
   }
   return { registry: 'lab', quick: context.quick, ...results, goals };
 }
