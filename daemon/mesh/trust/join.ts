@@ -35,7 +35,7 @@ export async function joinPool(
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
   const key = joiningKey(place.dataDir, hashOf(invitation.secret));
-  const { address, root } = await findInviter(invitation, nowMs, retryTimeoutMs);
+  const { address, root, proxy } = await findInviter(invitation, nowMs, retryTimeoutMs);
   const { site, node, isReplica: replica } = place;
   const request = {
     secret: Buffer.from(invitation.secret),
@@ -47,12 +47,17 @@ export async function joinPool(
     nowMs,
     takesSettings: place.adopt !== undefined,
   };
-  const credentials = credentialsOf(root);
+  const to = {
+    address,
+    credentials: credentialsOf(root),
+    timeoutMs: retryTimeoutMs,
+    preferProxy: proxy !== undefined,
+  };
   let answer: JoinResponse;
   try {
-    answer = await callPool('join', request, { address, credentials, timeoutMs: retryTimeoutMs });
+    answer = await callPool('join', request, to);
   } catch (error) {
-    throw fromServiceError(error as ServiceError, { address, timeoutMs: retryTimeoutMs });
+    throw fromServiceError(error as ServiceError, to);
   }
   if (answer.siteSettings !== undefined) {
     await place.adopt?.(answer.siteSettings, readAddress(address).host);
@@ -75,8 +80,13 @@ export async function previewInvitation(
   nowMs: number,
 ): Promise<{ readonly address: string } & Partial<PreviewResponse>> {
   const invitation = readCode(typed);
-  const { address, root } = await findInviter(invitation, nowMs, previewRetryMs);
-  const to = { address, credentials: credentialsOf(root), timeoutMs };
+  const { address, root, proxy } = await findInviter(invitation, nowMs, previewRetryMs);
+  const to = {
+    address,
+    credentials: credentialsOf(root),
+    timeoutMs,
+    preferProxy: proxy !== undefined,
+  };
   try {
     return {
       address,
