@@ -28,7 +28,10 @@ beforeAll(async () => {
   pool = new ClosedPool(dataDir, systemClock);
   const tokens = { list: '', learn: () => undefined, onChange: () => () => undefined };
   gate = createGate(pool, { clock: systemClock, logger: silentLogger, greets: false, tokens });
-  port = await gate.listen(server, { host: '127.0.0.1', port: 0 });
+  port = await gate.listen(
+    { direct: server, tunnelled: new Server() },
+    { host: '127.0.0.1', port: 0 },
+  );
 });
 afterAll(() => {
   gate.close();
