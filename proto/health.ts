@@ -22,6 +22,7 @@ export const healthTable = {
 
   'peer-silent': 'warning',
   'peer-connecting': 'warning',
+  'peer-unheard': 'warning',
   'unknown-copies': 'warning',
   'peer-stale': 'warning',
   'peer-left': 'info',
@@ -77,6 +78,7 @@ export const healthTable = {
   'own-copies': 'warning',
   'service-conflicts': 'info',
   'unreachable-copies': 'info',
+  'private-copies': 'info',
   'store-trouble': 'error',
   'state-lost': 'warning',
   'certificate-ending': 'warning',

@@ -1,7 +1,14 @@
 // The state of each other site: the worst of its link, its registry and its removals, in words. Every picture, table
 // and menu takes it from here, so that they agree.
 
-import type { Condition, Link, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
+import type {
+  Condition,
+  Identity,
+  Link,
+  Peer,
+  State,
+  Text,
+} from './gen/syncer/control/v1/control.ts';
 import { stopsWriting, textOf, type TextValue } from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */
@@ -10,6 +17,7 @@ const tones = {
   refused: 'bad',
   silent: 'silent',
   unreachable: 'silent',
+  unheard: 'silent',
   'registry-down': 'warn',
   'registry-incomplete': 'warn',
   'registry-unknown': 'warn',
@@ -61,6 +69,8 @@ export interface SiteState {
   readonly syncers: readonly Syncer[];
   /** The site through which it is followed. A relay is never behind another relay. */
   readonly relay: string | undefined;
+  /** "dials out, through hub". `undefined` for a site that is simply dialled. */
+  readonly route: Text | undefined;
   /** How many sites are followed through it. */
   readonly relayFor: number;
   /** From that site to this one. */
@@ -112,6 +122,10 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       peer,
       syncers: syncersOf(members.get(name) ?? [], isConnected ? peer.leader : undefined),
       relay: relayOf(name),
+      route: routeText({
+        dialsOut: peer?.dialsOut,
+        relays: peer?.route?.relays ?? (peer?.relay === undefined ? [] : [peer.relay]),
+      }),
       relayFor: behind.get(name)?.length ?? 0,
       inward: directionOf(arrives, isPaused, peer?.lag),
       outward: directionOf(
@@ -121,6 +135,29 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       ),
     };
   });
+}
+
+export interface SiteWay {
+  readonly dialsOut: boolean | undefined;
+  /** The nearest first. */
+  readonly relays: readonly string[];
+}
+
+/** Returns how another site is reached, unless it is simply dialled. */
+export function routeText({ dialsOut = false, relays }: SiteWay): Text | undefined {
+  if (relays.length === 0) return dialsOut ? textOf('health.site.dials-out') : undefined;
+  return textOf('health.site.route', { dialsOut: String(dialsOut), relays: relays.join(' → ') });
+}
+
+/** Returns how this site reaches the others, if it dials out or uses a proxy. */
+export function ownRouteText({
+  dialsOut = false,
+  uplink,
+}: Pick<Identity, 'dialsOut' | 'uplink'> = {}): Text | undefined {
+  if (!dialsOut && uplink?.proxy === undefined) return undefined;
+  if (uplink === undefined) return textOf('health.site.dials-out');
+  const { site, address, proxy = '' } = uplink;
+  return textOf('health.site.uplink', { site, address, proxy, hasProxy: String(proxy !== '') });
 }
 
 /** Returns the syncers of our own site by name. */
@@ -146,7 +183,7 @@ export function worstFirst<Site extends Pick<SiteState, 'kind'>>(sites: readonly
 const collator = new Intl.Collator('en', { numeric: true });
 
 /** `site-2` comes before `site-10`, in every language of the page. */
-function compareNames(a: string, b: string): number {
+export function compareNames(a: string, b: string): number {
   return collator.compare(a, b) || (a < b ? -1 : 1);
 }
 
@@ -223,6 +260,8 @@ function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Fi
   if (departure !== undefined || peer.link === 'left') {
     return { kind: 'left', sinceMs: departure?.sinceMs };
   }
+  const unheard = has('peer-unheard');
+  if (unheard !== undefined) return { kind: 'unheard', sinceMs: unheard.sinceMs };
   const attempt = has('peer-connecting') ?? has('unknown-copies');
   return attempt === undefined ? { kind: 'connecting' } : lasting('unreachable', attempt.sinceMs);
 }

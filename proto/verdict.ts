@@ -85,7 +85,10 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':
+    case 'peer-unheard':
       return { do: 'site', site: subject };
+    case 'private-copies':
+      return subject === '' ? undefined : { do: 'site', site: subject };
     default:
       if (severity === 'info') return undefined;
       return { do: code.startsWith('config-') ? 'settings' : 'diagnose', site: '' };
@@ -179,6 +182,7 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   refused: ['peer-too-large'],
   silent: ['peer-silent', 'peer-overdue'],
   unreachable: ['peer-connecting', 'unknown-copies'],
+  unheard: ['peer-unheard'],
   'registry-down': ['peer-origin-unknown'],
   'registry-incomplete': ['peer-origin-unknown'],
   'registry-unknown': ['peer-origin-unknown'],

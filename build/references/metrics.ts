@@ -35,7 +35,7 @@ const chinese: Readonly<Record<string, string>> = {
   syncer_peer_link: '到对端的链路当前所处的状态为 1。',
   syncer_peer_last_heard_timestamp_seconds: '最近一次收到对端消息的时间。',
   syncer_peer_proven_equal_timestamp_seconds:
-    '双方最近一次确认对端导出内容一致的时间。消费者看到的差异见 syncer_peer_differences。',
+    '双方最近一次确认对端导出内容一致的时间；隧道中空闲的对端最长可达 75 分钟之前。消费者看到的差异见 syncer_peer_differences。',
   syncer_peer_origin_healthy: '对端的注册中心正常时为 1；对端未连接时没有此指标。',
   syncer_peer_services: '对端导出的服务数。',
   syncer_peer_instances: '对端导出的实例数。',
@@ -53,6 +53,10 @@ const chinese: Readonly<Record<string, string>> = {
   syncer_peer_objective_budget_left_ratio: '剩余的错误预算比例；小于 0 表示未达成目标。',
   syncer_peer_lag_error_seconds:
     'syncer_peer_lag_seconds 的误差；没有此指标时，实际延迟大于所示的值。',
+  syncer_dials_out: '其他站点无法连接本同步器时为 1；仅限封闭的集群池。',
+  syncer_member_links: '与封闭集群池中其他成员的链路数；`out` 表示由本同步器发起。',
+  syncer_peer_dials_out: '其他站点无法连接该站点时为 1；仅限封闭的集群池。',
+  syncer_peer_relayed: '恒为 1；每个已连接且其导出经中继到达的站点对应一个序列。',
 };
 
 /** prom-client's default metrics, which differ between operating systems. */

@@ -3,11 +3,14 @@
 import { exportLinks } from '../api/control/export-links.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
+import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
 import type { ReplicaGuide } from '../ha/guide/guide.ts';
 import type { ClusterOperations } from '../ha/operations.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
+import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
+import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
 import type { StartContext } from './start-context.ts';
@@ -28,6 +31,31 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
   };
 }
 
+function siteViews({ config, clock }: StartContext, parts: ControlParts): SiteViews {
+  const { site, engine, pool, replication } = parts;
+  const closed = site.security.pool;
+  const hostsOf = createSyncerHosts(pool, config.peers.static);
+  return createSiteViews({
+    engine,
+    clock,
+    expected() {
+      if (closed?.roster.isClosed !== true || closed.expulsion !== undefined) return [];
+      return closed.roster.sites.map(({ name }) => name).filter((name) => name !== closed.site);
+    },
+    onAdmitted: (listener) =>
+      closed?.onChange(({ added }) => {
+        for (const one of added) if (one.kind === 'admit') listener(one.site);
+      }),
+    members: () => pool.members(),
+    routeFacts: () => ({
+      cluster: site.cluster,
+      links: parts.links?.status(),
+      imports: replication.links().filter(({ direction }) => direction === 'import'),
+    }),
+    mayProbe: (peer, host) => mayProbe(host, config.reach.try, hostsOf(peer)),
+  });
+}
+
 export function controlBackend(
   context: StartContext,
   parts: ControlParts,
@@ -38,6 +66,7 @@ export function controlBackend(
   const { cluster, node, claimStore } = site;
   const { advertise } = config.gossip;
   const hadAdvertised = advertise !== undefined && isOwnAddress(advertise.host);
+  const sites = siteViews(context, parts);
   return {
     ...listeners,
     identity: {
@@ -49,6 +78,7 @@ export function controlBackend(
       poolSite: site.security.pool?.site,
     },
     engine,
+    sites,
     heldSources: engine.heldSources,
     pool,
     poolAdmin: parts.poolAdmin,
@@ -73,7 +103,9 @@ export function controlBackend(
         node,
         securityMode: parts.poolAdmin.view().standing,
         hadAdvertised,
-        sync: engine.status(),
+        sync: sites.status(),
+        routes: sites.routes(),
+        through: config.peers.through,
         members: pool.members(),
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,

@@ -57,6 +57,7 @@ export async function servePrometheus(
       version: identity.version,
       status: () => engine.status(),
       members: () => pool?.members() ?? [],
+      routes: () => backend.sites.routes(),
       conditions: () => conditionsOf(backend),
     }),
     readiness() {

@@ -3,7 +3,14 @@
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { siteStates, worstFirst, type SiteState } from '../../proto/site-state.ts';
 import type { Session } from './session.ts';
-import { printCondition, printFacts, printSentence, printState, siteCell } from './status-view.ts';
+import {
+  printCondition,
+  printFacts,
+  printSentence,
+  printState,
+  routeColumn,
+  siteCell,
+} from './status-view.ts';
 
 /** The command above the output, and the prompt below it. */
 const shellLines = 2;
@@ -80,5 +87,6 @@ function printSites(session: Session, sites: readonly SiteState[]): void {
       spare: true,
       cell: ({ outward }) => words.duration(outward.delayMs),
     },
+    ...routeColumn(session, sites),
   ]);
 }

@@ -10,12 +10,12 @@ import type {
   State,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatMeasured, renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
-import { siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
+import { ownRouteText, siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
 import { plainReason } from '../../proto/system-reason.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
-import type { Cell } from './table.ts';
+import type { Cell, Column } from './table.ts';
 
 /** Prints the whole state. */
 export function printState(session: Session, state: State): void {
@@ -30,10 +30,20 @@ export function printState(session: Session, state: State): void {
 }
 
 /** Prints the figures, the registry and the pool. */
-export function printFacts(session: Session, { figures, registry, pool, nowMs }: State): void {
+export function printFacts(
+  session: Session,
+  { identity, figures, registry, pool, nowMs }: State,
+): void {
   if (figures !== undefined) printFigures(session, figures);
   if (registry !== undefined) printRegistry(session, registry, nowMs);
   if (pool !== undefined) printPool(session, pool);
+  const route = ownRouteText(identity);
+  if (route === undefined) return;
+  session.paragraph(
+    session.t('cli.status.route', { route: session.renderText(route) }),
+    '  ',
+    '  ',
+  );
 }
 
 /** Prints the sentence that sums it up. */
@@ -99,7 +109,10 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
 
 function printPeers(session: Session, state: State): void {
   const { nowMs } = state;
-  const peers = siteStates(state).flatMap((site) => (site.peer ? [{ ...site.peer, site }] : []));
+  const sites = siteStates(state);
+  const peers = sites.flatMap((site) =>
+    site.peer ? [{ ...site.peer, site, route: site.route }] : [],
+  );
   if (peers.length === 0) return;
   const { t, words } = session;
   session.line();
@@ -137,7 +150,19 @@ function printPeers(session: Session, state: State): void {
       wide: true,
       cell: (peer) => signed(peer.clockOffsetMs, words.duration),
     },
+    ...routeColumn(session, sites),
   ]);
+}
+
+/** Returns a column with the route of each site, or none if all sites are simply dialled. */
+export function routeColumn(
+  session: Session,
+  sites: readonly SiteState[],
+): Column<Pick<SiteState, 'route'>>[] {
+  if (sites.every(({ route }) => route === undefined)) return [];
+  const cell = ({ route }: Pick<SiteState, 'route'>): string =>
+    route === undefined ? session.t('health.site.direct') : session.renderText(route);
+  return [{ title: session.t('cli.column.route'), cell }];
 }
 
 function printLinks(session: Session, links: readonly Link[], nowMs: number): void {

@@ -39,3 +39,17 @@ export function inNetworks(networks: readonly string[]): (host: string) => boole
 export function isNetworkText(text: string): boolean {
   return /^[\da-f.:]+\/\d+$/i.test(text);
 }
+
+/** Each site may have its own, and a machine inside can reach the rest of it. */
+const privateNetworks = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  'fc00::/7',
+].map((network) => ({ network, has: inNetworks([network]) }));
+
+/** Returns the private network that a host is in, if any. */
+export function privateNetworkOf(host: string): string | undefined {
+  return privateNetworks.find(({ has }) => has(host))?.network;
+}

@@ -35,7 +35,7 @@ groups:
           description: '`syncer held` lists them; approve them, or keep the copies.'
 
       - alert: SyncerSiteAway
-        expr: syncer_condition{code=~"peer-silent|peer-connecting|peer-stale"} == 1
+        expr: syncer_condition{code=~"peer-silent|peer-connecting|peer-unheard|peer-stale"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:

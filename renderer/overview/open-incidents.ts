@@ -21,6 +21,7 @@ const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
   'peer-silent': ['silent', 'silent'],
   'peer-overdue': ['silent', 'silent'],
   'peer-connecting': ['silent', 'unreachable'],
+  'peer-unheard': ['silent', 'unheard'],
   'peer-stale': ['unknown', 'unknown'],
   'peer-paused': ['paused', 'paused'],
   'paused-all': ['paused', 'paused'],

@@ -18,6 +18,7 @@
   const shown = 50;
   const found = new Resource(() => daemon.differences({ cluster, except: [], limit: shown }));
   const rows = $derived(found.value?.differences ?? []);
+  const proposal = $derived(found.value?.proposals.find((one) => one.cluster === cluster));
   const more = $derived((found.value?.total ?? 0) - rows.length);
 
   $effect(() => {
@@ -29,6 +30,16 @@
 {#snippet rest()}
   {t('ui.link.more', { shown: rows.length, total: rows.length + more, cluster })}
 {/snippet}
+
+{#if proposal !== undefined}
+  <Card title={t('ui.site.rewrite.title', { inferred: proposal.inferred === true })} padded>
+    <p class="second">
+      {t('ui.site.rewrite.about', { cluster, inferred: proposal.inferred === true })}
+    </p>
+    <pre class="mono">{proposal.rules}</pre>
+    <p><a href={formatRoute({ page: 'rules', query: {} })}>{t('ui.site.rewrite.open')}</a></p>
+  </Card>
+{/if}
 
 {#if rows.length > 0 || (found.error !== undefined && daemonState.connection.state === 'connected')}
   <Card title={t('ui.link.differences')} footer={more > 0 ? rest : undefined}>

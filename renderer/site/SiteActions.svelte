@@ -59,13 +59,15 @@
   });
 </script>
 
-<Button href={formatRoute({ page: 'services', query: { cluster: name } })}>
-  {t('ui.site.services', { count: count ?? 0 })}
-</Button>
-<PauseMenu
-  site={peer?.cluster ?? ''}
-  isPaused={peer?.paused ?? current.figures?.pausedAll === true}
-/>
+{#if peer?.unheard !== true}
+  <Button href={formatRoute({ page: 'services', query: { cluster: name } })}>
+    {t('ui.site.services', { count: count ?? 0 })}
+  </Button>
+  <PauseMenu
+    site={peer?.cluster ?? ''}
+    isPaused={peer?.paused ?? current.figures?.pausedAll === true}
+  />
+{/if}
 <Menu compact label={t('ui.site.actions', { site: name })} {items} />
 
 {#if dialog === 'expel'}

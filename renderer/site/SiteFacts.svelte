@@ -3,7 +3,8 @@
   import Lock from '@lucide/svelte/icons/lock';
   import LockOpen from '@lucide/svelte/icons/lock-open';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { ownSyncers, type SiteState } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/health.ts';
+  import { ownRouteText, ownSyncers, type SiteState } from '../../proto/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
@@ -24,6 +25,9 @@
       ? registryText(current.registry?.kind, current.registry?.version)
       : registryText(site.peer?.registryKind, site.peer?.registryVersion),
   );
+  const route = $derived(site === undefined ? ownRouteText(current.identity) : site.route);
+  /** The first site on the way. */
+  const next = $derived(site === undefined ? current.identity?.uplink?.site : site.peer?.relay);
   const encryption = $derived.by(() => {
     if (['closed', 'own'].includes(current.pool?.standing ?? '')) return 'mutual';
     const member = current.members?.members.find(({ cluster }) => cluster === name);
@@ -49,11 +53,12 @@
     {@const Icon = encryption === 'none' ? LockOpen : Lock}
     <li><Icon size={13} />{t(`ui.site.encryption.${encryption}`)}</li>
   {/if}
-  {#if site?.relay !== undefined}
+  {#if route !== undefined}
+    {@const text = renderText(route, t, 0)}
     <li>
-      <a href={formatRoute({ page: 'site', query: { name: site.relay } })}>
-        {t('ui.site.through', { relay: site.relay })}
-      </a>
+      {#if next === undefined}{text}{:else}
+        <a href={formatRoute({ page: 'site', query: { name: next } })}>{text}</a>
+      {/if}
     </li>
   {/if}
 </ul>

@@ -48,7 +48,8 @@
   const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
   const troubles = $derived(
     passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
-      isOwn ? code.startsWith('registry-') : subject === name,
+      // The card with the rule says the same as `private-copies`.
+      isOwn ? code.startsWith('registry-') : subject === name && code !== 'private-copies',
     ),
   );
   const members = $derived(
@@ -132,7 +133,7 @@
       />
     </div>
   {/if}
-  {#if current !== undefined && site?.peer !== undefined}
+  {#if current !== undefined && site?.peer !== undefined && site.peer.unheard !== true}
     <div class="two">
       <Directions {site} {current} />
       <Impact site={name} />

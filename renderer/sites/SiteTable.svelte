@@ -35,14 +35,14 @@
     </tr>
   </thead>
   <tbody>
-    {#each sites as { name, tone, text, peer, syncers, relay, inward, outward } (name)}
+    {#each sites as { name, tone, text, peer, syncers, route, inward, outward } (name)}
       <tr>
         <th scope="row">
           <span class="row">
             <KindMark kind={peer?.registryKind ?? ''} size={26} />
             <a href={formatRoute({ page: 'site', query: { name } })}>{name}</a>
-            {#if relay !== undefined}
-              <span class="small quiet ample">{t('ui.site.through', { relay })}</span>
+            {#if route !== undefined}
+              <span class="small quiet ample">{renderText(route, t, 0)}</span>
             {/if}
           </span>
         </th>
@@ -61,7 +61,7 @@
         <td class="numeric roomy">{shown(inward.delayMs, formatDelay)}</td>
         <td class="numeric roomy">{shown(outward.delayMs, formatDelay)}</td>
         <td class="numeric">
-          {#if peer !== undefined}
+          {#if peer !== undefined && peer.unheard !== true}
             <span class="action" role="group" aria-label={name}>
               <PauseMenu site={name} isPaused={peer.paused} size="low" />
             </span>

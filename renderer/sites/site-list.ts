@@ -1,5 +1,6 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
+import { renderText } from '../../proto/health.ts';
 import { isInTrouble, worstFirst, type SiteState } from '../../proto/site-state.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { countedHere } from '../lib/counted-here.ts';
@@ -22,13 +23,14 @@ export function headlineOf(sites: readonly SiteState[]): string {
   return synced === count ? t('ui.sites.all', { count }) : t('ui.sites.some', { synced, count });
 }
 
-/** Returns the sites whose name, state, registry or syncers contain `text`, trouble first. */
+/** Returns the sites whose name, state, registry, route or syncers contain `text`, trouble first. */
 export function listed(sites: readonly SiteState[], text: string): readonly SiteState[] {
   const wanted = text.toLowerCase();
-  const words = ({ name, kind, peer, syncers }: SiteState): readonly string[] => [
+  const words = ({ name, kind, peer, syncers, route }: SiteState): readonly string[] => [
     name,
     t(`health.site.word.${kind}`),
     registryText(peer?.registryKind),
+    route === undefined ? '' : renderText(route, t, 0),
     ...syncers.map((syncer) => syncer.name),
   ];
   return worstFirst(
@@ -69,6 +71,11 @@ export function exportColumns(): readonly ExportColumn<SiteState>[] {
       title: t('ui.column.heard'),
       value: ({ peer }) =>
         peer?.lastHeardMs === undefined ? undefined : new Date(peer.lastHeardMs),
+    },
+    {
+      id: 'route',
+      title: t('ui.sites.route'),
+      value: ({ route }) => route && renderText(route, t, 0),
     },
   ];
 }

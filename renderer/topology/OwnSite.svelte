@@ -32,6 +32,14 @@
   const rows = $derived(state.identity?.oneMayFail === undefined ? 1 : maxRows);
   const listed = $derived(syncers.length > rows ? syncers.slice(0, rows - 1) : syncers);
 
+  const about = $derived.by(() => {
+    const { dialsOut = false, uplink } = state.identity ?? {};
+    const registry = registryText(state.registry?.kind);
+    if (uplink?.proxy !== undefined) return `${registry} · ${t('ui.topology.by-proxy')}`;
+    if (dialsOut) return `${registry} · ${t('health.site.dials-out')}`;
+    return `${registry} ${state.registry?.version ?? ''}`;
+  });
+
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : formatCount(value, language.locale);
   function roleOf({ leads, answers }: Syncer): string {
@@ -46,12 +54,7 @@
 {/snippet}
 
 <Box {at} kind="own" href={formatRoute({ page: 'replicas', query: {} })}>
-  <BoxHead
-    own
-    name={state.identity?.cluster ?? ''}
-    kind={state.registry?.kind ?? ''}
-    about={`${registryText(state.registry?.kind)} ${state.registry?.version ?? ''}`}
-  />
+  <BoxHead own name={state.identity?.cluster ?? ''} kind={state.registry?.kind ?? ''} {about} />
   {#if !isSmall}
     <div class="counts">
       <b class="num">{count(instances)}</b>

@@ -1,6 +1,7 @@
 <!-- Many sites as squares. A square in trouble becomes its sign, and a row below names the site. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import { renderText } from '../../proto/health.ts';
   import type { SiteState } from '../../proto/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import { formatDelay } from '../lib/format.ts';
@@ -33,6 +34,8 @@
     const delay = formatDelay(Math.max(...delays), language.locale);
     return `${counts} · ${t('ui.topology.slowest', { delay })}`;
   });
+  const titleOf = (site: SiteState): string =>
+    `${site.name}: ${stateText(site)}${site.route === undefined ? '' : ` · ${renderText(site.route, t, 0)}`}`;
   const named = $derived(group.named.flatMap((one) => sites.filter(({ name }) => name === one)));
 </script>
 
@@ -50,7 +53,7 @@
     style:padding="0 {inset}px {foot}px"
   >
     {#each sites as site (site.name)}
-      <a href={siteLink(site.name)} tabindex="-1" title="{site.name}: {stateText(site)}">
+      <a href={siteLink(site.name)} tabindex="-1" title={titleOf(site)}>
         {#if site.kind === 'in-sync'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
       </a>
     {/each}

@@ -12,10 +12,12 @@
   const { site, at, hasDelays }: { site: SiteState; at: Rect; hasDelays: boolean } = $props();
   const { t } = language;
   const text = $derived(stateText(site));
+  const dialsOut = $derived(site.peer?.dialsOut === true);
   const about = $derived.by(() => {
     if (!hasDelays) return summaryText(site);
     const registry = registryText(site.peer?.registryKind);
-    if (site.relayFor === 0) return registry;
+    if (site.relayFor === 0)
+      return dialsOut ? `${registry} · ${t('health.site.dials-out')}` : registry;
     return `${registry} · ${t('ui.topology.relay-for', { count: site.relayFor })}`;
   });
   /** Two dashes would only take room from the reason for them. */
@@ -38,7 +40,9 @@
     {/if}
   </div>
   {#if !hasDelays}
-    {#if site.relayFor > 0}<span class="tag">{t('ui.topology.relay')}</span>{/if}
+    {#if site.relayFor > 0}<span class="tag">{t('ui.topology.relay')}</span>{:else if dialsOut}<span
+        class="tag">{t('ui.topology.dials-out')}</span
+      >{/if}
   {:else if !isIdle}
     <div class="delays small num">
       <span class="quiet">{t('ui.topology.in')}</span>

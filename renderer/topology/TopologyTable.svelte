@@ -1,7 +1,14 @@
 <!-- The facts of the picture as a table: this site, and then the others, trouble first. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { ownSyncers, worstFirst, type SiteState, type Syncer } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/health.ts';
+  import {
+    ownRouteText,
+    ownSyncers,
+    worstFirst,
+    type SiteState,
+    type Syncer,
+  } from '../../proto/site-state.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -19,15 +26,15 @@
   const { state, sites, isOutdated }: Props = $props();
   const { t } = language;
   const standing = $derived(ownStanding(state, isOutdated));
+  const ownRoute = $derived(ownRouteText(state.identity));
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : formatCount(value, language.locale);
 
-  function aboutOf({ peer, relay, relayFor }: SiteState): string {
+  function aboutOf({ peer, route, relayFor }: SiteState): string {
     return [
       registryText(peer?.registryKind),
-      ...(relay === undefined ? [] : [t('ui.topology.through', { relay })]),
+      ...(route === undefined ? [] : [renderText(route, t, 0)]),
       ...(relayFor === 0 ? [] : [t('ui.topology.relay-for', { count: relayFor })]),
-      ...(peer?.dialsOut === true ? [t('ui.topology.dials-out')] : []),
     ].join(' · ');
   }
 </script>
@@ -58,6 +65,7 @@
             <span class="small quiet">
               {t('ui.topology.here')} · {registryText(state.registry?.kind)}
               {state.registry?.version}
+              {#if ownRoute !== undefined}· {renderText(ownRoute, t, 0)}{/if}
             </span>
           </div></th
         >

@@ -1,6 +1,7 @@
 // A daemon for tests of the control API and the command line. Tests set its answers, and every
 // order is recorded.
 
+import { noRoutes } from '../../monitor/health/routes.ts';
 import { originCounts } from '../../model/service-presence.fixture.ts';
 import { because } from '../../model/reason.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
@@ -69,6 +70,11 @@ export function fixtureBackend(
       answerOf: () => 'open',
       incidents: () => backend.engine.incidents,
       elsewhere: () => new Map([['wuhan', { shanghai: 1 }]]),
+    },
+    sites: {
+      status: () => backend.engine.status(),
+      routes: () => noRoutes,
+      privateCopies: () => [],
     },
     pool: poolOf(() => backend, order, more.pool),
     storage: {
@@ -226,6 +232,7 @@ function engineOf(
 ): SyncEngine {
   return {
     incidents: [],
+    originalEndpoints: () => [],
     get exportSource(): never {
       return never();
     },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../support/clock.ts';
+import { fixtureBackend } from './backend.fixture.ts';
 import { compareSites } from './difference-list.ts';
 import { peerStatus, syncStatus } from './samples.fixture.ts';
 
@@ -13,11 +13,10 @@ it.each([
     'reason.peer-too-large',
   ],
 ])('compares a site that was equal before, and whose export %s', (_, facts, state, reason) => {
-  const engine = {
-    status: () => syncStatus({ peers: [peerStatus(facts)] }),
-    differences: () => [],
-  };
+  const backend = fixtureBackend('/tmp', {
+    engine: { status: () => syncStatus({ peers: [peerStatus(facts)] }), differences: () => [] },
+  });
   const request = { cluster: '', except: [], limit: 10 };
-  const [site] = compareSites({ engine: engine as never, clock: systemClock }, request).sites;
+  const [site] = compareSites(backend, request).sites;
   expect([site?.state, site?.reason?.key]).toEqual([state, reason]);
 });

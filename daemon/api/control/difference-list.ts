@@ -13,7 +13,7 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { takePage } from './page.ts';
 import { pageOf } from './page-request.ts';
 import type { ControlBackend } from './ports.ts';
-import { proposeRewrites, Unreachable } from './rewrite-proposal.ts';
+import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
@@ -32,7 +32,7 @@ const ranks: Readonly<Record<DifferenceKind, number>> = {
 
 /** Returns the comparison. Throws for an unknown site or kind. */
 export function compareSites(
-  { engine, clock }: Pick<ControlBackend, 'engine' | 'clock'>,
+  { engine, sites, clock }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'>,
   { cluster, except, limit }: DifferencesRequest,
 ): DifferencesResponse {
   const wrong = except.find((kind) => !Object.hasOwn(ranks, kind));
@@ -40,7 +40,7 @@ export function compareSites(
     const expected = Object.keys(ranks).join(', ');
     throw wrongArgument('except', wrong, expected);
   }
-  const status = engine.status();
+  const status = sites.status();
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
   if (cluster !== '' && peers.length === 0) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
@@ -65,14 +65,21 @@ export function compareSites(
     inOrder,
     pageOf({ offset: 0, limit, sortBy: '', descending: false }),
   );
+  const privateNetworks = new Map(
+    sites.privateCopies(status).map((one) => [one.cluster, one.networks]),
+  );
   return {
     nowMs: clock.nowMs(),
     sites: peers.map((peer) => compareSite(status, peer, counts.get(peer.cluster) ?? 0)),
     differences: rows.map(viewDifference),
     total,
-    proposals: peers.flatMap(
-      (peer) => proposeRewrites(peer, unreachable.get(peer.cluster) ?? new Unreachable()) ?? [],
-    ),
+    proposals: peers.flatMap((peer) => {
+      const probed = proposeRewrites(peer, unreachable.get(peer.cluster) ?? new Unreachable());
+      const networks = privateNetworks.get(peer.cluster);
+      return (
+        probed ?? (networks && { ...proposalFor(peer.cluster, networks), inferred: true }) ?? []
+      );
+    }),
   };
 }
 

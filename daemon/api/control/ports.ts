@@ -17,6 +17,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { SiteViews } from './site-views.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SiteHistory } from '../../sync/measure/site-history.ts';
@@ -96,6 +97,7 @@ export interface Storage {
 export interface ControlBackend {
   readonly identity: DaemonIdentity;
   readonly engine: SyncEngine;
+  readonly sites: SiteViews;
   readonly heldSources: HeldSources;
   /** `undefined` if the daemon runs without a pool. */
   readonly pool: GossipPool | undefined;

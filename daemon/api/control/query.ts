@@ -3,6 +3,7 @@
 
 import { readTags } from '../../mesh/membership/tags.ts';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import { isPresent } from '../../monitor/health/summary.ts';
 import type { LookupHit } from '../../sync/types.ts';
 import type {
   ClusterAnswer,
@@ -53,6 +54,9 @@ export async function runQuery(
       // A cluster that acknowledges but does not answer has nothing.
       .filter((cluster) => cluster !== undefined && !answers.has(cluster) && !acked.has(cluster)),
   );
+  for (const cluster of missingSites(backend)) {
+    if (!answers.has(cluster) && !acked.has(cluster)) silent.add(cluster);
+  }
   const heard = [...new Set([backend.identity.cluster, ...answers.keys(), ...acked])];
   const complete = await Promise.all(
     heard
@@ -70,6 +74,16 @@ export async function runQuery(
     answers: complete.filter(({ total, error }) => total > 0 || error !== ''),
     silent: [...silent].filter((cluster) => cluster !== undefined).sort(),
   };
+}
+
+/** Returns the sites of a closed pool that are expected and not connected. Gossip may not even list them. */
+function missingSites({ sites, poolAdmin }: ControlBackend): readonly string[] {
+  const { standing, sites: admitted } = poolAdmin.view();
+  if (standing !== 'closed') return [];
+  const missing = sites
+    .status()
+    .peers.filter((peer) => peer.link !== 'connected' && isPresent(peer));
+  return missing.map(({ cluster }) => cluster).filter((cluster) => admitted.includes(cluster));
 }
 
 /**

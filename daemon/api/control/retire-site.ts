@@ -28,8 +28,8 @@ export function closeSite(
   return { services, copies, closed: action === 'close' };
 }
 
-function requireClosable({ engine, identity }: ControlBackend, cluster: string): void {
-  const { peers, retired = [] } = engine.status();
+function requireClosable({ engine, sites, identity }: ControlBackend, cluster: string): void {
+  const { peers, retired = [] } = sites.status();
   const peer = peers.find((each) => each.cluster === cluster);
   if (peer?.link === 'connected') throw new SyncerError('request.site-connected', { cluster });
   const isKnown =

@@ -35,10 +35,25 @@ export function proposeRewrites(
   // A few local addresses say nothing about copies that have not been tried yet.
   const isRoute = tried >= enough || present >= copies;
   if (answered > 0 || hosts.size === 0 || !isRoute) return undefined;
-  const networks = new Set(Array.from(hosts, networkOf));
-  const endpoints = [...networks].slice(0, networksNamed).map((from) => ({ from, to: 'GATEWAY' }));
-  const rule = { match: { cluster }, action: 'include', endpoints };
-  return { cluster, rules: stringify({ import: [rule] }) };
+  return proposalFor(cluster, networksOf(hosts));
+}
+
+export function proposalFor(cluster: string, networks: readonly string[]): RewriteProposal {
+  return { cluster, rules: stringify({ import: [ruleOf(cluster, networks)] }) };
+}
+
+/** Returns the same rule in one line, for a sentence. */
+export function rewriteRuleLine(cluster: string, networks: readonly string[]): string {
+  return stringify(ruleOf(cluster, networks), { collectionStyle: 'flow', lineWidth: 0 }).trim();
+}
+
+export function networksOf(hosts: Iterable<string>): readonly string[] {
+  return [...new Set(Array.from(hosts, networkOf))].slice(0, networksNamed);
+}
+
+function ruleOf(cluster: string, networks: readonly string[]): object {
+  const endpoints = networks.map((from) => ({ from, to: 'GATEWAY' }));
+  return { match: { cluster }, action: 'include', endpoints };
 }
 
 function networkOf(host: string): string {

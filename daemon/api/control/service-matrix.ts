@@ -1,5 +1,6 @@
 // The matrix of services by site: filtered, sorted and paged by the daemon. Only the rows of the page get their cells.
 
+import { compareNames } from '../../../proto/site-state.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type {
   HealthCount,
@@ -35,7 +36,6 @@ interface Row {
 
 const namesShown = 3;
 /** `site-2` before `site-10`, and version 1.9 before 1.10. */
-const collator = new Intl.Collator('en', { numeric: true });
 const attentionRanks = serviceHealths.indexOf('empty');
 /** Building the id of each service anew would take most of the time of a request. */
 const ids = new WeakMap<ServicePresence, string>();
@@ -116,7 +116,7 @@ function sitesOf({ site, peers }: Presence, rows: readonly Row[]): string[] {
   const others = new Set(peers);
   for (const { origins } of rows) for (const origin of origins) others.add(origin.site);
   others.delete(site);
-  return [site, ...[...others].sort(collator.compare)];
+  return [site, ...[...others].sort(compareNames)];
 }
 
 function worstFirst(left: Row, right: Row): number {
@@ -160,7 +160,7 @@ function viewRow(
     name,
     versions: versions
       .map(({ key: { version }, serviceId }) => ({ version, serviceId }))
-      .sort((left, right) => collator.compare(left.version, right.version)),
+      .sort((left, right) => compareNames(left.version, right.version)),
     health: found.health,
     instances: found.total,
     up: found.up,

@@ -6,6 +6,7 @@ import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
+import type { Routes, SiteRoute } from '../../monitor/health/routes.ts';
 import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
 import type { LagFigures } from '../../model/import-report.ts';
@@ -30,7 +31,8 @@ import type { ControlBackend, ExportLink } from './ports.ts';
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend): State {
   const nowMs = backend.clock.nowMs();
-  const sync = backend.engine.status();
+  const sync = backend.sites.status();
+  const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
   return {
     nowMs,
@@ -42,11 +44,13 @@ export function viewState(backend: ControlBackend): State {
       role: sync.role,
       leader: replicas?.leader?.node,
       oneMayFail: replicas && oneMayFail(replicas),
+      dialsOut: routes.dialsOut,
+      uplink: routes.uplink,
     },
-    summary: viewSummary(backend, sync, nowMs),
+    summary: viewSummary(backend, sync, nowMs, routes),
     registry: viewRegistry(sync),
     figures: viewFigures(backend, sync),
-    peers: { peers: viewPeers(backend, sync) },
+    peers: { peers: viewPeers(backend, sync, routes) },
     links: { links: viewLinks(backend, sync) },
     members: viewMembers(backend),
     pool: backend.poolAdmin.view(),
@@ -56,8 +60,9 @@ export function viewState(backend: ControlBackend): State {
 /** Returns all problems, the worst first. */
 export function conditionsOf(
   backend: ControlBackend,
-  sync = backend.engine.status(),
+  sync = backend.sites.status(),
   nowMs = backend.clock.nowMs(),
+  routes = backend.sites.routes(),
 ): readonly Condition[] {
   return assess({
     nowMs,
@@ -68,6 +73,8 @@ export function conditionsOf(
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),
+    routes,
+    privateCopies: backend.sites.privateCopies(sync, routes),
     lead: leadOf(backend),
     certificates: backend.certificates(),
     pool: backend.poolAdmin.view(),
@@ -99,8 +106,13 @@ function stateOf({ state, report }: ExportLink): string {
   return report?.paused === true ? 'paused' : report?.refused === true ? 'refused' : state;
 }
 
-function viewSummary(backend: ControlBackend, sync: SyncStatus, nowMs: number): Summary {
-  const conditions = conditionsOf(backend, sync, nowMs);
+function viewSummary(
+  backend: ControlBackend,
+  sync: SyncStatus,
+  nowMs: number,
+  routes: Routes,
+): Summary {
+  const conditions = conditionsOf(backend, sync, nowMs, routes);
   return {
     overall: overallOf(sync, conditions, nowMs),
     sentence: [...sentence(sync, conditions, nowMs)],
@@ -172,7 +184,7 @@ function viewFigures({ engine, history }: ControlBackend, sync: SyncStatus): Fig
   };
 }
 
-function viewPeers(backend: ControlBackend, sync: SyncStatus): Peer[] {
+function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): Peer[] {
   const imports = new Map(backend.importLinks().map((link) => [link.cluster, link]));
   const leaders = new Map(
     backend
@@ -180,17 +192,28 @@ function viewPeers(backend: ControlBackend, sync: SyncStatus): Peer[] {
       .filter(({ state, report }) => state === 'connected' && report !== undefined)
       .map(({ cluster, node }) => [cluster, node]),
   );
+  const isPushed = ({ cluster, link }: PeerStatus): boolean =>
+    link === 'connected' && imports.get(cluster)?.via === 'push';
   return sync.peers.map((peer) => ({
     ...peer,
     roundTripMs: measuredNow(peer, peer.roundTripMs),
     clockOffsetMs: measuredNow(peer, peer.clockOffsetMs),
     registryKind: imports.get(peer.cluster)?.registryKind ?? '',
     relay: imports.get(peer.cluster)?.relay,
-    dialsOut: peer.link === 'connected' && imports.get(peer.cluster)?.via === 'push',
+    route: viewRoute(routes.sites.get(peer.cluster)),
+    dialsOut:
+      routes.sites.get(peer.cluster)?.dialsOut === true ||
+      (routes.sites.get(peer.cluster)?.isLinked !== true && isPushed(peer)),
     leader: leaders.get(peer.cluster),
     catchingUp: isCatchingUp(peer),
     links: peer.links && { links: peer.links.map((link) => linkBetween(link, peer.cluster)) },
   }));
+}
+
+function viewRoute(route: SiteRoute | undefined): Peer['route'] {
+  return route === undefined || route.relays.length === 0
+    ? undefined
+    : { relays: [...route.relays] };
 }
 
 /** What was measured on a broken link is outdated. */

@@ -14,6 +14,7 @@ import {
 } from '../../monitor/explain/question.ts';
 import { siteLines } from '../../monitor/explain/sites.ts';
 import { answerWhy } from '../../monitor/explain/why.ts';
+import { unheardAfterMs } from '../../monitor/health/peer-conditions.ts';
 import type { InstanceRow, Queries, Trace } from '../../sync/types.ts';
 import { presentFacts, withDecisions, type FactSource } from '../../sync/views/facts.ts';
 import type { ControlBackend } from './ports.ts';
@@ -23,6 +24,8 @@ import { sitesNotTaking } from './state-view.ts';
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
   readonly engine: FactSource & Pick<Queries, 'trace' | 'rewrittenAt'>;
+  readonly sites: ControlBackend['sites'];
+  readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
   readonly lookup: ControlBackend['lookup'];
   readonly exportLinks: ControlBackend['exportLinks'];
@@ -52,13 +55,14 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
           { instance: name, limit },
         ];
   const isUnknown = rows.length === 0 && question.name !== '';
+  const sites = sitesOf(sources);
   const facts: WhyFacts = {
     ...(await withDecisions(present, audit, filters)),
     ...sitesNotTaking(sources.exportLinks()),
     question,
     traces: tracesOf(engine, rows),
     rewritten: rewrittenTo(engine, question, rows),
-    sites: isUnknown ? await askSites(sources, question, present.sites) : present.sites,
+    sites: isUnknown ? await askSites(sources, question, sites) : sites,
   };
   const { code, sentence, action } = answerWhy(facts);
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
@@ -78,6 +82,17 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     total: listed.length,
     history: facts.decisions.map(viewActivity),
   };
+}
+
+function sitesOf({ sites, clock }: WhySources): readonly Site[] {
+  const [status, routes] = [sites.status(), sites.routes()];
+  const apart = new Map(sites.privateCopies(status, routes).map((one) => [one.cluster, one]));
+  return status.peers.map((peer) => ({
+    ...peer,
+    isOverdue: peer.link === 'connecting' && clock.nowMs() - peer.sinceMs >= unheardAfterMs,
+    route: routes.sites.get(peer.cluster),
+    privateNetworks: apart.get(peer.cluster)?.networks,
+  }));
 }
 
 /** Returns the instances at the address, else those at its host, else those with the name. */

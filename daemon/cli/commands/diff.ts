@@ -47,7 +47,7 @@ function codeOf({ sites }: DifferencesResponse): number {
 }
 
 function print(session: Session, answer: DifferencesResponse): void {
-  const { sites, differences, total, nowMs, proposals } = answer;
+  const { sites, total, nowMs, proposals } = answer;
   const { t, words } = session;
   if (sites.length === 0) {
     session.line(t('cli.empty.diff'));
@@ -78,7 +78,21 @@ function print(session: Session, answer: DifferencesResponse): void {
   for (const { reason } of sites) {
     if (reason !== undefined) session.paragraph(session.renderText(reason), '  ', '? ');
   }
-  if (total === 0) return;
+  if (total > 0) printDifferences(session, answer);
+  for (const { cluster, rules, inferred } of proposals) {
+    session.line();
+    session.paragraph(
+      t(inferred === true ? 'cli.say.rewrite-private' : 'cli.say.rewrite', { cluster }),
+    );
+    for (const line of rules.trimEnd().split('\n')) session.line(`  ${line}`);
+  }
+}
+
+function printDifferences(
+  session: Session,
+  { differences, total, nowMs }: DifferencesResponse,
+): void {
+  const { t, words } = session;
   session.line();
   session.table(differences, [
     {
@@ -99,10 +113,5 @@ function print(session: Session, answer: DifferencesResponse): void {
   if (differences.length < total) {
     session.line();
     session.line(t('cli.say.diff-more', { shown: differences.length, total }));
-  }
-  for (const { cluster, rules } of proposals) {
-    session.line();
-    session.paragraph(t('cli.say.rewrite', { cluster }));
-    for (const line of rules.trimEnd().split('\n')) session.line(`  ${line}`);
   }
 }

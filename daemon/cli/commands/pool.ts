@@ -71,7 +71,11 @@ export const joinCommand: CommandSpec = {
     const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
     if (dryRun === true) return preview(session, code);
     const client = await session.connect();
-    const { site, sites, replica } = await client.call('joinPool', { code });
+    const { site, sites, replica } = await client
+      .call('joinPool', { code })
+      .catch((error: unknown) => {
+        throw withShellProxy(error, session.io.environment);
+      });
     if (replica === true) return joinedAsReplica(session, client, { site, sites });
     if (!session.json) session.line(t('cli.say.joined', { site, sites: sites.join(', ') }));
     const back = await afterRestart(session, client);

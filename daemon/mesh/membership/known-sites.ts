@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { writeJson } from '../../support/write-json.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
-import { readTags } from './tags.ts';
+import { readTags, rpcAddressOf } from './tags.ts';
 
 const fileName = 'sites.json';
 
@@ -17,6 +17,8 @@ const addressSchema = z.object({
   gossip: z.string().optional(),
   rpc: z.string(),
   tls: z.boolean(),
+  /** Who dials out, if either does. Trying the addresses then says nothing about the site. */
+  dialsOut: z.enum(['there', 'here']).optional(),
 });
 const fileSchema = z.object({ sites: z.array(z.tuple([z.string(), z.array(addressSchema)])) });
 
@@ -39,7 +41,8 @@ export function writeKnownSites(dataDir: string, sites: KnownSites): void {
 }
 
 /** Returns the syncers of each site. Those that have left count only if their site has no others. */
-export function sitesInPool(members: readonly PoolMember[]): KnownSites {
+export function sitesInPool(members: readonly PoolMember[], ownNode?: string): KnownSites {
+  const isOwnEdge = members.some((one) => one.name === ownNode && readTags(one)?.dialsOut === true);
   const syncers = members.flatMap((member) => {
     const tags = readTags(member);
     return tags === undefined || tags.api === 0 || tags.claim === 'duplicate'
@@ -52,8 +55,10 @@ export function sitesInPool(members: readonly PoolMember[]): KnownSites {
       const places = (present.length > 0 ? present : all).map(({ member, tags }) => ({
         node: member.name,
         gossip: hostPort(member.address, member.port),
-        rpc: hostPort(member.address, tags.rpcPort),
+        rpc: rpcAddressOf(member, tags),
         tls: tags.tls,
+        ...(isOwnEdge && { dialsOut: 'here' as const }),
+        ...(tags.dialsOut === true && { dialsOut: 'there' as const }),
       }));
       return [cluster, places];
     }),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PoolEvent, PoolMember } from '../gossip/pool.ts';
 import { createSyncerHosts } from './syncer-hosts.ts';
-import { writeTags } from './tags.ts';
+import { withDialsOut, writeTags } from './tags.ts';
 
 const member = (cluster: string, address: string): PoolMember => {
   const tags = writeTags({ cluster, rpcPort: 1, tls: false, clusterPort: 0, api: 1, registry: '' });
@@ -14,6 +14,7 @@ it('finds the hosts of a site, and reads the members again only after an event',
   let tell: (event: PoolEvent) => void = () => undefined;
   const hostsOf = createSyncerHosts(
     {
+      node: 'own',
       members() {
         reads += 1;
         return members;
@@ -33,4 +34,25 @@ it('finds the hosts of a site, and reads the members again only after an event',
   members.push(joined);
   tell({ type: 'member-joined', member: joined });
   expect(hostsOf('north')).toEqual(['10.2.0.1']);
+});
+
+it('leaves out private addresses that may lead to a machine of our own', () => {
+  const edge = (one: PoolMember): PoolMember => ({ ...one, tags: withDialsOut(one.tags) });
+  const own = member('own', '192.168.1.10');
+  const others = [
+    edge(member('edge', '10.0.0.1')),
+    edge(member('walled', '203.0.113.9')),
+    member('twin', '192.168.7.1'),
+    member('hub', '10.1.0.1'),
+  ];
+  const hostsFrom = (self: PoolMember): readonly string[] => {
+    const pool = {
+      node: self.name,
+      members: () => [self, ...others],
+      onEvent: () => () => undefined,
+    };
+    return ['edge', 'walled', 'twin', 'hub'].flatMap(createSyncerHosts(pool, []));
+  };
+  expect(hostsFrom(own)).toEqual(['203.0.113.9', '192.168.7.1', '10.1.0.1']);
+  expect(hostsFrom(edge(own))).toEqual(['203.0.113.9', '10.1.0.1']);
 });

@@ -10,6 +10,7 @@ import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
+import type { Routes } from '../health/routes.ts';
 import type { OtherSite, SiteProbes } from './site-probe.ts';
 import type { HostPort } from '../../config/values.ts';
 
@@ -92,6 +93,9 @@ export interface CheckContext {
         /** Whether `advertise` was an address of this machine at the start. Behind NAT it never is. */
         readonly hadAdvertised?: boolean;
         readonly sync: SyncStatus;
+        readonly routes?: Routes;
+        /** `peers.through`. */
+        readonly through?: readonly string[];
         readonly members: readonly PoolMember[];
         /** Absent if the daemon runs without a pool. */
         readonly pool?: Pick<PoolView, 'conflicts' | 'doubles'>;

@@ -14,6 +14,7 @@ import {
   writeKnownSites,
   type KnownSites,
 } from '../../mesh/membership/known-sites.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
 import { credentialsFor } from '../../mesh/trust/certificates.ts';
 import { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
@@ -33,7 +34,7 @@ type Credentials = (
 
 export interface SiteWatchOptions {
   readonly config: Config;
-  readonly pool: Pick<GossipPool, 'members' | 'onEvent' | 'ping'>;
+  readonly pool: Pick<GossipPool, 'node' | 'members' | 'onEvent' | 'ping'>;
   readonly engine: Pick<SyncEngine, 'status'>;
   readonly credentials: Credentials;
   readonly roster: () => Pick<Pool, 'standing' | 'sites' | 'expelled'>;
@@ -57,7 +58,7 @@ export function watchOtherSites(parts: SiteWatchOptions): SiteWatch {
 
   const known = (): KnownSites => {
     const { peers, retired = [] } = engine.status();
-    const inPool = sitesInPool(pool.members());
+    const inPool = sitesInPool(pool.members(), pool.node);
     const { standing, sites, expelled } = parts.roster();
     const closed = new Set([config.clusterName, ...retired, ...expelled]);
     // After a restart, gossip lists only those that answer, and the engine only those with copies.
@@ -85,10 +86,16 @@ export function watchOtherSites(parts: SiteWatchOptions): SiteWatch {
   const stopListening = pool.onEvent((event) => {
     if (!('member' in event)) return;
     const { name, address, port } = event.member;
+    const dialsOut = readTags(event.member)?.dialsOut === true;
     const isStored = (): boolean =>
       [...stored.values()]
         .flat()
-        .some((one) => one.node === name && one.gossip === hostPort(address, port));
+        .some(
+          (one) =>
+            one.node === name &&
+            one.gossip === hostPort(address, port) &&
+            (one.dialsOut === 'there') === dialsOut,
+        );
     // Tags change all the time.
     if (event.type !== 'member-updated' || !isStored()) storeSoon();
   });

@@ -3,6 +3,7 @@
 import { peerCheckId, peersCheckId } from '../../../proto/checks.ts';
 import { fail, ok, skipped, warn, type Check, type CheckContext } from './check.ts';
 import { probeSite, type OtherSite, type SiteFinding } from './site-probe.ts';
+import { findingByRoute, withRoute } from './site-route.ts';
 
 /** Sites that are tried at a time. With the timeouts of a probe, 200 unreachable sites take 16 s. */
 const parallelSites = 64;
@@ -10,7 +11,7 @@ const parallelSites = 64;
 const budgetMs = 20_000;
 
 /** Returns the checks for one run. Each site is tried once, however many checks ask for it. */
-export function peerChecks({ others, clock }: CheckContext): readonly Check[] {
+export function peerChecks({ others, clock, running }: CheckContext): readonly Check[] {
   const sites = others?.sites ?? [];
   const deadlineMs = clock.monotonicMs() + budgetMs;
   const lanes: Promise<unknown>[] = [];
@@ -20,11 +21,15 @@ export function peerChecks({ others, clock }: CheckContext): readonly Check[] {
   const findingOf = (site: OtherSite): Promise<SiteFinding | undefined> => {
     const known = findings.get(site);
     if (known !== undefined) return known;
+    const byRoute = findingByRoute(site, running?.routes);
+    if (byRoute !== undefined) return Promise.resolve(byRoute);
     const lane = findings.size % parallelSites;
     const finding = Promise.allSettled([lanes[lane]]).then(() =>
       others === undefined || clock.monotonicMs() > deadlineMs
         ? undefined
-        : probeSite(site, others),
+        : probeSite(site, others).then((found) =>
+            withRoute(found, site, running?.routes, running?.securityMode),
+          ),
     );
     lanes[lane] = finding;
     findings.set(site, finding);
@@ -44,9 +49,12 @@ export function peerChecks({ others, clock }: CheckContext): readonly Check[] {
     async run() {
       if (sites.length === 0) return skipped('doctor.text.peers-none');
       const found = await Promise.all(sites.map(findingOf));
-      const values = { count: found.filter((one) => one?.answers).length, total: sites.length };
+      const total = found.filter((one) => one?.status !== 'skipped').length;
+      const values = { count: found.filter((one) => one?.answers).length, total };
+      // A site that was not tried may well answer.
+      if (values.count === 0 && total < sites.length) return skipped('doctor.text.needs-daemon');
       if (values.count === 0) return fail('doctor.text.peers', 'doctor.remedy.peers-none', values);
-      if (values.count === sites.length) return ok('doctor.text.peers', values);
+      if (values.count === total) return ok('doctor.text.peers', values);
       return warn('doctor.text.peers', 'doctor.remedy.peers-some', values);
     },
   };

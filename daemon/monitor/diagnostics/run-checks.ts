@@ -18,6 +18,7 @@ import { peerClocks } from './checks/peer-clocks.ts';
 import { ports } from './checks/ports.ts';
 import { registry } from './checks/registry.ts';
 import { registryClock } from './checks/registry-clock.ts';
+import { relays } from './checks/relays.ts';
 import { signIn } from './checks/sign-in.ts';
 import { site } from './checks/site.ts';
 import { store } from './checks/store.ts';
@@ -40,6 +41,7 @@ export const checks: readonly Check[] = [
   etcd,
   joinNames,
   joinPorts,
+  relays,
   peerClocks,
   signIn,
   site,

@@ -31,7 +31,8 @@ export interface SiteProbes {
 }
 
 export interface SiteFinding extends CheckFinding {
-  readonly answers: boolean;
+  /** `undefined` if that cannot be found out. */
+  readonly answers: boolean | undefined;
 }
 
 type ProbeFailure =
@@ -77,9 +78,14 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   return {
     answers,
     status: failing.has(worst.kind) && stream === undefined ? 'fail' : 'warn',
-    text: texts.reduce((first, second) => textOf('doctor.text.both', { first, second })),
+    text: joined(texts),
     remedy: textOf(remedies[worst.kind], { cluster }),
   };
+}
+
+/** Returns several sentences, at least one, as one text. */
+export function joined(texts: readonly Text[]): Text {
+  return texts.reduce((first, second) => textOf('doctor.text.both', { first, second }));
 }
 
 const remedies: Readonly<Record<ProbeFailure, MessageKey>> = {

@@ -146,6 +146,6 @@ export function notFound(facts: WhyFacts): Answer {
 }
 
 /** The link is being opened, or the export has not arrived completely. */
-function isBeingRead({ link, linkReason, isWhole }: Site): boolean {
-  return link === 'connecting' ? linkReason === '' : link === 'connected' && !isWhole;
+function isBeingRead({ link, linkReason, isWhole, isOverdue = false }: Site): boolean {
+  return link === 'connecting' ? linkReason === '' && !isOverdue : link === 'connected' && !isWhole;
 }

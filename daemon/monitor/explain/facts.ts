@@ -1,6 +1,7 @@
 // What an answer is based on: the engine's facts about the subject, and what other sites have reported. Plain data:
 // api/control/why.ts gathers it, tests write it down.
 
+import type { SiteWay } from '../../../proto/site-state.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';
 import type { InstanceRow, Rewritten, Trace } from '../../sync/types.ts';
@@ -10,6 +11,11 @@ import type { Question } from './question.ts';
 export interface Site extends SiteFacts {
   /** It was asked just now: it has the service, and an export rule there withholds it. */
   readonly withholds?: boolean;
+  /** It has not connected, and the time in which it usually would has passed. */
+  readonly isOverdue?: boolean;
+  readonly route?: SiteWay | undefined;
+  /** Networks of its copies that only exist at that site, as far as is known. */
+  readonly privateNetworks?: readonly string[] | undefined;
 }
 
 /** Without an instance that fits the question, `instances` are those at its host. */

@@ -1,9 +1,10 @@
 // The answer if matching instances are known: in the registry, or offered by a site.
 
 import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
+import { inNetworks } from '../../model/network.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
-import { hostLocalReason } from '../../sync/rules/address-scope.ts';
+import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
@@ -15,6 +16,7 @@ const situations = [
   'lost',
   'unconfirmed',
   'unreachable',
+  'private-network',
   'own-address',
   'held',
   'silent',
@@ -89,7 +91,15 @@ function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation 
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
   const isUnconfirmed = trace?.mayBeLost === true || registryTrouble(site) !== undefined;
+  if (reason === undefined && isPrivate(found, site)) return 'private-network';
   return unreachability(reason) ?? (isUnconfirmed ? 'unconfirmed' : 'here');
+}
+
+/** Whether a copy only has addresses in the private networks of its own site. */
+function isPrivate({ instance: { endpoints } }: InstanceRow, site: Site | undefined): boolean {
+  if (site?.privateNetworks === undefined || endpoints.length === 0) return false;
+  const isThere = inNetworks(site.privateNetworks);
+  return endpoints.every((endpoint) => isThere(hostOf(endpoint)));
 }
 
 /** Returns whether it is out of reach, according to a connection attempt or the kind of its address. */
@@ -145,6 +155,8 @@ function answerFor(
         (first?.unreachable ?? reason)?.key === 'reason.reach-refused' ? 'refused' : 'silent';
       return answer('unreachable', { service, site, address, how }, 'show-instances', name);
     }
+    case 'private-network':
+      return answer('private-network', { service, site, address }, 'show-site', site);
     case 'own-address':
       return answer('own-address', { service, address }, 'show-instances', name);
     case 'down': {

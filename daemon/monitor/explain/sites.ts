@@ -2,6 +2,7 @@
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
+import { routeText } from '../../../proto/site-state.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
@@ -43,7 +44,14 @@ export function siteLines({ cluster, sites, instances, traces }: WhyFacts): read
       ? [{ cluster: '', text: textOf('why.site.others', { count: without.length }) }]
       : without.map((site) => ({ cluster: site.cluster, text: textOf('why.site.none') }));
   const own = textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
-  return [{ cluster, text: own }, ...lines, ...others];
+  const routes = new Map(sites.map((site) => [site.cluster, site.route]));
+  const withRoute = (line: SiteLine): SiteLine => {
+    const way = routes.get(line.cluster);
+    const route = way && routeText(way);
+    if (route === undefined) return line;
+    return { ...line, text: textOf('why.site.routed', { state: line.text, route }) };
+  };
+  return [{ cluster, text: own }, ...[...lines, ...others].map(withRoute)];
 }
 
 /** How many sites without it are named. More are only counted. */

@@ -19,6 +19,12 @@ import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
 import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
+import {
+  privateCopiesConditions,
+  withRouteRemedy,
+  type PrivateCopies,
+} from './route-conditions.ts';
+import type { Routes } from './routes.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import { backlogConditions, unreadableConditions, type ReportedLink } from './sync-conditions.ts';
@@ -38,6 +44,8 @@ export interface HealthInput {
   readonly members: readonly PoolMember[] | undefined;
   readonly join: JoinState | undefined;
   readonly view: PoolView | undefined;
+  readonly routes?: Routes;
+  readonly privateCopies?: readonly PrivateCopies[];
   /** `undefined` for a single syncer. */
   readonly lead?: LeadView | undefined;
   /** Our own certificates, as far as they could be read. */
@@ -66,10 +74,15 @@ export function assess(input: HealthInput): readonly Condition[] {
   return [
     ...registryConditions(input.sync),
     ...peers
-      .flatMap((peer) => peerConditions(peer, input.nowMs, input.pool?.expelled))
+      .flatMap((peer) =>
+        peerConditions(peer, input.nowMs, input.pool?.expelled).map((found) =>
+          withRouteRemedy(found, peer, input),
+        ),
+      )
       // A pause of all sites is one matter, and no site can be resumed by itself.
       .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
     ...linksBetween(peers),
+    ...privateCopiesConditions(input.privateCopies ?? []),
     ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
       const facts = pauseFacts({ pausedSinceMs: sinceMs });
       const values = { ...facts.values, own: shellWord(input.sync.cluster) };

@@ -94,6 +94,7 @@ function splitOnce(code: ErrorTextCode): readonly [string, string] {
 const clauseCodes = [
   'peer-silent',
   'peer-connecting',
+  'peer-unheard',
   'unknown-copies',
   'peer-stale',
   'peer-away',

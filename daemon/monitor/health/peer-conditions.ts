@@ -12,6 +12,8 @@ import { condition, type Condition, type ConditionFacts } from './condition.ts';
 export const staleAfterMs = 5_000;
 /** A link that is not up after this is reported. */
 const connectTimeoutMs = 10_000;
+/** The same for a site that nobody tries to reach yet. After a join, it restarts first. */
+export const unheardAfterMs = 30_000;
 /** Clocks further apart than this make times in the two logs incomparable. */
 const skewMs = 2_000;
 
@@ -126,6 +128,10 @@ function linkConditions(
         }),
       ];
     case 'connecting':
+      if (peer.unheard === true) {
+        const isLate = nowMs - peer.sinceMs >= unheardAfterMs;
+        return isLate ? [condition('peer-unheard', { subject, sinceMs: peer.sinceMs })] : [];
+      }
       if (hasLeft(peer)) return [departure(peer, expelled)];
       if (nowMs - peer.sinceMs < connectTimeoutMs) return [];
       if (peer.wasHeard === false && peer.copies > 0) {

@@ -4,6 +4,7 @@ import type { JoinFailure } from '../../mesh/gossip/pool.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import { isLinked } from './routes.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */
@@ -42,13 +43,15 @@ function expulsion({ pool }: HealthInput): readonly Condition[] {
   return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
 }
 
-function joinConditions({ join, members, node, pool }: HealthInput): readonly Condition[] {
+function joinConditions({ join, members, node, pool, routes }: HealthInput): readonly Condition[] {
   const company = (members ?? []).some(({ name }) => name !== node);
   if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];
   if (join === undefined || join.state === 'joined') {
     return company ? [] : [condition('no-peers', { subject: '' })];
   }
   if (join.state === 'alone') return company ? [] : [condition('no-peers', { subject: '' })];
+  // A site that dials out does not gossip with other sites.
+  if (routes?.dialsOut === true && isLinked(routes)) return [];
   if (join.failures.length > 0) return join.failures.map(joinFailure);
   return [];
 }

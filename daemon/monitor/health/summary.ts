@@ -50,7 +50,7 @@ function isBacklog(code: Condition['code']): boolean {
 }
 
 /** Sites that were stopped on purpose do not count as missing. */
-function isPresent(peer: PeerStatus): boolean {
+export function isPresent(peer: PeerStatus): boolean {
   return peer.link === 'connected' || (!hasLeft(peer) && peer.awayUntilMs === undefined);
 }
 

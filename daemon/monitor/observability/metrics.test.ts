@@ -5,6 +5,7 @@ import type { SyncStatus } from '../../sync/types.ts';
 import { serveMetrics } from './metrics-server.ts';
 import type { MetricsServer } from './metrics-server.ts';
 import { condition } from '../health/condition.ts';
+import { routesOf } from '../health/routes.ts';
 import { createMetrics } from './metrics.ts';
 
 const status: SyncStatus = {
@@ -99,6 +100,43 @@ describe('metrics', () => {
     ]) {
       expect(lines).toContain(line);
     }
+  });
+
+  it('say who dials out and through which relay, and nothing of that in an open pool', async () => {
+    const peer = 'west "1"';
+    const link = {
+      site: 'hub',
+      node: 'hub',
+      direction: 'out',
+      address: '',
+      proxy: undefined,
+      relays: true,
+      sinceMs: 0,
+    } as const;
+    const sites = new Map([[peer, { dialsOut: true, relays: ['hub'] }]]);
+    const routes = routesOf({
+      cluster: 'east',
+      members: [],
+      links: { dialsOut: true, links: [link], sites, failures: [] },
+      imports: [{ cluster: peer, relay: 'hub', via: 'pull' }],
+    });
+    const edge = createMetrics({
+      version: '1',
+      members: () => [],
+      conditions: () => [],
+      status: () => status,
+      routes: () => routes,
+    });
+    const ofRoutes = (text: string) =>
+      text.match(/^syncer_(\w*dials_out|member_links|peer_relayed).*/gm);
+    expect(ofRoutes(await edge.metrics())).toEqual([
+      'syncer_dials_out 1',
+      'syncer_member_links{direction="in"} 0',
+      'syncer_member_links{direction="out"} 1',
+      'syncer_peer_dials_out{peer="west \\"1\\""} 1',
+      'syncer_peer_relayed{peer="west \\"1\\"",relay="hub"} 1',
+    ]);
+    expect(ofRoutes(await metrics.metrics())).toBeNull();
   });
 
   it('omit what was measured on a broken link, because it is outdated', async () => {

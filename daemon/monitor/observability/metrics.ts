@@ -4,6 +4,7 @@
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import type { Condition } from '../health/condition.ts';
+import { noRoutes, type Routes } from '../health/routes.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 
 /** Where the figures come from. */
@@ -11,6 +12,7 @@ export interface MetricsSource {
   readonly version: string;
   readonly status: () => SyncStatus;
   readonly members: () => readonly PoolMember[];
+  readonly routes?: () => Routes;
   readonly conditions: () => readonly Condition[];
 }
 
@@ -76,6 +78,46 @@ export function createMetrics(source: MetricsSource): Registry {
     for (const { status } of source.members()) counts.set(status, (counts.get(status) ?? 0) + 1);
     for (const [status, count] of counts) set(count, { status });
   });
+  const routes = (): Routes => source.routes?.() ?? noRoutes;
+  const flag = (value: boolean | undefined): number | undefined =>
+    value === undefined ? undefined : Number(value);
+  gauge(
+    'dials_out',
+    '1 if other sites cannot connect to this syncer; only in a closed pool.',
+    [],
+    (set) => set(flag(routes().dialsOut)),
+  );
+  gauge(
+    'member_links',
+    'Links with other members of a closed pool; `out` if this syncer has dialled.',
+    ['direction'],
+    (set) => {
+      const { links } = routes();
+      for (const direction of ['in', 'out']) {
+        set(links?.filter((link) => link.direction === direction).length, { direction });
+      }
+    },
+  );
+  gauge(
+    'peer_dials_out',
+    '1 if other sites cannot connect to the peer; only in a closed pool.',
+    ['peer'],
+    (set) => {
+      for (const [peer, { dialsOut }] of routes().sites) set(flag(dialsOut), { peer });
+    },
+  );
+  gauge(
+    'peer_relayed',
+    'Always 1; one series for each connected peer whose export comes through a relay.',
+    ['peer', 'relay'],
+    (set) => {
+      const { sites } = routes();
+      for (const { cluster: peer, link } of source.status().peers) {
+        const relay = sites.get(peer)?.relays[0];
+        if (link === 'connected' && relay !== undefined) set(1, { peer, relay });
+      }
+    },
+  );
 
   plain(
     'registry_answering',
@@ -124,7 +166,7 @@ export function createMetrics(source: MetricsSource): Registry {
   );
   perPeer(
     'peer_proven_equal_timestamp_seconds',
-    'When both syncers last had the same list of what the peer exports. syncer_peer_differences says what consumers miss.',
+    'When both syncers last had the same list of what the peer exports; up to 75 minutes ago for an idle peer in a tunnel. syncer_peer_differences says what consumers miss.',
     (peer) => seconds(peer.provenEqualMs),
   );
   /** Of a peer that is not connected, these are only known as they were. */

@@ -2,7 +2,7 @@
 // that a peer has named must pass this guard.
 
 import { isIP, isIPv6 } from 'node:net';
-import { inNetworks } from '../../model/network.ts';
+import { inNetworks, privateNetworkOf } from '../../model/network.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { readAddress } from '../../support/address.ts';
 
@@ -41,15 +41,6 @@ const isForbidden = inNetworks([
   'fd00:ec2::/32',
   'fd20:ce::/32',
 ]);
-
-/** Private networks. Each site may have its own, and a machine inside can reach the rest of it. */
-const privateNetworks = [
-  '10.0.0.0/8',
-  '172.16.0.0/12',
-  '192.168.0.0/16',
-  '100.64.0.0/10',
-  'fc00::/7',
-].map((network) => inNetworks([network]));
 
 export interface ProbeTarget {
   readonly host: string;
@@ -100,8 +91,8 @@ export function mayProbe(
 /** Whether both are in the same private network, or in the same small part of the public one. */
 function areNear(host: string, syncer: string): boolean {
   if (isIP(host) !== isIP(syncer) || syncer.includes('%')) return false;
-  const own = privateNetworks.find((isIn) => isIn(host));
-  if (own !== undefined) return own(syncer);
+  const own = privateNetworkOf(host);
+  if (own !== undefined) return own === privateNetworkOf(syncer);
   return inNetworks([`${syncer}/${isIPv6(syncer) ? 48 : 16}`])(host);
 }
 

@@ -62,7 +62,11 @@ export function* rewrittenAt(state: SyncState, host: string): Iterable<Rewritten
 }
 
 /** Yields the endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
-export function* originalEndpoints(state: SyncState, plans: Plans, cluster: string): Iterable<string> {
+export function* originalEndpoints(
+  state: SyncState,
+  plans: Plans,
+  cluster: string,
+): Iterable<string> {
   for (const keyText of state.view.keysWithCopiesOf(cluster)) {
     for (const { wanted } of plans.of(keyText)?.plan.unchanged ?? []) {
       const { peer, verdict } = wanted.contribution;

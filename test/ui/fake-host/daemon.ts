@@ -30,6 +30,7 @@ import type { Role } from '../../../proto/control/roles.ts';
 import { breakAll, failure } from './broken.ts';
 import { explain } from './explanation.ts';
 import { fakeHeld } from './held.ts';
+import { proposalFor } from '../../../daemon/api/control/rewrite-proposal.ts';
 import { createFakePool } from './pool.ts';
 import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
@@ -37,7 +38,7 @@ import { createFakeRules } from './rules.ts';
 import type { Scenario } from './scenario.ts';
 import { fakeRetire, siteHistoryOf } from './site-history.ts';
 import { makePresence, makeReports } from './services.ts';
-import { ownCluster, sitesOf } from './sites.ts';
+import { ownCluster, privateCopiesOf, sitesOf } from './sites.ts';
 import { makeState, pausesAtStart, serviceCounts } from './state.ts';
 import { fakeReplicas } from './replicas.ts';
 import { recordOf } from './record.ts';
@@ -194,7 +195,11 @@ export function createFakeDaemon({
         reason: removal.reason,
         sinceMs: removal.heldSinceMs,
       }));
-      return { nowMs: now(), sites: [], differences, total: differences.length, proposals: [] };
+      const proposals = privateCopiesOf(scenario).map((one) => ({
+        ...proposalFor(one.cluster, one.networks),
+        inferred: true,
+      }));
+      return { nowMs: now(), sites: [], differences, total: differences.length, proposals };
     },
     held: async ({ cluster }) => ({
       held: held.filter((removal) => cluster === '' || removal.cluster === cluster),

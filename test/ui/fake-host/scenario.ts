@@ -18,6 +18,8 @@ export const scenarios = [
   'sites-14',
   /** Most are behind two relays, and four are in trouble. */
   'sites-180',
+  /** This site dials out through a proxy. Two edges are behind relays, and one site is not heard. */
+  'edge',
   'clusters-50',
   /** Forty clusters with long names, Chinese among them, and 5,000 services. */
   'crowded',

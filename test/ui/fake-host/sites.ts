@@ -1,5 +1,7 @@
 // The clusters of each scenario, before any figure is worked out.
 
+import { rewriteRuleLine } from '../../../daemon/api/control/rewrite-proposal.ts';
+import type { PrivateCopies } from '../../../daemon/monitor/health/route-conditions.ts';
 import type { Scenario } from './scenario.ts';
 
 export interface Site {
@@ -17,7 +19,11 @@ export interface Site {
   /** Instances of each of its services. */
   readonly perService?: number;
   readonly relay?: string;
+  /** Behind `relay`. */
+  readonly secondRelay?: string;
   readonly dialsOut?: boolean;
+  /** It is only in the member list. */
+  readonly isUnheard?: boolean;
   /** Why the state of its registry is unknown, as it reports. */
   readonly originReason?: string;
   /** It is paused when the scenario begins. */
@@ -25,6 +31,14 @@ export interface Site {
 }
 
 export const ownCluster = 'beijing';
+
+/** Returns the sites whose copies have addresses that only exist there. */
+export function privateCopiesOf(scenario: Scenario): readonly PrivateCopies[] {
+  const [cluster, networks] = ['lab-1', ['192.168.0.0/16']];
+  return scenario === 'edge'
+    ? [{ cluster, networks, rule: rewriteRuleLine(cluster, networks) }]
+    : [];
+}
 
 /** Labs have a Eureka, all others a ServiceCenter. */
 const well = (name: string, instances: number, medianMs: number, replicas = 1): Site => ({
@@ -120,6 +134,25 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
         ...[holding, singapore, shanghai, shenzhen],
         ...Array.from({ length: 8 }, (_, at) => well(`region-${at + 1}`, 30, 70 + at)),
         ...Array.from({ length: 168 }, (_, at) => store(at + 1)),
+      ];
+    case 'edge':
+      return [
+        shanghai,
+        { ...shenzhen, relay: 'shanghai' },
+        { ...well('lab-1', 12, 153), relay: 'shanghai', dialsOut: true },
+        {
+          ...well('plant-wuxi', 46, 190),
+          relay: 'shanghai',
+          secondRelay: 'shenzhen',
+          dialsOut: true,
+        },
+        {
+          ...well('store-007', 0, 0, 0),
+          link: 'connecting',
+          forSeconds: 7_320,
+          medianMs: undefined,
+          isUnheard: true,
+        },
       ];
     case 'clusters-50':
       return Array.from({ length: 49 }, (_, at) => {

@@ -12,11 +12,12 @@ import type {
   Text,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { originCause } from '../../../daemon/monitor/health/peer-conditions.ts';
+import { privateCopiesConditions } from '../../../daemon/monitor/health/route-conditions.ts';
 import { textOf } from '../../../proto/health.ts';
 import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { servicesDown } from './instances.ts';
 import type { Scenario } from './scenario.ts';
-import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
+import { nativeCount, ownCluster, privateCopiesOf, sitesOf, type Site } from './sites.ts';
 
 export interface Paused {
   readonly sinceMs: number;
@@ -71,7 +72,10 @@ export function makeState(
 ): State {
   const sites = sitesOf(scenario);
   const peers = sites.map((site) => peerOf(site, startMs, nowMs, changing));
-  const conditions = conditionsOf(peers, changing);
+  const conditions = [
+    ...conditionsOf(peers, changing),
+    ...privateCopiesConditions(privateCopiesOf(scenario)).map((one) => ({ ...one, incident: [] })),
+  ];
   const wait = changing.isWaiting ? waitSince(startMs) : undefined;
   const held = peers.reduce((sum, peer) => sum + peer.held, 0);
   const copies = peers.reduce((sum, peer) => sum + peer.copies, 0);
@@ -85,6 +89,15 @@ export function makeState(
       startedMs: startMs - 7_320_000,
       role: 'leader',
       ...(ownSyncers(scenario) > 1 ? { leader: `${ownCluster}-1`, oneMayFail: true } : {}),
+      ...(scenario === 'edge' && {
+        dialsOut: true,
+        uplink: {
+          site: 'shanghai',
+          address: 'hub.example.com:443',
+          proxy: 'proxy.example.com:3128',
+          sinceMs: startMs - 7_260_000,
+        },
+      }),
     },
     summary: {
       ...summaryOf(peers, conditions, changing, median),
@@ -195,7 +208,10 @@ function peerOf(site: Site, startMs: number, nowMs: number, changing: Changing):
     registryVersion: reached ? '2.3.0' : undefined,
     leader: site.link === 'connected' ? site.replicas[0]?.node : undefined,
     relay: site.relay,
+    route:
+      site.secondRelay === undefined ? undefined : { relays: [site.relay ?? '', site.secondRelay] },
     dialsOut: site.dialsOut,
+    unheard: site.isUnheard,
     ...(reached ? { leftOut: 0, withheld: site.name === 'shanghai' ? 7 : 0 } : {}),
     catchingUp: site.pending > 0,
     provenEqualMs: site.link === 'connected' ? nowMs - 21_000 : undefined,
@@ -352,10 +368,11 @@ function conditionsOf(peers: readonly Peer[], changing: Changing): Condition[] {
         since: { elapsedSinceMs: peer.sinceMs },
         detail: peer.linkReason || 'none',
       };
+      const code = peer.unheard === true ? 'peer-unheard' : 'peer-connecting';
       say(
-        ...(['peer-connecting', 'warning', subject, peer.sinceMs] as const),
-        textOf('health.text.peer-connecting', values),
-        textOf('health.remedy.peer-connecting', { subject }),
+        ...([code, 'warning', subject, peer.sinceMs] as const),
+        textOf(`health.text.${code}`, values),
+        textOf(`health.remedy.${code}`, { subject }),
       );
     }
     if (peer.originReason !== '') {

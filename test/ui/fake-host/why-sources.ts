@@ -1,6 +1,7 @@
 // What the answers to "Why can't I reach …?" are found from, of the fake daemon: the page meets real answers.
 
 import type { WhySources } from '../../../daemon/api/control/why.ts';
+import { noRoutes } from '../../../daemon/monitor/health/routes.ts';
 import type { InstanceRow, KnownService, SyncStatus } from '../../../daemon/sync/types.ts';
 import type { Activity, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
@@ -22,6 +23,8 @@ export function whySources({ rows, instances, state, activity }: FakeParts): Why
       knownServices: () => knownServices(rows()),
       status: () => statusOf(state()),
     },
+    sites: { status: () => statusOf(state()), routes: () => noRoutes, privateCopies: () => [] },
+    clock: { nowMs: () => state().nowMs },
     audit: {
       read: async ({ service, instance, limit }) =>
         activity

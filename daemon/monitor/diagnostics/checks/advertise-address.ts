@@ -4,10 +4,13 @@ import { ok, skipped, warn, fail, type Check, type CheckContext } from '../check
 import { isWildcard, splitAddress } from '../../../config/addresses.ts';
 import { hostPort, isLoopback } from '../../../support/address.ts';
 import { hostAddresses, isInOwnSubnet, isOwnAddress } from '../../../support/host-addresses.ts';
+import { needsNoPort } from './ports.ts';
 
 export const advertiseAddress: Check = {
   id: 'advertise-address',
   async run(context) {
+    if (context.advertise === undefined && needsNoPort(context))
+      return skipped('doctor.text.advertise-dials-out');
     const { advertise, bind, joinAddresses, running, isLocal = false } = context;
     const advertised = advertise ?? bind;
     const address = hostPort(advertised.host, advertised.port);

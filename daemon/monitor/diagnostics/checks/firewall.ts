@@ -5,7 +5,7 @@ import { thisHost, type Host } from '../../../../proto/service/host.ts';
 import { isLoopback } from '../../../support/address.ts';
 import { fail, ok, skipped, warn, type Check } from '../check.ts';
 import { readFirewall, type Port, type Verdict } from '../windows-firewall.ts';
-import { boundAddresses } from './ports.ts';
+import { boundAddresses, needsNoPort } from './ports.ts';
 
 export function firewall(host: Host = thisHost(), program = process.execPath): Check {
   return {
@@ -18,6 +18,7 @@ export function firewall(host: Host = thisHost(), program = process.execPath): C
         { protocol: 'TCP' as const, ...rpc },
       ].filter((listener) => !isLoopback(listener.host));
       if (exposed.length === 0) return skipped('doctor.text.firewall-local');
+      if (needsNoPort(context)) return skipped('doctor.text.firewall-dials-out');
 
       const verdictOn = host.platform === 'win32' ? await readFirewall(program, host) : undefined;
       if (verdictOn === undefined) {

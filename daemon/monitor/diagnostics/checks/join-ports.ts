@@ -7,11 +7,13 @@ import { fail, ok, skipped, type Check, type CheckContext } from '../check.ts';
 import { splitAddress } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
+import { needsNoPort } from './ports.ts';
 
 export const joinPorts: Check = {
   id: 'join-ports',
   async run(context) {
     if (context.joinAddresses.length === 0) return skipped('doctor.text.join-ports-none');
+    if (needsNoPort(context)) return skipped('doctor.text.join-ports-dials-out');
     const joinAddresses = context.joinAddresses.filter((address) => !isSilentOwn(address, context));
     if (joinAddresses.length === 0) return skipped('doctor.text.join-ports-own');
     const answers = await Promise.all(

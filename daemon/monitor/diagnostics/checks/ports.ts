@@ -22,6 +22,11 @@ export const ports: Check = {
       const problem = await problemAt(context, place, place === bind);
       if (problem === undefined) continue;
       const detail = { address: hostPort(place.host, place.port), option, detail: problem };
+      if (problem === 'EACCES')
+        return fail('doctor.text.ports-taken', 'errors.listen.permission.remedy', {
+          ...detail,
+          key: option,
+        });
       return context.running === undefined
         ? fail('doctor.text.ports-taken', 'doctor.remedy.ports-taken', detail)
         : fail('doctor.text.ports-silent', 'doctor.remedy.ports-silent', detail);
@@ -46,6 +51,13 @@ export function boundAddresses({ bind, rpc, running }: CheckContext): {
     bind: { host: bind.host, port: bind.port || own.port },
     rpc: { host: rpc.host, port: rpc.port || (readTags(own)?.rpcPort ?? 0) },
   };
+}
+
+/** Whether nobody needs to reach this machine: its site dials out, and has no other syncer. */
+export function needsNoPort({ running }: CheckContext): boolean {
+  if (running?.routes?.dialsOut !== true) return false;
+  const { node, members, sync } = running;
+  return !members.some((one) => one.name !== node && readTags(one)?.cluster === sync.cluster);
 }
 
 async function problemAt(

@@ -240,6 +240,19 @@ export interface Identity {
   /** In cluster mode: the replica that leads, if one does, and whether one more may fail now. */
   leader?: string | undefined;
   oneMayFail?: boolean | undefined;
+  /** Other sites cannot connect to this syncer. Absent: not known, as in an open pool. */
+  dialsOut?: boolean | undefined;
+  /** The connection that this syncer keeps to another site of a closed pool, if it has opened one. */
+  uplink?: Uplink | undefined;
+}
+
+export interface Uplink {
+  site: string;
+  /** `host:port` that was dialled. */
+  address: string;
+  /** `host:port` of the HTTP proxy; absent: none is used. */
+  proxy?: string | undefined;
+  sinceMs: number;
 }
 
 export interface Summary {
@@ -373,10 +386,18 @@ export interface Peer {
   leader?: string | undefined;
   /** The site through which it was last followed; absent: directly. */
   relay?: string | undefined;
-  /** It has opened the stream with its export, as a site does that cannot be dialled. */
+  /** Other sites cannot connect to it. In an open pool: it has opened the stream with its export. */
   dialsOut?: boolean | undefined;
   /** Its export has not arrived completely, or a change of it has been waiting here for a second. */
   catchingUp?: boolean | undefined;
+  /** All relays on the way to it, beginning with `relay`; absent: directly. */
+  route?: Route | undefined;
+  /** It is only known from the member list of the pool: this syncer has not heard it since its start. */
+  unheard?: boolean | undefined;
+}
+
+export interface Route {
+  relays: string[];
 }
 
 /** How fast changes are to arrive, and how that went. */
@@ -762,6 +783,8 @@ export interface DifferencesResponse {
 
 /** Rules that may bring the copies of a site into reach, where nobody can reach any of them. */
 export interface RewriteProposal {
+  /** The copies were not probed: their addresses are private, and the sites only meet over a link or a relay. */
+  inferred?: boolean | undefined;
   cluster: string;
   /** For `syncer plan --rules FILE`, with a place to be filled in. */
   rules: string;
@@ -3237,6 +3260,8 @@ function createBaseIdentity(): Identity {
     role: '',
     leader: undefined,
     oneMayFail: undefined,
+    dialsOut: undefined,
+    uplink: undefined,
   };
 }
 
@@ -3262,6 +3287,12 @@ export const Identity: MessageFns<Identity> = {
     }
     if (message.oneMayFail !== undefined) {
       writer.uint32(88).bool(message.oneMayFail);
+    }
+    if (message.dialsOut !== undefined) {
+      writer.uint32(160).bool(message.dialsOut);
+    }
+    if (message.uplink !== undefined) {
+      Uplink.encode(message.uplink, writer.uint32(170).fork()).join();
     }
     return writer;
   },
@@ -3335,6 +3366,22 @@ export const Identity: MessageFns<Identity> = {
             message.oneMayFail = reader.bool();
             continue;
           }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.dialsOut = reader.bool();
+            continue;
+          }
+          case 21: {
+            if (tag !== 170) {
+              break;
+            }
+
+            message.uplink = Uplink.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3359,6 +3406,102 @@ export const Identity: MessageFns<Identity> = {
     message.role = object.role ?? '';
     message.leader = object.leader ?? undefined;
     message.oneMayFail = object.oneMayFail ?? undefined;
+    message.dialsOut = object.dialsOut ?? undefined;
+    message.uplink =
+      object.uplink !== undefined && object.uplink !== null
+        ? Uplink.fromPartial(object.uplink)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseUplink(): Uplink {
+  return { site: '', address: '', proxy: undefined, sinceMs: 0 };
+}
+
+export const Uplink: MessageFns<Uplink> = {
+  encode(message: Uplink, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== '') {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.address !== '') {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.proxy !== undefined) {
+      writer.uint32(26).string(message.proxy);
+    }
+    if (message.sinceMs !== 0) {
+      writer.uint32(33).double(message.sinceMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Uplink {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUplink();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.proxy = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Uplink>): Uplink {
+    return Uplink.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Uplink>): Uplink {
+    const message = createBaseUplink();
+    message.site = object.site ?? '';
+    message.address = object.address ?? '';
+    message.proxy = object.proxy ?? undefined;
+    message.sinceMs = object.sinceMs ?? 0;
     return message;
   },
 };
@@ -4351,6 +4494,8 @@ function createBasePeer(): Peer {
     relay: undefined,
     dialsOut: undefined,
     catchingUp: undefined,
+    route: undefined,
+    unheard: undefined,
   };
 }
 
@@ -4454,6 +4599,12 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.catchingUp !== undefined) {
       writer.uint32(352).bool(message.catchingUp);
+    }
+    if (message.route !== undefined) {
+      Route.encode(message.route, writer.uint32(402).fork()).join();
+    }
+    if (message.unheard !== undefined) {
+      writer.uint32(408).bool(message.unheard);
     }
     return writer;
   },
@@ -4735,6 +4886,22 @@ export const Peer: MessageFns<Peer> = {
             message.catchingUp = reader.bool();
             continue;
           }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.route = Route.decode(reader, reader.uint32());
+            continue;
+          }
+          case 51: {
+            if (tag !== 408) {
+              break;
+            }
+
+            message.unheard = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4792,6 +4959,66 @@ export const Peer: MessageFns<Peer> = {
     message.relay = object.relay ?? undefined;
     message.dialsOut = object.dialsOut ?? undefined;
     message.catchingUp = object.catchingUp ?? undefined;
+    message.route =
+      object.route !== undefined && object.route !== null
+        ? Route.fromPartial(object.route)
+        : undefined;
+    message.unheard = object.unheard ?? undefined;
+    return message;
+  },
+};
+
+function createBaseRoute(): Route {
+  return { relays: [] };
+}
+
+export const Route: MessageFns<Route> = {
+  encode(message: Route, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.relays) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Route {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRoute();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.relays.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Route>): Route {
+    return Route.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Route>): Route {
+    const message = createBaseRoute();
+    message.relays = object.relays?.map((e) => e) || [];
     return message;
   },
 };
@@ -9102,11 +9329,14 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
 };
 
 function createBaseRewriteProposal(): RewriteProposal {
-  return { cluster: '', rules: '' };
+  return { inferred: undefined, cluster: '', rules: '' };
 }
 
 export const RewriteProposal: MessageFns<RewriteProposal> = {
   encode(message: RewriteProposal, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.inferred !== undefined) {
+      writer.uint32(80).bool(message.inferred);
+    }
     if (message.cluster !== '') {
       writer.uint32(10).string(message.cluster);
     }
@@ -9129,6 +9359,14 @@ export const RewriteProposal: MessageFns<RewriteProposal> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.inferred = reader.bool();
+            continue;
+          }
           case 1: {
             if (tag !== 10) {
               break;
@@ -9162,6 +9400,7 @@ export const RewriteProposal: MessageFns<RewriteProposal> = {
   },
   fromPartial(object: DeepPartial<RewriteProposal>): RewriteProposal {
     const message = createBaseRewriteProposal();
+    message.inferred = object.inferred ?? undefined;
     message.cluster = object.cluster ?? '';
     message.rules = object.rules ?? '';
     return message;

@@ -1,0 +1,201 @@
+// Sites that dial out or are not heard, from the members and links to the words that people read.
+
+import { describe, expect, it } from 'vitest';
+import { renderSentence, renderText } from '../../../proto/health.ts';
+import { ownRouteText, siteStates } from '../../../proto/site-state.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { verdictOf } from '../../../proto/verdict.ts';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { LinksStatus } from '../../mesh/links/status.ts';
+import { withDialsOut } from '../../mesh/membership/tags.ts';
+import type { Incident } from '../../model/incident.ts';
+import type { RouteFacts } from '../../monitor/health/routes.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import type { PeerStatus } from '../../sync/types.ts';
+import { fixtureBackend } from './backend.fixture.ts';
+import { compareSites } from './difference-list.ts';
+import { runQuery } from './query.ts';
+import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixture.ts';
+import { createSiteViews } from './site-views.ts';
+import { viewState } from './state-view.ts';
+import { why } from './why.ts';
+
+interface Situation {
+  readonly expected?: readonly string[];
+  readonly peers?: readonly Partial<PeerStatus>[];
+  readonly retired?: readonly string[];
+  readonly members?: readonly PoolMember[];
+  readonly incidents?: readonly Partial<Incident>[];
+  readonly links?: Partial<LinksStatus>;
+  readonly imports?: RouteFacts['imports'];
+  readonly endpoint?: string;
+  readonly mayProbe?: boolean;
+}
+
+function start(situation: Situation) {
+  const {
+    expected = [],
+    peers = [{}],
+    retired = [],
+    endpoint = 'rest://192.168.1.20:80',
+  } = situation;
+  const clock = new VirtualClock();
+  const row = instanceRow(1, { originCluster: 'lab' });
+  const fixture = fixtureBackend('/tmp', {
+    engine: {
+      status: () =>
+        syncStatus({
+          retired,
+          peers: peers.map((one) => peerStatus({ lastHeardMs: clock.nowMs(), ...one })),
+        }),
+      incidents: (situation.incidents ?? []) as Incident[],
+      originalEndpoints: () => [endpoint],
+      instances: () => [{ ...row, instance: { ...row.instance, endpoints: [endpoint] } }],
+      differences: () => [],
+    },
+  });
+  let admit = (_site: string): void => undefined;
+  const links = { dialsOut: false, links: [], sites: new Map(), failures: [], ...situation.links };
+  const sites = createSiteViews({
+    engine: fixture.engine,
+    clock,
+    expected: () => expected,
+    onAdmitted: (listener) => (admit = listener),
+    members: () => situation.members ?? [],
+    routeFacts: () => ({ cluster: 'beijing', links, imports: situation.imports ?? [] }),
+    mayProbe: () => situation.mayProbe === true,
+  });
+  const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: [...expected] });
+  const backend = { ...fixture, clock, sites, poolAdmin: { ...fixture.poolAdmin, view } };
+  const english = createTranslator('en');
+  return {
+    backend,
+    clock,
+    admit: (site: string) => admit(site),
+    say: (text: Text | undefined) => text && renderText(text, english, clock.nowMs()),
+    sentence: () => renderSentence(viewState(backend).summary!.sentence, english, clock.nowMs()),
+    conditions: (code: string) =>
+      viewState(backend).summary!.conditions.filter((one) => one.code === code),
+  };
+}
+
+describe('a site in the member list that is not heard', () => {
+  const expected = ['shanghai', 'lab'];
+
+  it('counts at once, and is a warning after half a minute', async () => {
+    const { backend, clock, say, sentence, conditions } = start({ expected });
+    expect(viewState(backend).summary?.overall).toBe('catching-up');
+    expect(conditions('peer-unheard')).toEqual([]);
+    expect((await why(backend, 'nowhere-at-all')).code).toBe('not-read');
+
+    clock.advance(30_000);
+    expect(sentence()).toMatch(/1 of 2 sites; lab has not been heard/);
+    expect(say(verdictOf(viewState(backend)).headline)).toBe('lab has not been heard');
+    expect(say(conditions('peer-unheard')[0]?.remedy)).toContain('“syncer expel lab”');
+    expect((await why(backend, 'nowhere-at-all')).code).toBe('not-heard');
+    const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };
+    expect((await runQuery(backend, request)).silent).toContain('lab');
+    expect(backend.engine.status().peers).toHaveLength(1);
+  });
+
+  it('has that time from its admission', () => {
+    const { clock, admit, conditions } = start({ expected });
+    clock.advance(3_600_000);
+    admit('lab');
+    clock.advance(29_000);
+    expect(conditions('peer-unheard')).toEqual([]);
+    clock.advance(1_000);
+    expect(conditions('peer-unheard')).toHaveLength(1);
+  });
+
+  it.each<[string, Situation]>([
+    ['was closed here', { retired: ['lab'] }],
+    ['has left the pool', { members: [poolMember('lab-1', 'lab', { status: 'left' })] }],
+    ['said goodbye before our start', { incidents: [{ kind: 'away', cluster: 'lab' }] }],
+  ])('is no alarm if it %s', (_, situation) => {
+    const { backend, clock } = start({ expected, ...situation });
+    clock.advance(60_000);
+    expect(viewState(backend).summary?.overall).toBe('in-sync');
+  });
+});
+
+describe('a site that dials out', () => {
+  const edge = (cluster: string, more: Partial<PoolMember> = {}): PoolMember => {
+    const member = poolMember(`${cluster}-1`, cluster, more);
+    return { ...member, tags: withDialsOut(member.tags) };
+  };
+  const relayed: Situation = {
+    peers: [{}, { cluster: 'lab' }],
+    links: { sites: new Map([['lab', { dialsOut: true, relays: ['shanghai', 'xian'] }]]) },
+    imports: [{ cluster: 'lab', relay: 'shanghai', via: 'pull', isTunnelled: true }],
+  };
+
+  it('is shown with all its relays, and this site with its proxy', async () => {
+    const uplink = { site: 'shanghai', node: 's', address: 'hub:443', proxy: 'squid:3128' };
+    const links = [{ ...uplink, direction: 'out', relays: true, sinceMs: 0 } as const];
+    const { backend, say } = start({
+      ...relayed,
+      links: { ...relayed.links, dialsOut: true, links },
+    });
+    const state = viewState(backend);
+    expect(siteStates(state).map(({ route }) => say(route))).toEqual([
+      'dials out, through shanghai → xian',
+      undefined,
+    ]);
+    expect(say(ownRouteText(state.identity))).toBe(
+      'dials out to shanghai at hub:443, through the proxy squid:3128',
+    );
+    const { sites } = await why(backend, 'svc-001');
+    expect(say(sites.find(({ cluster }) => cluster === 'lab')?.text)).toMatch(
+      /; dials out, through shanghai/,
+    );
+  });
+
+  it('is still known as one while it is silent', () => {
+    const peers = [{ cluster: 'lab', link: 'silent' } as const];
+    const { backend, say, conditions } = start({
+      peers,
+      members: [edge('lab', { status: 'failed' })],
+    });
+    expect(viewState(backend).peers?.peers[0]?.dialsOut).toBe(true);
+    expect(say(conditions('peer-silent')[0]?.remedy)).toMatch(/^lab dials out/);
+  });
+
+  it('has copies with private addresses: that is said once, with the rule', async () => {
+    const { backend, say, conditions } = start(relayed);
+    expect(conditions('private-copies').map(({ remedy }) => say(remedy))).toEqual([
+      expect.stringContaining(
+        '{ match: { cluster: lab }, action: include, endpoints: [ { from: 192.168.0.0/16, to: GATEWAY } ] }',
+      ),
+    ]);
+    expect(compareSites(backend, { cluster: '', except: [], limit: 1 }).proposals).toMatchObject([
+      { cluster: 'lab', inferred: true },
+    ]);
+    expect(await why(backend, 'svc-001')).toMatchObject({
+      code: 'private-network',
+      reachable: false,
+    });
+  });
+
+  it.each<[string, Situation]>([
+    ['are public', { endpoint: 'rest://203.0.113.7:80' }],
+    ['are probed', { mayProbe: true }],
+    ['are in a network that we reach', { imports: [{ cluster: 'lab', via: 'pull' }] }],
+  ])('has copies whose addresses %s: nothing is said', async (_, situation) => {
+    const { backend, conditions } = start({ ...relayed, ...situation });
+    expect(conditions('private-copies')).toEqual([]);
+    expect((await why(backend, 'svc-001')).code).toBe('here');
+  });
+
+  it('shares that condition with others if there are many', () => {
+    const names = ['a', 'b', 'c', 'd'];
+    const { say, conditions } = start({
+      peers: names.map((cluster) => ({ cluster })),
+      members: names.map((name) => edge(name)),
+    });
+    expect(conditions('private-copies').map(({ text }) => say(text))).toEqual([
+      expect.stringMatching(/^Copies from a and 3 other sites/),
+    ]);
+  });
+});

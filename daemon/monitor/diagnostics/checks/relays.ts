@@ -1,0 +1,78 @@
+// Checks the relays: that a site that dials out has one, and that those in `peers.through` can serve.
+
+import { textOf } from '../../../../proto/health.ts';
+import { ownRouteText } from '../../../../proto/site-state.ts';
+import type { SyncStatus } from '../../../sync/types.ts';
+import { isLinked, noRoutes, type Routes } from '../../health/routes.ts';
+import { ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
+import { joined } from '../site-probe.ts';
+import { failureTexts } from '../site-route.ts';
+
+export const relays: Check = {
+  id: 'relays',
+  async run({ running }) {
+    if (running === undefined) return skipped('doctor.text.needs-daemon');
+    const { routes = noRoutes, through = [], sync } = running;
+    if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes);
+    const trouble = pinnedTrouble(through, routes, sync);
+    if (trouble !== undefined) return trouble;
+    if (routes.dialsOut === true) return ofEdge(routes, through, sync);
+    const count = [...routes.sites.values()].filter(({ dialsOut }) => dialsOut).length;
+    if (count > 0) return ok('doctor.text.relays-edges', { count });
+    if (through.length > 0) return ok('doctor.text.relays-pinned', { sites: through.join(', ') });
+    return skipped('doctor.text.relays-none');
+  },
+};
+
+function cutOff({ sites }: Routes): CheckFinding {
+  const failures = failureTexts([...sites.values()].flatMap((site) => site.failures));
+  return {
+    status: 'fail',
+    text: joined([textOf('doctor.text.relays-cut-off'), ...failures]),
+    remedy: textOf('doctor.remedy.relays-cut-off'),
+  };
+}
+
+function pinnedTrouble(
+  through: readonly string[],
+  routes: Routes,
+  sync: SyncStatus,
+): CheckFinding | undefined {
+  const others = through.filter((site) => site !== sync.cluster);
+  const refusing = others.filter((site) => routes.sites.get(site)?.refusesRelay);
+  if (refusing.length > 0) return refused(refusing);
+  const away = others.filter(
+    (site) => !sync.peers.some(({ cluster, link }) => cluster === site && link === 'connected'),
+  );
+  if (away.length === 0) return undefined;
+  const values = { sites: away.join(', '), left: through.length - away.length };
+  return warn('doctor.text.relays-away', 'doctor.remedy.relays-away', values);
+}
+
+function refused(sites: readonly string[]): CheckFinding {
+  const values = { sites: sites.join(', ') };
+  return warn('doctor.text.relays-refused', 'doctor.remedy.relays-refused', values);
+}
+
+function ofEdge(routes: Routes, through: readonly string[], { peers }: SyncStatus): CheckFinding {
+  const sites = [...routes.sites];
+  const refusing = sites.filter(([, { refusesRelay }]) => refusesRelay).map(([name]) => name);
+  const isAnyMissing = peers.some(
+    ({ cluster, link }) => link !== 'left' && routes.sites.get(cluster)?.isLinked !== true,
+  );
+  if (refusing.length > 0 && isAnyMissing) return refused(refusing);
+  const possible = sites.filter(
+    ([name, { isLinked, dialsOut, refusesRelay }]) =>
+      isLinked &&
+      dialsOut !== true &&
+      !refusesRelay &&
+      (through.length === 0 || through.includes(name)),
+  );
+  const route = ownRouteText(routes) ?? '';
+  const found = ok('doctor.text.relays-edge', { route });
+  const [only, ...more] = possible;
+  // With two sites, nothing is relayed.
+  if (only === undefined || more.length > 0 || only[1].syncers > 1 || peers.length < 2)
+    return found;
+  return { ...found, remedy: textOf('doctor.remedy.relays-single', { site: only[0] }) };
+}

@@ -1,0 +1,118 @@
+// The self-checks where sites dial out.
+
+import { expect, it } from 'vitest';
+import { renderText } from '../../../proto/health.ts';
+import { toArray } from '../../../proto/to-array.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import type { SiteRoute } from '../health/routes.ts';
+import type { CheckContext } from './check.ts';
+import { runChecks } from './run-checks.ts';
+import type { OtherSite } from './site-probe.ts';
+
+interface Pool {
+  readonly dialsOut?: boolean;
+  readonly through?: readonly string[];
+  readonly isStopped?: boolean;
+  readonly sites: Readonly<Record<string, Partial<SiteRoute>>>;
+}
+
+/** Returns `status text remedy` by check. Nothing listens at the sites' addresses, so a probe would show. */
+async function run(
+  { dialsOut = true, through = [], isStopped = false, sites }: Pool,
+  ids = ['peers', 'relays'],
+) {
+  const usual = { dialsOut: false, isLinked: true, relays: [], isDirect: false, isOlder: false };
+  const routes = new Map(
+    Object.entries(sites).map(([name, route]) => [
+      name,
+      { ...usual, refusesRelay: false, syncers: 1, failures: [], ...route },
+    ]),
+  );
+  const others = [...routes].map(([cluster, route]): OtherSite => {
+    const who = route.dialsOut === true ? 'there' : dialsOut ? 'here' : undefined;
+    const syncers = [{ node: cluster, rpc: '127.0.0.1:1', tls: true, dialsOut: who } as const];
+    return { cluster, syncers, ...(route.isLinked && { stream: { clock: undefined } }) };
+  });
+  const peers = [...routes].map(([cluster, { isLinked }]) =>
+    peerStatus({ cluster, link: isLinked ? 'connected' : 'silent' }),
+  );
+  const running = {
+    securityMode: 'closed',
+    members: [],
+    through,
+    sync: syncStatus({ peers }),
+    routes: { dialsOut, sites: routes },
+  };
+  const everywhere = { host: '0.0.0.0', port: 1 };
+  const context = {
+    clock: new VirtualClock(),
+    bind: everywhere,
+    rpc: everywhere,
+    joinAddresses: ['127.0.0.1:1'],
+    others: { sites: others },
+    running: isStopped ? undefined : running,
+  } as unknown as CheckContext;
+  const results = await toArray(runChecks(context, ids, new AbortController().signal));
+  const english = createTranslator('en');
+  return Object.fromEntries(
+    results.map(({ id, status, text, remedy }) => [
+      id,
+      [status, ...[text, remedy].flatMap((one) => (one ? renderText(one, english, 0) : []))].join(
+        ' ',
+      ),
+    ]),
+  );
+}
+
+const edge = { dialsOut: true, relays: ['hub'] };
+const failures = [{ site: 'hub', address: 'hub:443', reason: 'the proxy answers 403', atMs: 0 }];
+
+it('finds no fault in ports that cannot be reached', async () => {
+  const found = await run({ sites: { hub: {}, spare: { relays: ['hub'] }, lab: edge } }, [
+    'peers',
+    'relays',
+    'firewall',
+    'advertise-address',
+    'join-ports',
+  ]);
+  expect(Object.values(found).filter((text) => !/^(ok|skipped) /.test(text))).toEqual([]);
+  expect(found['peer:lab']).toMatch(/^ok Connected \(dials out, through hub\)/);
+  expect(found.relays).toBe('ok This site dials out. It needs no open port and no UDP.');
+});
+
+it.each<[string, RegExp, Pool]>([
+  ['relays', /^ok .*Only hub can relay/, { sites: { hub: {}, lab: edge } }],
+  ['relays', /no UDP.$/, { sites: { hub: { syncers: 3 }, lab: edge } }],
+  [
+    'relays',
+    /^warn Relaying is turned off at hub/,
+    { sites: { hub: { refusesRelay: true }, lab: { isLinked: false } } },
+  ],
+  [
+    'relays',
+    /^warn peers.through names gone.*1 relay is left/,
+    { through: ['hub', 'gone'], sites: { hub: {} } },
+  ],
+  [
+    'relays',
+    /^fail .*hub:443 failed: the proxy answers 403/,
+    { sites: { hub: { isLinked: false, failures } } },
+  ],
+  ['peer:hub', /^warn No route.*answers 403/, { sites: { hub: { isLinked: false, failures } } }],
+  [
+    'peer:lab',
+    /^warn It dials out.*syncer expel lab/,
+    { dialsOut: false, sites: { lab: { ...edge, isLinked: false } } },
+  ],
+  [
+    'peer:old',
+    /^warn Its RPC port.*update it/,
+    { sites: { hub: {}, old: { isLinked: false, isOlder: true } } },
+  ],
+  ['peer:hub', /^skipped .*this site dials out/, { isStopped: true, sites: { hub: {} } }],
+  ['peers', /^skipped/, { isStopped: true, sites: { hub: {} } }],
+])('reports for %s: %s', async (id, expected, pool) => {
+  expect((await run(pool))[id]).toMatch(expected);
+});

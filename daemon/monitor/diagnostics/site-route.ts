@@ -1,0 +1,84 @@
+// Judges another site of a closed pool by the links, where its ports say nothing: it dials out, or we do.
+
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/health.ts';
+import { routeText } from '../../../proto/site-state.ts';
+import { shellWord } from '../../../proto/typed-text.ts';
+import type { DialFailure } from '../../mesh/links/status.ts';
+import { isLinked, type Routes } from '../health/routes.ts';
+import { skipped } from './check.ts';
+import { joined, type OtherSite, type SiteFinding } from './site-probe.ts';
+
+/** More addresses of one site usually fail for the same reason. */
+const maxFailures = 3;
+
+/** Returns `undefined` if the site's ports should be tried. Without a running daemon there are no `routes`. */
+export function findingByRoute(
+  site: OtherSite,
+  routes: Routes | undefined,
+): SiteFinding | undefined {
+  const { cluster, syncers, stream } = site;
+  const route = routes?.sites.get(cluster);
+  const isStoredEdge = syncers.length > 0 && syncers.every((one) => one.dialsOut === 'there');
+  const dialsOut = route?.isLinked === true ? route.dialsOut === true : isStoredEdge;
+  if (routes === undefined) {
+    if (!dialsOut && !syncers.some((one) => one.dialsOut === 'here')) return undefined;
+    const who = dialsOut ? 'there' : 'here';
+    return { ...skipped('doctor.text.peer-needs-daemon', { who }), answers: undefined };
+  }
+  if (!dialsOut && (routes.dialsOut !== true || route?.isOlder === true)) return undefined;
+
+  if (stream !== undefined) {
+    const way = routeText({ dialsOut, relays: route?.relays ?? [] });
+    const text = textOf('doctor.text.peer-linked', { route: way ?? textOf('health.site.direct') });
+    return { answers: true, status: 'ok', text, remedy: undefined };
+  }
+  const state = route?.isLinked === true ? 'no_stream' : dialsOut ? 'edge' : 'no_route';
+  const remedy =
+    !isLinked(routes) && routes.dialsOut === true
+      ? 'health.route-remedy.cut-off'
+      : state === 'edge'
+        ? 'health.route-remedy.edge'
+        : 'health.remedy.peer-unheard';
+  return {
+    answers: false,
+    status: 'warn',
+    text: joined([
+      ...(site.hasLeft === true ? [textOf('doctor.text.peer-left')] : []),
+      textOf('doctor.text.peer-unlinked', { state }),
+      ...failureTexts(route?.failures ?? []),
+    ]),
+    remedy: textOf(remedy, { subject: shellWord(cluster) }),
+  };
+}
+
+/** Adds what the links know to the result of trying a site's ports. */
+export function withRoute(
+  found: SiteFinding,
+  site: OtherSite,
+  routes: Routes | undefined,
+  standing: string | undefined,
+): SiteFinding {
+  const key = found.remedy?.key;
+  const isAbsent = key === 'doctor.remedy.peer-unreachable' || key === 'doctor.remedy.peer-unknown';
+  if (found.remedy === undefined || !isAbsent || site.hasLeft === true) return found;
+  const values = { subject: shellWord(site.cluster) };
+  if (standing === 'open' && key === 'doctor.remedy.peer-unreachable' && !found.answers) {
+    return { ...found, remedy: joined([found.remedy, textOf('doctor.remedy.peer-open-pool')]) };
+  }
+  if (standing !== 'closed' || found.answers === true) return found;
+  const failures = failureTexts(routes?.sites.get(site.cluster)?.failures ?? []);
+  return {
+    ...found,
+    text: joined([found.text, ...failures]),
+    remedy: textOf('health.remedy.peer-unheard', values),
+  };
+}
+
+export function failureTexts(failures: readonly DialFailure[]): readonly Text[] {
+  return failures
+    .slice(0, maxFailures)
+    .map(({ site, address, reason }) =>
+      textOf('doctor.trouble.dial', { site, address, detail: reason }),
+    );
+}
