@@ -85,7 +85,6 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':
-    case 'peer-unheard':
       return { do: 'site', site: subject };
     case 'private-copies':
       return subject === '' ? undefined : { do: 'site', site: subject };

@@ -363,7 +363,7 @@ export interface Queries {
   /** The rewritten endpoints that have this host, in lower case, at the other end. */
   rewrittenAt(host: string): Iterable<Rewritten>;
   /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
-  originalEndpoints?(cluster: string): Iterable<string>;
+  originalEndpoints(cluster: string): Iterable<string>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   plan(rules?: Rules): PlanView;
   /** The same in steps of one service, between which other work may run. */

@@ -42,7 +42,7 @@
             <KindMark kind={peer?.registryKind ?? ''} size={26} />
             <a href={formatRoute({ page: 'site', query: { name } })}>{name}</a>
             {#if route !== undefined}
-              <span class="small quiet ample">{renderText(route, t, 0)}</span>
+              <span class="small quiet wide">{renderText(route, t, 0)}</span>
             {/if}
           </span>
         </th>

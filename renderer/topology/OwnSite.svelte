@@ -32,12 +32,12 @@
   const rows = $derived(state.identity?.oneMayFail === undefined ? 1 : maxRows);
   const listed = $derived(syncers.length > rows ? syncers.slice(0, rows - 1) : syncers);
 
+  // There is no room for both, and the mark beside it shows the kind of the registry.
   const about = $derived.by(() => {
     const { dialsOut = false, uplink } = state.identity ?? {};
-    const registry = registryText(state.registry?.kind);
-    if (uplink?.proxy !== undefined) return `${registry} · ${t('ui.topology.by-proxy')}`;
-    if (dialsOut) return `${registry} · ${t('health.site.dials-out')}`;
-    return `${registry} ${state.registry?.version ?? ''}`;
+    if (uplink?.proxy !== undefined) return t('ui.topology.by-proxy');
+    if (dialsOut) return t('ui.topology.dials-out');
+    return `${registryText(state.registry?.kind)} ${state.registry?.version ?? ''}`;
   });
 
   const count = (value: number | undefined): string =>

@@ -35,7 +35,6 @@ interface Row {
 }
 
 const namesShown = 3;
-/** `site-2` before `site-10`, and version 1.9 before 1.10. */
 const attentionRanks = serviceHealths.indexOf('empty');
 /** Building the id of each service anew would take most of the time of a request. */
 const ids = new WeakMap<ServicePresence, string>();

@@ -45,7 +45,7 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
     const known = sampled.get(cluster);
     if (known !== undefined) return known;
     const hosts: string[] = [];
-    for (const endpoint of engine.originalEndpoints?.(cluster) ?? []) {
+    for (const endpoint of engine.originalEndpoints(cluster)) {
       if (hosts.push(hostOf(endpoint)) === sample.endpoints) break;
     }
     const networks = networksOf(

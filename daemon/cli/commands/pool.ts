@@ -7,6 +7,7 @@ import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import { shellWord, wordsOf } from '../../../proto/typed-text.ts';
 import { formatDuration } from '../../../proto/health.ts';
+import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
 import { probeInvitation } from '../../mesh/trust/invitation-probe.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { afterRestart } from '../after-restart.ts';
