@@ -8,6 +8,7 @@ import type {
   Pool,
   Registry,
   State,
+  Text,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatMeasured, renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
 import { ownRouteText, siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
@@ -154,14 +155,15 @@ function printPeers(session: Session, state: State): void {
   ]);
 }
 
+interface Routed {
+  readonly route?: Text | undefined;
+}
+
 /** Returns a column with the route of each site, or none if all sites are simply dialled. */
-export function routeColumn(
-  session: Session,
-  sites: readonly SiteState[],
-): Column<Pick<SiteState, 'route'>>[] {
+export function routeColumn(session: Session, sites: readonly Routed[]): Column<Routed>[] {
   if (sites.every(({ route }) => route === undefined)) return [];
-  const cell = ({ route }: Pick<SiteState, 'route'>): string =>
-    route === undefined ? session.t('health.site.direct') : session.renderText(route);
+  const cell = ({ route }: Routed): string =>
+    route === undefined ? '–' : session.renderText(route);
   return [{ title: session.t('cli.column.route'), cell }];
 }
 

@@ -67,7 +67,13 @@ function start(situation: Situation) {
     mayProbe: () => situation.mayProbe === true,
   });
   const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: [...expected] });
-  const backend = { ...fixture, clock, sites, poolAdmin: { ...fixture.poolAdmin, view } };
+  const backend = {
+    ...fixture,
+    audit: { ...fixture.audit, read: async () => [] },
+    clock,
+    sites,
+    poolAdmin: { ...fixture.poolAdmin, view },
+  };
   const english = createTranslator('en');
   return {
     backend,
@@ -147,8 +153,8 @@ describe('a site that dials out', () => {
       'dials out to shanghai at hub:443, through the proxy squid:3128',
     );
     const { sites } = await why(backend, 'svc-001');
-    expect(say(sites.find(({ cluster }) => cluster === 'lab')?.text)).toMatch(
-      /; dials out, through shanghai/,
+    expect(say(sites.find(({ cluster }) => cluster === 'lab')?.route)).toMatch(
+      /^dials out, through shanghai/,
     );
   });
 

@@ -5,7 +5,7 @@ import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts'
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
-import { stateCell } from '../status-view.ts';
+import { routeColumn, stateCell } from '../status-view.ts';
 import { printActivity } from './activity.ts';
 
 export const whyCommand: CommandSpec = {
@@ -47,6 +47,7 @@ function printFindings(session: Session, { sites, instances, total, history }: W
   session.table(sites, [
     { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
     { title: t('cli.column.status'), cell: ({ text }) => renderText(text) },
+    ...routeColumn(session, sites),
   ]);
   if (instances.length > 0) {
     session.line();

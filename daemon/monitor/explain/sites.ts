@@ -10,6 +10,7 @@ export interface SiteLine {
   /** Empty for all others. */
   readonly cluster: string;
   readonly text: Text;
+  readonly route?: Text;
 }
 
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
@@ -48,8 +49,7 @@ export function siteLines({ cluster, sites, instances, traces }: WhyFacts): read
   const withRoute = (line: SiteLine): SiteLine => {
     const way = routes.get(line.cluster);
     const route = way && routeText(way);
-    if (route === undefined) return line;
-    return { ...line, text: textOf('why.site.routed', { state: line.text, route }) };
+    return route === undefined ? line : { ...line, route };
   };
   return [{ cluster, text: own }, ...[...lines, ...others].map(withRoute)];
 }

@@ -686,6 +686,8 @@ export interface WhyAction {
 export interface WhySite {
   cluster: string;
   text: Text | undefined;
+  /** Whether it dials out, and its relays; absent: it is simply dialled. */
+  route?: Text | undefined;
 }
 
 export interface SuggestRequest {
@@ -8250,7 +8252,7 @@ export const WhyAction: MessageFns<WhyAction> = {
 };
 
 function createBaseWhySite(): WhySite {
-  return { cluster: '', text: undefined };
+  return { cluster: '', text: undefined, route: undefined };
 }
 
 export const WhySite: MessageFns<WhySite> = {
@@ -8260,6 +8262,9 @@ export const WhySite: MessageFns<WhySite> = {
     }
     if (message.text !== undefined) {
       Text.encode(message.text, writer.uint32(18).fork()).join();
+    }
+    if (message.route !== undefined) {
+      Text.encode(message.route, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -8293,6 +8298,14 @@ export const WhySite: MessageFns<WhySite> = {
             message.text = Text.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.route = Text.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8313,6 +8326,10 @@ export const WhySite: MessageFns<WhySite> = {
     message.cluster = object.cluster ?? '';
     message.text =
       object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
+    message.route =
+      object.route !== undefined && object.route !== null
+        ? Text.fromPartial(object.route)
+        : undefined;
     return message;
   },
 };
