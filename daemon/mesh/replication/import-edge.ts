@@ -12,7 +12,7 @@ import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { Detour } from './paths.ts';
 import { RelayedStreams } from './relayed-streams.ts';
-import type { BindingOptions } from './stream-binding.ts';
+import type { BindingOptions, OpenedSession } from './stream-binding.ts';
 import { newFigures } from './stream-figures.ts';
 import type { VersionRange } from './versions.ts';
 
@@ -276,4 +276,16 @@ export class ImportEdge {
     this.#options.sink.link(state, reason);
     this.#options.onChange();
   }
+}
+
+/** Opens a session for the import of a peer. */
+export function openImport(
+  edge: ImportEdge,
+  via: 'pull' | 'push',
+  address: string,
+  port: ImporterPort,
+  detour?: Detour,
+): OpenedSession<ExporterFrame> | StreamEnd {
+  const session = edge.open(via, address, port, detour);
+  return 'code' in session ? session : { session, figures: edge.figures };
 }

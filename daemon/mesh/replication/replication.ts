@@ -2,27 +2,24 @@
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
 import { Emitter } from '../../../proto/emitter.ts';
-import { errorMessage } from '../../../proto/error-message.ts';
 import type { GossipAddress } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import { readAddress } from '../../support/address.ts';
 import { plainCertificates, watchCertificates } from './certificates.ts';
 import type { CertificateFacts, Certificates, TlsFiles } from './certificates.ts';
 import { Dialer } from './dialer.ts';
 import { ExportEdges } from './export-edges.ts';
 import type { ExporterFrame, StreamEnd } from './frames.ts';
-import { ImportEdge } from './import-edge.ts';
+import { ImportEdge, openImport } from './import-edge.ts';
 import type { ImporterPort } from './importer-session.ts';
-import { defaultLimits, relayedLimits } from './limits.ts';
+import { defaultLimits } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
-import { detourOf, directPaths, type Detour, type Path, type Paths } from './paths.ts';
-import { isReachable, lookupRecords, push, subscribe } from './peer-client.ts';
-import type { PeerClientOptions } from './peer-client.ts';
+import { directPaths, type Paths } from './paths.ts';
+import { createPeerCalls, type Peer, type ReplicationPeer } from './peer-calls.ts';
 import { probeHeaders } from './probe.ts';
 import { PushAcceptor } from './push-acceptor.ts';
 import { limitedEnd, Relay } from './relay.ts';
@@ -30,17 +27,6 @@ import type { Followed } from './relay.ts';
 import { startReplicationServer } from './server.ts';
 import type { OpenedSession } from './stream-binding.ts';
 import type { VersionRange } from './versions.ts';
-
-export interface ReplicationPeer {
-  readonly cluster: string;
-  /** `host:port` of its members' RPC, in the order in which they are tried. */
-  readonly addresses: readonly string[];
-  readonly tls: boolean;
-  /** Identity of its registry according to the pool. Another one is refused. Empty if unknown. */
-  readonly registry?: string;
-  /** Set for the leader of our own cluster, because followers only pull. */
-  readonly push?: 'never';
-}
 
 export interface ReplicationOptions {
   readonly cluster: string;
@@ -113,13 +99,6 @@ export interface Replication {
   stop(leaving: boolean, awayForMs?: number): Promise<void>;
 }
 
-interface Peer {
-  peer: ReplicationPeer;
-  readonly edge: ImportEdge;
-  readonly puller: Dialer;
-  readonly pusher: Dialer | undefined;
-}
-
 /** How many streams the server may have open, including those without a Hello. */
 const openStreams = 512;
 const tooMany = `${openStreams} syncers follow this one, which is the most: use relays (peers.through)`;
@@ -166,12 +145,8 @@ export function createReplication(options: ReplicationOptions): Replication {
   let paths = directPaths;
   let servers: readonly Server[] = [];
   let unlisten = (): void => undefined;
-
-  const clientOptions = (peer: ReplicationPeer, address: string): PeerClientOptions => ({
-    address,
-    credentials: certificates.client(peer.tls, readAddress(address).host, peer.cluster),
-    limits,
-  });
+  const parts = { cluster, through, peers, exports, certificates, limits, mayExport };
+  const calls = createPeerCalls({ ...parts, paths: () => paths });
 
   const openPushed = (
     announced: string,
@@ -200,95 +175,6 @@ export function createReplication(options: ReplicationOptions): Replication {
     return { source, registry: peer.registry ?? '', registryKind, origin: edge.figures };
   };
 
-  /** Follows a site through the relays, one after the other. Returns nothing if none of them passes it on. */
-  const followThrough = async (
-    { edge }: Peer,
-    signal: AbortSignal,
-  ): Promise<StreamEnd | undefined> => {
-    const ends: StreamEnd[] = [];
-    for (const name of through) {
-      const detour = { limits: relayedLimits(limits), relay: name, isTunnelled: false };
-      const end = await peers
-        .get(name)
-        ?.edge.follow((port) => openImport(edge, 'pull', name, port, detour));
-      ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
-      if (end?.code === 'left' || signal.aborted) break;
-    }
-    return ends.findLast(({ code }) => code !== 'unknown-cluster');
-  };
-
-  const isDirect = (peer: ReplicationPeer): boolean =>
-    peer.cluster === cluster || through.includes(peer.cluster);
-
-  const pull = async (current: Peer, address: string, signal: AbortSignal): Promise<StreamEnd> => {
-    const { edge, peer } = current;
-    if (edge.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
-    edge.wantedRegistry = peer.registry ?? '';
-    // Where a tunnel is needed anyway, it costs less than a stream inside the relay's, and hides the export from the relay.
-    const isMirrored = !isDirect(peer) && paths.isDirect(peer.cluster, address);
-    const end = isMirrored ? await followThrough(current, signal) : undefined;
-    if (end !== undefined) return end;
-    try {
-      return await paths.use(peer.cluster, address, (path) => pullOver(current, address, path));
-    } catch (error) {
-      const none = { code: 'lost', reason: errorMessage(error) } as const;
-      edge.failed(none);
-      return none;
-    }
-  };
-
-  const pullOver = async (current: Peer, address: string, path: Path): Promise<StreamEnd> => {
-    const { edge, peer, puller } = current;
-    const { superseded, tunnel } = path;
-    superseded?.throwIfAborted();
-    const { bytesIn } = edge.figures;
-    const end = await subscribe({ ...clientOptions(peer, path.address), path }, (port) =>
-      openImport(edge, 'pull', address, port, detourOf(tunnel, limits)),
-    );
-    const wasHeard = edge.figures.bytesIn > bytesIn;
-    if (superseded?.aborted === true) puller.prefer(address);
-    else if (
-      tunnel === undefined &&
-      (end.code === 'silent' || (end.code === 'lost' && !wasHeard))
-    ) {
-      paths.directFailed(peer.cluster, address);
-    }
-    return end;
-  };
-
-  const bring = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
-    if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
-    if (!paths.isDirect(peer.cluster, address)) {
-      return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
-    }
-    if (exports.isImportedBy(peer.cluster)) {
-      return { code: 'duplicate', reason: 'the export is pulled from us' };
-    }
-    return paths.use(peer.cluster, address, (path) =>
-      push({ ...clientOptions(peer, address), path }, (port) =>
-        exports.open('push', address, port),
-      ),
-    );
-  };
-
-  /**
-   * Moves on to another replica of a site, if one can be reached. The present one may have lost touch with the others,
-   * which still know what their site exports.
-   */
-  const changeReplica = async ({ peer, edge, puller }: Peer): Promise<void> => {
-    const { addresses } = peer;
-    const at = addresses.indexOf(edge.status.address);
-    for (const address of [...addresses.slice(at + 1), ...addresses.slice(0, Math.max(0, at))]) {
-      const answers = paths.use(peer.cluster, address, (path) =>
-        isReachable(clientOptions(peer, path.address)),
-      );
-      if (!(await answers.catch(() => false))) continue;
-      puller.prefer(address);
-      edge.leave(`it is unsure of its registry, and ${address} may not be`);
-      return;
-    }
-  };
-
   const add = (peer: ReplicationPeer): void => {
     const log = logger.child({ peer: peer.cluster });
     const sink = options.sinkFor(peer.cluster);
@@ -297,8 +183,8 @@ export function createReplication(options: ReplicationOptions): Replication {
       cluster,
       sink,
       logger,
-      relay: isDirect(peer) ? undefined : through[0],
-      onUnsure: () => void changeReplica(added),
+      relay: calls.relayOf(peer),
+      onUnsure: () => void calls.changeReplica(added),
       onEnded: (end) => relay?.lost(peer.cluster, end),
       followers: () => relay?.followersOf(peer.cluster) ?? [],
     });
@@ -307,7 +193,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     const puller = new Dialer({
       ...dial,
       logger: log.child({ stream: 'pull' }),
-      attempt: (address, signal) => pull(added, address, signal),
+      attempt: (address, signal) => calls.pull(added, address, signal),
     });
     const pusher =
       mode === 'never'
@@ -315,7 +201,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         : new Dialer({
             ...dial,
             logger: log.child({ stream: 'push' }),
-            attempt: (address) => bring(added.peer, address),
+            attempt: (address) => calls.bring(added.peer, address),
           });
     const added: Peer = { peer, edge, puller, pusher };
     peers.set(peer.cluster, added);
@@ -399,17 +285,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     async lookup(name, query, limit, timeoutMs) {
       const known = peers.get(name);
       if (known === undefined) throw new Error(`'${name}' is no cluster of this pool`);
-      let failure: unknown;
-      for (const address of known.peer.addresses) {
-        try {
-          return await paths.use(name, address, (path) =>
-            lookupRecords(clientOptions(known.peer, path.address), query, limit, timeoutMs),
-          );
-        } catch (error) {
-          failure = error;
-        }
-      }
-      throw new Error(`no member of '${name}' answered the look-up`, { cause: failure });
+      return calls.lookup(known.peer, query, limit, timeoutMs);
     },
 
     onChange: changes.on,
@@ -439,16 +315,4 @@ function shutDown(server: Server): Promise<void> {
       resolve();
     });
   });
-}
-
-/** Opens a session for the import of a peer. */
-function openImport(
-  edge: ImportEdge,
-  via: 'pull' | 'push',
-  address: string,
-  port: ImporterPort,
-  detour?: Detour,
-): OpenedSession<ExporterFrame> | StreamEnd {
-  const session = edge.open(via, address, port, detour);
-  return 'code' in session ? session : { session, figures: edge.figures };
 }

@@ -240,27 +240,17 @@ export class ClosedPool {
 
   /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
   get usedInvitations(): readonly UsedInvitation[] {
-    return this.#invitations.kept.flatMap(({ hash: secretHash, usedBy, isOver }) => {
-      const admitted = usedBy && this.roster.admissionOf(usedBy.root);
-      if (admitted === undefined || isOver === true) return [];
-      const { site, node, atMs } = admitted;
-      return [{ id: shortId(secretHash), site, node, usedMs: atMs }];
-    });
+    return this.#invitations.used(this.roster);
   }
 
   /** The ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
   get replicaInvitations(): { readonly open: string[]; readonly used: readonly string[] } {
-    const used = this.#invitations.kept.flatMap(({ isForReplica, usedBy }) =>
-      isForReplica === true && usedBy ? (this.roster.admissionOf(usedBy.root)?.node ?? []) : [],
-    );
-    return { open: this.#invitations.openForReplicas.map((one) => shortId(one.hash)), used };
+    return this.#invitations.forReplicas(this.roster);
   }
 
   /** Forgets invitations for replicas, so that their codes no longer work. That takes effect even if the disk refuses. */
   withdrawReplicaInvitations(which: 'open' | 'all'): void {
-    this.#invitations.kept = this.#invitations.kept.filter(
-      (one) => one.isForReplica !== true || (which === 'open' && one.usedBy !== undefined),
-    );
+    this.#invitations.withdrawForReplicas(which);
     this.#save();
   }
 

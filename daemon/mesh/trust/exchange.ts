@@ -10,7 +10,7 @@ import type { Paths } from '../replication/paths.ts';
 import { callPool } from './call.ts';
 import { credentialsFor } from './certificates.ts';
 import type { ClosedPool } from './closed-pool.ts';
-import { expulsionTrailer } from './gate.ts';
+import { expulsionTrailer } from './pool-service.ts';
 import { signedTexts } from './statement.ts';
 
 /** Where another member answers. */

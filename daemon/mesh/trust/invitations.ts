@@ -2,11 +2,13 @@
 
 import { hash, randomBytes } from 'node:crypto';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { UsedInvitation } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry, type Lifetime } from '../../support/expiry.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 import { secretBytes } from './code.ts';
 import type { StoredInvitation } from './pool-file.ts';
+import type { Roster } from './roster.ts';
 import type { RootId } from './site-key.ts';
 
 /** For this long after an invitation has expired, we can still say why it does not work. */
@@ -76,10 +78,29 @@ export class Invitations {
     return found;
   }
 
-  /** The invitations for replicas that can still be used. */
-  get openForReplicas(): readonly StoredInvitation[] {
-    return this.kept.filter(
-      (one) => one.isForReplica === true && one.usedBy === undefined && !this.#isExpired(one),
+  /** Returns who has joined with an invitation, until that invitation would have expired. */
+  used(roster: Roster): readonly UsedInvitation[] {
+    return this.kept.flatMap(({ hash: secretHash, usedBy, isOver }) => {
+      const admitted = usedBy && roster.admissionOf(usedBy.root);
+      if (admitted === undefined || isOver === true) return [];
+      const { site, node, atMs } = admitted;
+      return [{ id: shortId(secretHash), site, node, usedMs: atMs }];
+    });
+  }
+
+  /** Returns the ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
+  forReplicas(roster: Roster): { readonly open: string[]; readonly used: readonly string[] } {
+    const all = this.kept.filter(({ isForReplica }) => isForReplica === true);
+    const open = all.filter((one) => one.usedBy === undefined && !this.#isExpired(one));
+    const used = all.flatMap(
+      ({ usedBy }) => (usedBy && roster.admissionOf(usedBy.root)?.node) ?? [],
+    );
+    return { open: open.map((one) => shortId(one.hash)), used };
+  }
+
+  withdrawForReplicas(which: 'open' | 'all'): void {
+    this.kept = this.kept.filter(
+      (one) => one.isForReplica !== true || (which === 'open' && one.usedBy !== undefined),
     );
   }
 

@@ -1,0 +1,165 @@
+// The calls that we make to a peer: over which path, and through which relay.
+
+import { errorMessage } from '../../../proto/error-message.ts';
+import { readAddress } from '../../support/address.ts';
+import type { Certificates } from './certificates.ts';
+import type { Dialer } from './dialer.ts';
+import type { ExportEdges } from './export-edges.ts';
+import type { StreamEnd } from './frames.ts';
+import { openImport, type ImportEdge } from './import-edge.ts';
+import { relayedLimits, type ReplicationLimits } from './limits.ts';
+import type { LookupAnswer, LookupQuery } from './lookup.ts';
+import { detourOf, type Path, type Paths } from './paths.ts';
+import { isReachable, lookupRecords, push, subscribe } from './peer-client.ts';
+import type { PeerClientOptions } from './peer-client.ts';
+
+export interface ReplicationPeer {
+  readonly cluster: string;
+  /** `host:port` of its members' RPC, in the order in which they are tried. */
+  readonly addresses: readonly string[];
+  readonly tls: boolean;
+  /** Identity of its registry according to the pool. Another one is refused. Empty if unknown. */
+  readonly registry?: string;
+  /** Set for the leader of our own cluster, because followers only pull. */
+  readonly push?: 'never';
+}
+
+export interface Peer {
+  peer: ReplicationPeer;
+  readonly edge: ImportEdge;
+  readonly puller: Dialer;
+  readonly pusher: Dialer | undefined;
+}
+
+export interface PeerCallsOptions {
+  /** Our own. */
+  readonly cluster: string;
+  readonly through: readonly string[];
+  readonly peers: ReadonlyMap<string, Peer>;
+  readonly exports: ExportEdges;
+  readonly certificates: Certificates;
+  readonly limits: ReplicationLimits;
+  readonly paths: () => Paths;
+  readonly mayExport: (() => boolean) | undefined;
+}
+
+export function createPeerCalls(options: PeerCallsOptions) {
+  const { cluster, through, peers, exports, certificates, limits, paths, mayExport } = options;
+
+  const clientOptions = (peer: ReplicationPeer, address: string): PeerClientOptions => ({
+    address,
+    credentials: certificates.client(peer.tls, readAddress(address).host, peer.cluster),
+    limits,
+  });
+
+  /** Follows a site through the relays, one after the other. Returns nothing if none of them passes it on. */
+  const followThrough = async (
+    { edge }: Peer,
+    signal: AbortSignal,
+  ): Promise<StreamEnd | undefined> => {
+    const ends: StreamEnd[] = [];
+    for (const name of through) {
+      const detour = { limits: relayedLimits(limits), relay: name, isTunnelled: false };
+      const end = await peers
+        .get(name)
+        ?.edge.follow((port) => openImport(edge, 'pull', name, port, detour));
+      ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
+      if (end?.code === 'left' || signal.aborted) break;
+    }
+    return ends.findLast(({ code }) => code !== 'unknown-cluster');
+  };
+
+  /** Returns the site of `through` that a peer is followed through first, if any. */
+  const relayOf = (peer: ReplicationPeer): string | undefined =>
+    peer.cluster === cluster || through.includes(peer.cluster) ? undefined : through[0];
+
+  const pull = async (current: Peer, address: string, signal: AbortSignal): Promise<StreamEnd> => {
+    const { edge, peer } = current;
+    if (edge.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
+    edge.wantedRegistry = peer.registry ?? '';
+    // Where a tunnel is needed anyway, it costs less than a stream inside the relay's, and hides the export from the relay.
+    const isMirrored = relayOf(peer) !== undefined && paths().isDirect(peer.cluster, address);
+    const end = isMirrored ? await followThrough(current, signal) : undefined;
+    if (end !== undefined) return end;
+    try {
+      return await paths().use(peer.cluster, address, (path) => pullOver(current, address, path));
+    } catch (error) {
+      const none = { code: 'lost', reason: errorMessage(error) } as const;
+      edge.failed(none);
+      return none;
+    }
+  };
+
+  const pullOver = async (current: Peer, address: string, path: Path): Promise<StreamEnd> => {
+    const { edge, peer, puller } = current;
+    const { superseded, tunnel } = path;
+    superseded?.throwIfAborted();
+    const { bytesIn } = edge.figures;
+    const end = await subscribe({ ...clientOptions(peer, path.address), path }, (port) =>
+      openImport(edge, 'pull', address, port, detourOf(tunnel, limits)),
+    );
+    const wasHeard = edge.figures.bytesIn > bytesIn;
+    if (superseded?.aborted === true) puller.prefer(address);
+    else if (
+      tunnel === undefined &&
+      (end.code === 'silent' || (end.code === 'lost' && !wasHeard))
+    ) {
+      paths().directFailed(peer.cluster, address);
+    }
+    return end;
+  };
+
+  const bring = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
+    if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
+    if (!paths().isDirect(peer.cluster, address)) {
+      return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
+    }
+    if (exports.isImportedBy(peer.cluster)) {
+      return { code: 'duplicate', reason: 'the export is pulled from us' };
+    }
+    return paths().use(peer.cluster, address, (path) =>
+      push({ ...clientOptions(peer, address), path }, (port) =>
+        exports.open('push', address, port),
+      ),
+    );
+  };
+
+  /**
+   * Moves on to another replica of a site, if one can be reached. The present one may have lost touch with the others,
+   * which still know what their site exports.
+   */
+  const changeReplica = async ({ peer, edge, puller }: Peer): Promise<void> => {
+    const { addresses } = peer;
+    const at = addresses.indexOf(edge.status.address);
+    for (const address of [...addresses.slice(at + 1), ...addresses.slice(0, Math.max(0, at))]) {
+      const answers = paths().use(peer.cluster, address, (path) =>
+        isReachable(clientOptions(peer, path.address)),
+      );
+      if (!(await answers.catch(() => false))) continue;
+      puller.prefer(address);
+      edge.leave(`it is unsure of its registry, and ${address} may not be`);
+      return;
+    }
+  };
+
+  const lookup = async (
+    peer: ReplicationPeer,
+    query: LookupQuery,
+    limit: number,
+    timeoutMs: number,
+  ): Promise<LookupAnswer> => {
+    let failure: unknown;
+    for (const address of peer.addresses) {
+      try {
+        return await paths().use(peer.cluster, address, (path) =>
+          lookupRecords(clientOptions(peer, path.address), query, limit, timeoutMs),
+        );
+      } catch (error) {
+        failure = error;
+      }
+    }
+    throw new Error(`no member of '${peer.cluster}' answered the look-up`, { cause: failure });
+  };
+
+  return { relayOf, pull, bring, changeReplica, lookup };
+}

@@ -1,0 +1,164 @@
+// The two sets of answers behind the gate: for members, and for callers that have at most an invitation.
+
+import { Metadata, type Server, type ServiceError } from '@grpc/grpc-js';
+import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
+import { Buffer } from 'node:buffer';
+import { toServiceError } from '../../../proto/control/error-transport.ts';
+import {
+  PoolServiceService,
+  type HandOverRequest,
+  type JoinRequest,
+  type JoinResponse,
+  type Knowledge,
+  type PreviewRequest,
+  type PreviewResponse,
+  type QueryRequest,
+  type QueryResponse,
+  type ReadinessRequest,
+  type SiteTokens,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Logger } from '../../support/logger.ts';
+import { endStatus, replicationService } from '../replication/grpc-service.ts';
+import type { Caller } from './caller.ts';
+import type { ClosedPool } from './closed-pool.ts';
+import { answerTokens, type TokenList } from './shared-tokens.ts';
+import type { StandbyService } from './site-service.ts';
+
+/** The trailer that tells an expelled site who expelled it. */
+export const expulsionTrailer = 'syncer-expulsion-bin';
+
+export interface PoolServiceParts {
+  readonly pool: ClosedPool;
+  /** By the `host:port` of their connections. */
+  readonly callers: ReadonlyMap<string, Caller>;
+  readonly tokens: TokenList;
+  readonly logger: Logger;
+}
+
+/** Accepts invitations, and tells all other callers why they are refused. */
+export function serveOutsiders(server: Server, { pool, callers, logger }: PoolServiceParts): void {
+  server.addService(PoolServiceService, {
+    join: ((call, callback) => {
+      const { site } = call.request;
+      // The port opens before gossip has started, and without its address the new site would never find us.
+      pool.located
+        .then(() => pool.admit(call.request, hostOf(call.getPeer())))
+        .then(
+          (answer) => {
+            logger.info({ site }, `${site} has joined the pool`);
+            callback(null, answer);
+          },
+          (error: unknown) => callback(toServiceError(error)),
+        );
+    }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
+    preview: ((call, callback) => {
+      try {
+        callback(null, pool.preview(call.request.secret, hostOf(call.getPeer())));
+      } catch (error) {
+        callback(toServiceError(error));
+      }
+    }) satisfies handleUnaryCall<PreviewRequest, PreviewResponse>,
+    exchange: ((call, callback) => {
+      pool.recall(call.request.statements.slice(0, 1));
+      callback(refusal(pool, callers.get(call.getPeer())));
+    }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+    shareTokens: ((call, callback) => {
+      callback(refusal(pool, callers.get(call.getPeer())));
+    }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
+  });
+  const refuse = (call: {
+    getPeer(): string;
+    emit(name: 'error', error: unknown): unknown;
+  }): void => {
+    const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+    call.emit('error', endStatus({ code: 'unknown-cluster', reason }));
+  };
+  const { subscribe, push, lookup } = replicationService;
+  server.addService(
+    { subscribe, push, lookup },
+    {
+      subscribe: refuse as UntypedHandleCall,
+      push: refuse as UntypedHandleCall,
+      lookup: ((call, callback) => {
+        const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+        callback(endStatus({ code: 'unknown-cluster', reason }));
+      }) satisfies handleUnaryCall<unknown, unknown>,
+    },
+  );
+}
+
+export function serveMembers(server: Server, { pool, callers, tokens }: PoolServiceParts): void {
+  /** Answers only the syncers of this site. */
+  const withinSite =
+    <Request, Response>(
+      answer: (request: Request) => Response | Promise<Response>,
+    ): handleUnaryCall<Request, Response> =>
+    (call, callback) => {
+      if (callers.get(call.getPeer())?.site !== pool.site) {
+        callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
+        return;
+      }
+      Promise.resolve(call.request)
+        .then(answer)
+        .then(
+          (response) => callback(null, response),
+          (error: unknown) => callback(toServiceError(error)),
+        );
+    };
+  const standby = (): StandbyService => {
+    if (pool.siteService === undefined) throw new Error('this syncer is still starting');
+    return pool.siteService.standby;
+  };
+
+  server.addService(PoolServiceService, {
+    join: ((_call, callback) => {
+      callback(toServiceError(new Error('a member needs no invitation')));
+    }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
+    exchange: ((call, callback) => {
+      const { request } = call;
+      const caller = callers.get(call.getPeer());
+      // While the pool is being closed, some callers have no certificate yet. They must not get its keys.
+      if (caller?.site === undefined) {
+        callback(refusal(pool, caller));
+        return;
+      }
+      pool.learn(request);
+      const { digest } = pool;
+      const isSame = request.digest === digest;
+      if (isSame) pool.caughtUp();
+      callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
+    }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+    query: ((call, callback) => {
+      const caller = callers.get(call.getPeer());
+      const from = caller && pool.roster.admissionOf(caller.root)?.node;
+      if (from === undefined || pool.linkService === undefined) {
+        callback(refusal(pool, caller));
+        return;
+      }
+      pool.linkService.answer({ ...call.request, from }).then(
+        (payload) => callback(null, { payload: payload && Buffer.from(payload) }),
+        (error: unknown) => callback(toServiceError(error)),
+      );
+    }) satisfies handleUnaryCall<QueryRequest, QueryResponse>,
+    shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
+    reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
+    handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),
+    dismiss: withinSite(() => standby().dismiss()),
+  });
+}
+
+function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'));
+}
+
+function refusal({ roster }: ClosedPool, caller: Caller | undefined): ServiceError {
+  const metadata = new Metadata();
+  const proof = caller === undefined ? undefined : roster.expelled.get(caller.root);
+  if (proof !== undefined) {
+    metadata.set(expulsionTrailer, Buffer.from(JSON.stringify(proof.signed)));
+  }
+  const reason = caller?.refused ?? 'no certificate of this pool was shown';
+  return Object.assign(new Error(reason), endStatus({ code: 'unknown-cluster', reason }), {
+    metadata,
+  });
+}
