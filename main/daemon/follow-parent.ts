@@ -4,7 +4,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { leaveSealingKey } from '../../proto/sealing-key.ts';
-import { connectToDesktop } from './messages.ts';
+import { connectToDesktop, type MessageToDaemon } from './messages.ts';
 
 // The daemon's workers load this file as well, but have no such input.
 if (isMainThread) {
@@ -13,10 +13,18 @@ if (isMainThread) {
   process.stdin.resume();
   // The pipe alone must not keep the process alive.
   process.stdin.unref();
-  process.on(
-    'message',
-    connectToDesktop((question) => process.send?.(question, () => undefined)),
-  );
+  // The channel keeps the process alive only while a question is open: a command may have nothing else to wait for.
+  let openQuestions = 0;
+  const receive = connectToDesktop((question) => {
+    openQuestions += 1;
+    process.channel?.ref();
+    process.send?.(question, () => undefined);
+  });
+  process.on('message', (message: MessageToDaemon) => {
+    if (message.type === 'proxy') openQuestions -= 1;
+    if (openQuestions === 0) process.channel?.unref();
+    receive(message);
+  });
   process.channel?.unref();
 }
 
