@@ -2,6 +2,7 @@
 
 import type { Browser, Page } from 'playwright';
 import { afterAll, beforeAll, expect, it, type TestAPI } from 'vitest';
+import { zoneAtNoon } from '../../support/time-zone.ts';
 import { createFakeDaemon } from '../fake-host/daemon.ts';
 import { createFakeDesktop, type FakeDesktopOptions } from '../fake-host/desktop.ts';
 import type { Scenario } from '../fake-host/scenario.ts';
@@ -13,13 +14,6 @@ import { giveDesktop } from './desktop-bridge.ts';
 /** Waits as long as a busy machine may need; what comes at once is seen at once. */
 export const eventually = <T>(read: () => T | Promise<T>, message?: string) =>
   expect.poll(read, { timeout: 20_000, ...(message === undefined ? {} : { message }) });
-
-/** Returns a time zone in which it is about noon: after midnight, a time of the day before would get its date. */
-function zoneAtNoon(): string {
-  // The sign in these names is that of POSIX: west is positive.
-  const hoursWest = new Date().getUTCHours() - 12;
-  return `Etc/GMT${hoursWest < 0 ? '' : '+'}${hoursWest}`;
-}
 
 export interface Opened {
   readonly page: Page;
