@@ -1,10 +1,11 @@
 // The guided way from one syncer to three, with the commands of the manual, while applications at both sites come and
 // go. The second site observes that nothing is removed or doubled, and how long changes take.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { readRegistry } from '../../support/checker/read-registry.ts';
 import { blameless, judgeHistory, readHistory } from '../../support/checker/history.ts';
@@ -50,6 +51,13 @@ async function start(node: string, settings?: object): Promise<void> {
     wrap: (words) => words.filter((word, at) => !isLeftOut(word) && !isLeftOut(words[at - 1])),
   });
   site.replicas.set(node, daemon);
+}
+
+function startFar(): Promise<TestDaemon> {
+  const node = 'syncer021';
+  const { dataDir, gossip: gossipPort, rpc: rpcPort } = farSite.machines.get(node)!;
+  const { cluster, registry } = farSite;
+  return startDaemon({ cluster, node, registries: [registry.url], dataDir, gossipPort, rpcPort });
 }
 
 /** Does nothing if both are there already. */
@@ -196,7 +204,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     // No registry listens there.
     const blank = { registry: { addresses: [`http://127.0.0.1:${await freePort()}`] } };
     [far] = await Promise.all([
-      startDaemon({ cluster: farSite.cluster, registries: [farSite.registry.url] }),
+      startFar(),
       start(first, {
         clusterName: site.cluster,
         registry: { addresses: [site.registry.url] },
@@ -257,7 +265,9 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
   it('goes back to one working syncer if the first machine cannot start as a replica', async () => {
     await inviteBoth();
     await isReady();
-    installEtcd('exit 1');
+    // The checks still find a working program.
+    const marker = path.join(dataDirOf(site, first), 'switch.json');
+    installEtcd(`test -e '${marker}' && exit 1; exec etcd "$@"`);
     const longestMs = await unnoticed(async () => {
       const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
       expect(outcome.out + outcome.error).toContain('The last switch was undone');
@@ -282,6 +292,35 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     expect(await copiesOf('secret')).toBe(0);
     await applications.remove(secret, instance);
     await start(first);
+  });
+
+  it('does not hand over a rule whose removals nobody has confirmed', async () => {
+    await isReady();
+    await configure('guard.count=2', 'guard.share=0');
+    const { applications } = farSite;
+    const service = await applications.service({ serviceName: 'needed' });
+    for (let count = 0; count < 8; count += 1) await applications.instance(service);
+    await poll(async () => ((await copiesOf('needed')) === 8 ? true : undefined), limitMs, 500);
+    const confirmed = readFileSync(fileOf(first), 'utf8');
+    const rules = { import: [{ match: { service: 'needed' }, action: 'exclude' }] };
+    writeFileSync(fileOf(first), JSON.stringify({ ...(parse(confirmed) as object), rules }));
+    const waits = async () => (await setupNow()).checks.find((one) => one.reason === 'rules-wait');
+    await poll(waits, limitMs, 500);
+
+    // `leave` leaves the pool before anything else stops.
+    expect((await run(first, 'leave')).error).toBe('');
+    await site.replicas.get(first)!.stop();
+    await applications.instance(await applications.service({ serviceName: 'afterwards' }));
+    await poll(async () => ((await copiesOf('afterwards')) === 1 ? true : undefined), limitMs, 500);
+    expect(await copiesOf('needed')).toBe(8);
+    for (const node of [second, third]) {
+      const file = parse(readFileSync(fileOf(node), 'utf8')) as object;
+      expect(file).toMatchObject({ guard: { count: 2 } });
+      expect(JSON.stringify(file)).not.toContain('needed');
+    }
+    writeFileSync(fileOf(first), confirmed);
+    await start(first);
+    await configure('guard.count=1000', 'guard.share=1');
   });
 
   it('switches under churn, with the rules and tokens of the last moment', async () => {
@@ -317,11 +356,14 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     for (let count = 0; count < 8; count += 1) ids.push(await applications.instance(service));
     await isReady();
     await poll(async () => ((await copiesOf('kept')) === 8 ? true : undefined), limitMs, 500);
+    // Only removals that no syncer has seen happen are held.
+    await far.stop('SIGKILL');
+    for (const end of ['', '-wal', '-shm']) {
+      rmSync(path.join(far.dataDir, `state.db${end}`), { force: true });
+    }
     await Promise.all(ids.map((id) => applications.remove(service, id)));
-    await poll(async () => {
-      const count = await copiesOf('kept');
-      return count > 0 && (await decisionsAt(first)).length === count ? true : undefined;
-    }, limitMs);
+    far = await startFar();
+    await poll(async () => (await decisionsAt(first)).length === 8 || undefined, limitMs, 1_000);
     await run(first, 'held', 'keep', '--all');
     const kept = await decisionsAt(first);
     expect(new Set(kept)).toEqual(new Set(['keep']));
