@@ -54,7 +54,8 @@ export async function startMeasuredDaemon(
   const daemon = await startDaemon({
     ...options,
     flags: ['--log-level', 'info', ...(options.flags ?? [])],
-    wrap: ([node = '', , ...rest]) => wrap([node, ...nodeFlags, program, ...rest]),
+    wrap: ([node = '', , ...rest]) =>
+      wrap([node, ...nodeFlags, options.program ?? program, ...rest]),
   });
   let control: ControlClient;
   try {

@@ -71,6 +71,14 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./growth/run.ts')).runGrowthBench(context),
     hasQuick: true,
   },
+  'edge-traffic': {
+    run: async (context) => (await import('./edges/traffic.ts')).runTrafficBench(context),
+    hasQuick: true,
+  },
+  hub: {
+    run: async (context) => (await import('./edges/hub.ts')).runHubBench(context),
+    hasQuick: true,
+  },
   gossip: {
     run: async (context) => (await import('./gossip/run.ts')).runGossipBench(context),
     hasQuick: false,

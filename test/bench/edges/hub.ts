@@ -1,0 +1,106 @@
+// Benchmark: what a hub with many edges costs, and the delay from edge to edge beside that of a direct connection.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Host } from '../../support/netns.ts';
+import type { BenchContext } from '../bench.ts';
+import { FindPoll } from '../latency/find-poll.ts';
+import { memoryMb, processLoad, processorMs } from '../process-load.ts';
+import { distribution, round } from '../statistics.ts';
+import { startPlayedEdges } from './played-edges.ts';
+import { foundPool, openInternet, sizeOf, startMember, untilInSync } from './pool.ts';
+import type { Membership, Site } from './pool.ts';
+
+const realEdges = ['edge-a', 'edge-b'] as const;
+const limitMs = 150_000;
+/** New streams measure their clocks for about a minute. */
+const settleMs = 60_000;
+const idleSeconds = { full: 40, quick: 8 };
+const samples = { full: 60, quick: 8 };
+/** The pause between two changes is random, so that changes do not fall in step with polls. */
+const longestPauseMs = 400;
+
+/** Runs the benchmark. Takes about four minutes. */
+export async function runHubBench(context: BenchContext): Promise<object> {
+  const { signal, say, quick } = context;
+  const edges = sizeOf(context, 200);
+  await using stack = new AsyncDisposableStack();
+  const internet = openInternet(stack);
+  const start = (membership: Membership, host: Host): Promise<Site> =>
+    startMember(context, stack, membership, { internet, host });
+  const names = Array.from({ length: edges - realEdges.length }, (_, at) => `played-${at}`);
+  const [hubHost, directHost] = [internet.addHost(), internet.addHost()];
+  const membershipOf = foundPool('hub', hubHost, [...realEdges, ...names]);
+  const directOf = foundPool('direct-a', directHost, ['direct-b']);
+
+  say('starting five daemons');
+  const hub = await start(membershipOf('hub'), hubHost);
+  const edgeA = await start(membershipOf(realEdges[0]), internet.addRouter().addHost());
+  const edgeB = await start(membershipOf(realEdges[1]), internet.addRouter().addHost());
+  const directA = await start(directOf('direct-a'), directHost);
+  const directB = await start(directOf('direct-b'), internet.addHost());
+  await untilInSync(edgeB, realEdges.length, limitMs);
+  await untilInSync(directB, 1, limitMs);
+
+  say(`connecting ${names.length} more edges`);
+  const { pid } = hub.daemon;
+  const before = { atMs: performance.now(), processorMs: processorMs(pid), ...memoryMb(pid) };
+  const memberships = names.map((name) => membershipOf(name, realEdges));
+  const played = stack.use(await startPlayedEdges(internet.addRouter().addHost(), memberships));
+  for (const site of [hub, edgeA, edgeB]) await untilInSync(site, edges, limitMs);
+  const connecting = {
+    seconds: round((performance.now() - before.atMs) / 1_000),
+    hubProcessorSeconds: round((processorMs(pid) - before.processorMs) / 1_000),
+  };
+
+  say('waiting until the streams are quiet');
+  await wait(quick ? 0 : settleMs, undefined, { signal });
+  const seconds = quick ? idleSeconds.quick : idleSeconds.full;
+  const [hubLoad, edgeLoad] = await Promise.all(
+    [hub, edgeA].map(({ daemon }) => processLoad(daemon.pid, seconds, signal)),
+  );
+
+  say('measuring delays');
+  const [relayed, direct]: [number[], number[]] = [[], []];
+  for (let number = 0; number < (quick ? samples.quick : samples.full); number++) {
+    relayed.push(await delayOf(edgeA, edgeB, number, signal));
+    direct.push(await delayOf(directA, directB, number, signal));
+  }
+
+  const counts = await played.counts();
+  const wanted = { streams: names.length * 3, tunnels: names.length * (names.length - 1) };
+  if (counts.streams !== wanted.streams || counts.tunnels !== wanted.tunnels) {
+    throw new Error(`played edges have ${JSON.stringify(counts)}, not ${JSON.stringify(wanted)}`);
+  }
+  return {
+    registry: 'lab',
+    quick,
+    edges,
+    playedEdges: counts,
+    connecting,
+    hub: { ...hubLoad, rssPeakMb: round(memoryMb(pid).peak), rssWithTwoEdgesMb: round(before.rss) },
+    edge: edgeLoad,
+    millisecondsEdgeToEdge: distribution(relayed),
+    millisecondsDirect: distribution(direct),
+  };
+}
+
+/** Registers an instance at one site, and returns the time until a find at the other one shows it. */
+async function delayOf(from: Site, to: Site, number: number, signal: AbortSignal): Promise<number> {
+  await wait(Math.random() * longestPauseMs, undefined, { signal });
+  const service = { appId: 'default', serviceName: from.name, environment: '' };
+  const mark = String(number);
+  const finds = new FindPoll(to.url, signal);
+  try {
+    const sentMs = performance.now();
+    const [seenMs] = await Promise.all([
+      finds.seenAt(service, (found) => found.some(({ properties }) => properties.mark === mark)),
+      from.applications.instance(from.serviceId, {
+        endpoints: [`rest://10.1.2.4:${8_000 + number}`],
+        properties: { mark },
+      }),
+    ]);
+    return seenMs - sentMs;
+  } finally {
+    await finds.close();
+  }
+}
