@@ -17,6 +17,7 @@
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
   import StateBadge from '../components/StateBadge.svelte';
+  import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
@@ -107,6 +108,8 @@
     <p>
       {#if review === undefined}
         <Loading text={t('ui.loading.held')} error={held.error} brief />
+      {:else if waiting.length > 0 && !access.may('approve')}
+        {t('ui.held.read-only')}
       {:else}
         {t(waiting.length > 0 ? 'ui.held.nothing-removed' : 'ui.empty.held')}
       {/if}

@@ -2,13 +2,17 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import Button from '../components/Button.svelte';
+  import { access } from '../lib/access.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { followSyncers } from './site-syncers.svelte.ts';
   import SyncerList from './SyncerList.svelte';
 
   const { t } = language;
   const syncers = followSyncers();
-  const phase = $derived(syncers.resource.value?.setup?.phase);
+  /** Who may not add machines only gets the link to the details. */
+  const phase = $derived(
+    access.may('inviteReplicas') ? syncers.resource.value?.setup?.phase : undefined,
+  );
 </script>
 
 <SyncerList {syncers}>
