@@ -40,9 +40,12 @@
 <section class="section">
   <h3>{t('ui.why.sites')}</h3>
   <dl class="pairs">
-    {#each sites as { cluster, text } (cluster)}
+    {#each sites as { cluster, text, route } (cluster)}
       <dt>{cluster === '' ? t('ui.why.all-others') : cluster}</dt>
-      <dd>{text === undefined ? '' : renderText(text, t, clock.daemonMs)}</dd>
+      <dd>
+        {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
+        {#if route !== undefined}<span class="quiet">· {renderText(route, t, 0)}</span>{/if}
+      </dd>
     {/each}
   </dl>
 </section>
