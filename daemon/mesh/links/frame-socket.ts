@@ -15,11 +15,13 @@ export interface FrameHandlers {
   /** Called for all bytes, also those of an incomplete frame. */
   heard?(): void;
   drained?(): void;
-  closed(reason: string): void;
+  /** `isClean` if the other side has closed the connection in order. */
+  closed(reason: string, isClean: boolean): void;
 }
 
 /** How long the last frames have to leave. */
 const lingerMs = 2_000;
+const cleanClose = 'the connection was closed';
 
 /** Returns a frame with its length before it. */
 export function encodeFrame(content: Content, tunnel = 0, received = 0): Uint8Array {
@@ -46,7 +48,7 @@ export class FrameSocket {
     });
     socket.on('drain', () => this.#handlers?.drained?.());
     socket.on('error', (error) => this.#close(error.message));
-    socket.on('close', () => this.#close('the connection was closed'));
+    socket.on('close', () => this.#close(cleanClose));
   }
 
   get isFull(): boolean {
@@ -127,7 +129,7 @@ export class FrameSocket {
     const handlers = this.#handlers;
     this.#closedFor ??= reason;
     this.destroy();
-    handlers?.closed(this.#closedFor);
+    handlers?.closed(this.#closedFor, this.#closedFor === cleanClose);
   }
 }
 

@@ -7,7 +7,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Hello, Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { hostPort, plainAddress, readAddress } from '../../support/address.ts';
 import { dial } from '../../support/dial.ts';
-import type { Caller } from '../trust/caller.ts';
+import { identifyCaller, type Caller } from '../trust/caller.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { linkProtocol } from '../trust/link-service.ts';
 import { encodeFrame, FrameSocket } from './frame-socket.ts';
@@ -41,6 +41,7 @@ export async function dialLink(
     if (secured.alpnProtocol !== linkProtocol) {
       throw new OlderVersionError('it runs a version without links');
     }
+    const { root } = identifyCaller(pool, secured, Date.now());
     const frames = new FrameSocket(secured);
     const old = network.links.find((one) => one.direction === 'out' && one.address === address);
     sendHello(frames, network.self, old);
@@ -50,7 +51,7 @@ export async function dialLink(
     const isResumed = old?.id === hello.link;
     if (isResumed && old.link.state === 'closed') throw new Error('the link has ended meanwhile');
     if (!isResumed) old?.link.close('the other side has forgotten it');
-    const facts = { id: hello.link, direction: 'out', peer, address, proxy } as const;
+    const facts = { id: hello.link, direction: 'out', peer, address, root, proxy } as const;
     const link = isResumed ? old : network.add(facts, hello.reachable);
     link.link.attach(frames, hello.received);
     return link;
@@ -77,7 +78,9 @@ export async function acceptLink(
     if (site === undefined) throw new Error(refused);
     const hello = await frames.hello();
     const peer = memberOf(hello, site, network.self);
-    const old = network.links.find((one) => one.id === hello.link && one.root === root);
+    const old = network.links.find(
+      (one) => one.id === hello.link && one.root === root && one.direction === 'in',
+    );
     const facts = { id: randomBytes(9).toString('base64url'), peer, address, root };
     const link = old ?? network.add({ ...facts, direction: 'in' }, await isReachable(peer));
     sendHello(frames, network.self, link);

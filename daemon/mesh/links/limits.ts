@@ -6,8 +6,11 @@ export const heartbeatSeconds = 4;
 export const edgeHeartbeatSeconds = 20;
 /** How late a heartbeat may be before the connection is given up. Enough for two retransmissions at 300 ms. */
 export const heartbeatSlackMs = 3_000;
-/** A link can be resumed for this long after its silent connection was given up. Until then, its members count as alive. */
-export const resumeAfterSilenceMs = 8_000;
+/**
+ * A link can be resumed for this long after its connection was reset or silent: the other side may need 7 s to notice.
+ * Until then, its members count as alive.
+ */
+export const resumeAfterLossMs = 10_000;
 /** The same after its connection was closed, which more often means that the other side has ended. */
 export const resumeAfterCloseMs = 5_000;
 /** For TCP, TLS and both Hellos together. */

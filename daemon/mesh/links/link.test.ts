@@ -102,7 +102,7 @@ it('lets a small tunnel pass a large one', async () => {
   expect(b.got.findIndex(([tunnel]) => tunnel === 3)).toBe(1);
 });
 
-it('gives up a silent relay after 7 s, and can be resumed for 8 s more', async () => {
+it('gives up a silent relay after 7 s, and can be resumed for 10 s more', async () => {
   const clock = new VirtualClock();
   const [edge, hub] = [createEnd(clock, edgeHeartbeatSeconds), createEnd(clock)];
   await connect(edge, hub).deliver();
@@ -110,10 +110,10 @@ it('gives up a silent relay after 7 s, and can be resumed for 8 s more', async (
   expect(edge.link.state).toBe('open');
   clock.advance(1);
   expect(edge.link.state).toBe('suspended');
-  clock.advance(8_000);
+  clock.advance(10_000);
   expect(edge.states.at(-1)).toBe('closed nothing heard for 7 s');
   // An edge whose address changes just before its next heartbeat must still find the link.
-  clock.advance(15_000);
+  clock.advance(13_000);
   expect(hub.link.state).toBe('suspended');
 });
 

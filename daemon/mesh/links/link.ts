@@ -10,7 +10,7 @@ import {
   heartbeatSlackMs,
   maxBacklogBytes,
   resumeAfterCloseMs,
-  resumeAfterSilenceMs,
+  resumeAfterLossMs,
 } from './limits.ts';
 
 /** `suspended`: it has no connection, but can be resumed. What is sent meanwhile waits. */
@@ -71,11 +71,14 @@ export class Link {
     this.#flush();
     this.#watchSilence();
     this.#set('open', '');
+    // A listener may have closed it.
+    if (this.#socket !== socket) return;
     socket.handle({
       frame: (frame, bytes) => this.#receive(frame, bytes),
       heard: () => (this.#heardMs = this.#options.clock.monotonicMs()),
       drained: () => this.#flush(),
-      closed: (reason) => this.#suspend(reason, resumeAfterCloseMs),
+      closed: (reason, isClean) =>
+        this.#suspend(reason, isClean ? resumeAfterCloseMs : resumeAfterLossMs),
     });
   }
 
@@ -88,6 +91,12 @@ export class Link {
     if (queue === undefined) this.#queues.set(tunnel, [frame]);
     else queue.push(frame);
     this.#flush();
+  }
+
+  /** Drops the connection, so that the link ends soon unless the other side is still there to resume it. */
+  interrupt(): void {
+    if (this.#state === 'open')
+      this.#suspend('another run of that syncer has connected', resumeAfterCloseMs);
   }
 
   /** Ends for good, after the frames that wait. */
@@ -166,7 +175,7 @@ export class Link {
       return;
     }
     const reason = `nothing heard for ${Math.round(quietMs / 1_000)} s`;
-    this.#suspend(reason, resumeAfterSilenceMs);
+    this.#suspend(reason, resumeAfterLossMs);
   }
 
   #suspend(reason: string, forMs: number): void {

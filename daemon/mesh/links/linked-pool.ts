@@ -12,7 +12,7 @@ import { callPool } from '../trust/call.ts';
 import { credentialsFor } from '../trust/certificates.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { asPoolMember, eventOf, mergeMember, type LinkedMember } from './members.ts';
-import type { Network } from './network.ts';
+import type { MemberRoute, Network } from './network.ts';
 
 export interface LinkedPoolOptions {
   readonly gossip: GossipPool;
@@ -25,7 +25,7 @@ export interface LinkedPoolOptions {
   readonly logger: Logger;
 }
 
-const defaultQueryTimeoutMs = 5_000;
+const defaultTimeoutMs = 5_000;
 
 export class LinkedPool implements GossipPool {
   readonly node: string;
@@ -86,21 +86,15 @@ export class LinkedPool implements GossipPool {
 
   /** A member that gossip cannot reach is asked through a tunnel. */
   ping: GossipPool['ping'] = async (node, address, timeoutMs) => {
-    const { network } = this.#options;
-    const route = [...network.routes.best.values()].find(
-      ({ member }) =>
-        member.node === node && member.host === address.host && member.port === address.port,
-    );
-    if (route === undefined || !(route.member.dialsOut || network.self.dialsOut)) {
-      return this.#gossip.ping(node, address, timeoutMs);
+    const { self, routes } = this.#options.network;
+    const isAsked = (member: Member): boolean =>
+      member.node === node && member.host === address.host && member.port === address.port;
+    const route = [...routes.best.values()].find(({ member }) => isAsked(member));
+    // Gossip would find this member itself, where a clone behind another router has our name and address.
+    if (isAsked(self) || (route !== undefined && (route.member.dialsOut || self.dialsOut))) {
+      return { udp: false, tcp: route !== undefined && (await this.#answers(route, timeoutMs)) };
     }
-    const stream = network.openTunnel(route, 'ping').resume();
-    const tcp = await once(stream, 'end', { signal: AbortSignal.timeout(timeoutMs) }).then(
-      () => stream.failure === undefined,
-      () => false,
-    );
-    stream.destroy();
-    return { udp: false, tcp };
+    return this.#gossip.ping(node, address, timeoutMs);
   };
 
   answer: GossipPool['answer'] = (name, handler) => {
@@ -116,7 +110,7 @@ export class LinkedPool implements GossipPool {
   /** Members of other sites that gossip may not reach are asked one by one. `filterTags` selects none of them. */
   query: GossipPool['query'] = async (name, payload, options) => {
     const { network, paths, closedPool } = this.#options;
-    const { filterNodes, filterTags, timeoutMs = defaultQueryTimeoutMs } = options;
+    const { filterNodes, filterTags, timeoutMs = defaultTimeoutMs } = options;
     const heard = new Set(
       this.#gossip.members().flatMap((one) => (one.status === 'alive' ? one.name : [])),
     );
@@ -150,17 +144,20 @@ export class LinkedPool implements GossipPool {
     };
   };
 
-  /** Takes what the routes say of a member. */
-  update(member: Member, isRouted: boolean): void {
-    const status = member.hasLeft ? 'left' : isRouted ? 'alive' : 'failed';
+  /** Takes the route to a member, or its loss. */
+  update(member: Member, route: MemberRoute | undefined): void {
+    const status = member.hasLeft ? 'left' : route === undefined ? 'failed' : 'alive';
     const before = this.#linked.get(member.node);
     const sinceMs = before?.status === status ? before.sinceMs : this.#options.clock.nowMs();
     const linked = { member, status, sinceMs } as const;
     if (member.node !== this.node) {
       this.#linked.set(member.node, linked);
       this.report(member.node);
-    } else if (status === 'alive') {
-      this.#events.emit({ type: 'namesake', other: asPoolMember(linked) });
+    } else if (route !== undefined && (member.dialsOut || this.#options.network.self.dialsOut)) {
+      // Unless it answers, it is this syncer before a crash. Gossip finds the namesakes that can be dialled.
+      void this.#answers(route, defaultTimeoutMs).then((answers) => {
+        if (answers) this.#events.emit({ type: 'namesake', other: asPoolMember(linked) });
+      });
     }
   }
 
@@ -184,6 +181,18 @@ export class LinkedPool implements GossipPool {
       this.#linked.delete(name);
     }
     this.report(name);
+  }
+
+  async #answers(route: MemberRoute, timeoutMs: number): Promise<boolean> {
+    const stream = this.#options.network.openTunnel(route, 'ping').resume();
+    try {
+      await once(stream, 'end', { signal: AbortSignal.timeout(timeoutMs) });
+      return stream.failure === undefined;
+    } catch {
+      return false;
+    } finally {
+      stream.destroy();
+    }
   }
 
   #gossiped(name: string): PoolMember | undefined {

@@ -18,6 +18,7 @@ import { createPool } from '../trust/enrolment.ts';
 import { createGate } from '../trust/gate.ts';
 import { joinPool } from '../trust/join.ts';
 import { Links } from './links.ts';
+import { RouteTable, type Neighbour } from './routes.ts';
 import { Tunnels } from './tunnels.ts';
 
 const patiently = { timeout: 50_000 };
@@ -152,6 +153,20 @@ it('tells the other edges of an expulsion, and keeps the new key from the expell
     .poll(() => south.links.status().failures[0]?.reason, patiently)
     .toMatch(/^north has expelled this site/);
   expect(south.closedPool.keys).toEqual(oldKeys);
+});
+
+it('believes nothing that a relay has changed about a member', async () => {
+  const { hub, north, south } = await startHubWithEdges();
+  const { receive } = RouteTable.prototype;
+  const forging = vi.spyOn(RouteTable.prototype, 'receive');
+  onTestFinished(() => forging.mockRestore());
+  forging.mockImplementation(function (this: RouteTable<Neighbour>, link, routes) {
+    for (const { member } of routes.announced) if (this.self.site === 'north') member!.port = 2;
+    receive.call(this, link, routes);
+  });
+  await south.links.pool.leave();
+  await expect.poll(() => hub.statusOf('south'), patiently).toBe('left');
+  await expect.poll(() => north.statusOf('south'), patiently).toBe('failed');
 });
 
 it('shows an edge that has left as left', async () => {

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
@@ -12,12 +13,14 @@ import { readTags, rpcAddressOf } from '../membership/tags.ts';
 import type { Paths } from '../replication/paths.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { DialBack } from './dial-back.ts';
+import { followRoutes } from './follow-routes.ts';
 import { addressesToJoin, hasOlderSyncer, hostsToBlock } from './gossip-scope.ts';
 import type { GossipSituation } from './gossip-scope.ts';
 import { acceptLink, answersDirectly, dialLink, OlderVersionError } from './handshake.ts';
 import type { Target } from './handshake.ts';
 import { LinkDialer } from './link-dialer.ts';
 import { LinkedPool } from './linked-pool.ts';
+import { signMember } from './member-record.ts';
 import { Network, type MemberLink } from './network.ts';
 import { shareStatements } from './statements.ts';
 import { statusOf, type LinksStatus } from './status.ts';
@@ -58,6 +61,7 @@ export class Links {
   readonly #dialer: LinkDialer;
   readonly #pinned: readonly string[];
   readonly #stopSharing: () => void;
+  readonly #stopFollowing: () => void;
   /** Addresses at which a version without links has answered. */
   readonly #older = new Set<string>();
   #blocked: readonly string[] = [];
@@ -73,7 +77,10 @@ export class Links {
     const server = new TunnelServer(options.rpc);
     const id = randomBytes(9).toString('base64url');
     const network = (this.#network = new Network({
-      self: this.#describe(Member.create({ id, dialsOut: closedPool.dialsOut })),
+      self: signMember(
+        this.#describe(Member.create({ id, dialsOut: closedPool.dialsOut })),
+        closedPool,
+      ),
       pinned: this.#pinned,
       serve: (stream, open) => server.serve(stream, open),
       clock,
@@ -81,8 +88,17 @@ export class Links {
     }));
     const answers = (target: Target, signal: AbortSignal): Promise<boolean> =>
       answersDirectly(closedPool, target, signal);
-    const { tunnelOf } = server;
-    this.paths = this.#paths = new TunnelPaths({ network, answers, tunnelOf, clock, random });
+    this.paths = this.#paths = new TunnelPaths({
+      network,
+      answers,
+      tunnelOf: server.tunnelOf,
+      // Two sites that only their relay cannot dial must find each other without it.
+      onDirect: (member) => {
+        if (member.dialsOut) this.#remember(member, member.rpc);
+      },
+      clock,
+      random,
+    });
     const stop = (hasLeft: boolean): void => this.#stop(hasLeft);
     this.pool = this.#linked = new LinkedPool({ ...options, network, paths: this.paths, stop });
     this.#dialer = new LinkDialer({
@@ -105,14 +121,16 @@ export class Links {
           (error: unknown) => logger.debug({ error: errorMessage(error) }, 'no link was made'),
         );
       },
-      isTunnel: (caller) => tunnelOf(caller) !== undefined,
+      isTunnel: (caller) => server.tunnelOf(caller) !== undefined,
       seesOlder: () => network.self.seesOlder,
       answer: (query) => this.#linked.answerQuery(query),
     };
-    network.onRoutes((changes) => {
-      for (const { before, now } of changes) this.#takeRoute(before?.member, now?.member);
-      this.#schedule();
+    this.#stopFollowing = followRoutes(network, closedPool, {
+      member: (member, route) => this.#linked.update(member, route),
+      address: (member, route) => this.#paths.update(member, route),
+      found: (site) => options.onRoute(site),
     });
+    network.onRoutes(() => this.#schedule());
     network.onMessage((from, content) => {
       if (content.$case !== 'reachable') return;
       from.isReachable = content.reachable;
@@ -170,7 +188,7 @@ export class Links {
     const isReachable = foreign.some((link) => link.direction === 'in' || link.isReachable);
     const dialsOut = foreign.length === 0 ? self.dialsOut : !isReachable;
     const described = this.#describe({ ...self, dialsOut });
-    if (!isDeepStrictEqual(described, self)) routes.self = described;
+    if (!isDeepStrictEqual(described, self)) routes.self = signMember(described, closedPool);
     if (dialsOut !== self.dialsOut) {
       const text = dialsOut
         ? `other sites cannot connect to ${described.rpc}: this syncer dials out`
@@ -208,22 +226,6 @@ export class Links {
     };
   }
 
-  /** Passes a changed route on to the paths and to the list of members. */
-  #takeRoute(before: Member | undefined, now: Member | undefined): void {
-    const changed = now ?? before;
-    if (changed === undefined || this.#isStopped) return;
-    // Of two runs with one name, the earlier one is the original, unless it has just crashed.
-    const runs = [...this.#network.routes.best.values()].filter(
-      ({ member }) => member.node === changed.node,
-    );
-    const route = runs.find(({ link, member }) => link.isOpen && !member.hasLeft) ?? runs[0];
-    const member = route?.member ?? changed;
-    if (before !== undefined && before.rpc !== member.rpc) this.#paths.update(before, undefined);
-    this.#paths.update(member, route);
-    this.#linked.update(member, route !== undefined);
-    if (before === undefined) this.#options.onRoute(member.site);
-  }
-
   #targets(): ReturnType<typeof targetsOf> {
     const { roster, neighbours, expulsion } = this.#options.closedPool;
     if (!roster.isClosed || expulsion !== undefined) return [];
@@ -256,7 +258,12 @@ export class Links {
     }
     this.#older.delete(target.address);
     this.#needsProxy = link.proxy !== undefined;
-    if (target.address !== link.peer.rpc) closedPool.reached(target.site, target.address);
+    if (target.address !== link.peer.rpc) this.#remember(link.peer, target.address);
+  }
+
+  /** Stores an address that has worked, and that would otherwise be forgotten. */
+  #remember({ site, host, port }: Member, rpc: string): void {
+    this.#options.closedPool.reached({ site, gossip: hostPort(host, port), rpc });
   }
 
   #maxWaitMs(): number {
@@ -292,8 +299,9 @@ export class Links {
     this.#isStopped = true;
     this.#dialer.stop();
     this.#stopSharing();
+    this.#stopFollowing();
     const { routes } = this.#network;
-    routes.self = { ...routes.self, hasLeft };
+    routes.self = signMember({ ...routes.self, hasLeft }, this.#options.closedPool);
     this.#network.close('the syncer stops');
   }
 }

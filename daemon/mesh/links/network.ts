@@ -18,8 +18,8 @@ export interface LinkFacts {
   readonly peer: Member;
   /** What we have dialled, or where the connection came from. */
   readonly address: string;
-  /** For `in`: the root of the caller's certificate. */
-  readonly root?: string;
+  /** Of the other side's certificate. */
+  readonly root: string;
   readonly proxy?: string | undefined;
 }
 
@@ -139,7 +139,10 @@ export class Network {
     const about = { peer: peer.site, node: peer.node, direction, address, proxy };
     this.#options.logger.info(about, `link with ${peer.site}: connected`);
     for (const old of this.links) {
-      if (old !== from && isReplacedBy(old, from)) old.link.close('a newer link has replaced it');
+      if (old === from) continue;
+      if (isReplacedBy(old, from)) old.link.close('a newer link has replaced it');
+      // The machine was restarted without closing its connection, or this is a clone. Only then is the link resumed.
+      else if (old.peer.node === peer.node && old.peer.id !== peer.id) old.link.interrupt();
     }
     this.#linkChanges.emit(from);
   }

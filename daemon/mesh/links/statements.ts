@@ -7,10 +7,7 @@ import type { MemberLink, Network } from './network.ts';
 /** Also closes the links of expelled members. Returns a function to stop. */
 export function shareStatements(network: Network, pool: ClosedPool): () => void {
   const greeted = new WeakSet<MemberLink>();
-  const isMember = ({ peer, root }: MemberLink): boolean =>
-    root === undefined
-      ? pool.roster.rootsOf(peer.site).length > 0
-      : pool.roster.siteOf(root) === peer.site;
+  const isMember = ({ peer, root }: MemberLink): boolean => pool.roster.siteOf(root) === peer.site;
   /** An expelled member must not get the new key, even if it was expelled during its handshake. */
   const send = (to: MemberLink, knowledge: Knowledge): void => {
     if (isMember(to)) to.link.send({ $case: 'knowledge', knowledge });
@@ -23,7 +20,7 @@ export function shareStatements(network: Network, pool: ClosedPool): () => void 
     send(link, { statements: [], keys: [], digest: pool.digest });
   });
   network.onMessage((from, content) => {
-    if (content.$case !== 'knowledge') return;
+    if (content.$case !== 'knowledge' || !isMember(from)) return;
     const { knowledge } = content;
     pool.learn(knowledge);
     if (knowledge.digest === '') return;

@@ -15,6 +15,8 @@ export interface TunnelPathsOptions {
   readonly network: Network;
   answers(target: Target, signal: AbortSignal): Promise<boolean>;
   readonly tunnelOf: Paths['tunnelOf'];
+  /** Called when a member that was reached through a tunnel has answered directly. */
+  onDirect(member: Member): void;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -33,6 +35,8 @@ interface Destination extends Target {
   route?: MemberRoute | undefined;
   /** What the last direct attempt has shown. It is forgotten when the member or we have moved. */
   direct?: 'works' | 'fails' | undefined;
+  /** Whether a direct attempt has ever worked. */
+  wasReached?: boolean;
   /** The paths in use, with the route of each tunnel. */
   readonly users: Map<AbortController, MemberRoute | undefined>;
   probing?: AbortController | undefined;
@@ -131,9 +135,9 @@ export class TunnelPaths implements Paths {
   }
 
   /** Returns why a direct attempt at a member without a route is pointless, if it is. */
-  #obstacle({ site, member, direct }: Destination): string | undefined {
+  #obstacle({ site, member, wasReached }: Destination): string | undefined {
     const { self, links } = this.#options.network;
-    if (member === undefined || site === self.site || direct === 'works') return undefined;
+    if (member === undefined || site === self.site || wasReached === true) return undefined;
     if (member.dialsOut) return `'${site}' dials out, and no relay of ours hears it`;
     const isLinked = links.some(({ peer, isOpen }) => isOpen && peer.site !== self.site);
     return self.dialsOut && isLinked ? `no relay of ours hears '${site}'` : undefined;
@@ -163,11 +167,16 @@ export class TunnelPaths implements Paths {
     }
   }
 
-  /** A member that dials out keeps its traffic on its one link, unless the other one is in the same network. */
-  #mayProbe({ address, member }: Destination): boolean {
+  /**
+   * A member that dials out keeps its traffic on its one link, unless the other one is in its own network. That may also
+   * be another subnet, which their relay cannot reach either: one attempt shows it.
+   */
+  #mayProbe({ address, member, direct, wasReached }: Destination): boolean {
     const { self } = this.#options.network;
     if (address === self.rpc) return false;
-    return !self.dialsOut || (member !== undefined && isInOwnSubnet(readAddress(address).host));
+    if (!self.dialsOut || wasReached === true || isInOwnSubnet(readAddress(address).host))
+      return true;
+    return member?.dialsOut === true && direct === undefined;
   }
 
   async #probe(destination: Destination, signal: AbortSignal): Promise<void> {
@@ -175,10 +184,15 @@ export class TunnelPaths implements Paths {
     const maxMs = destination.member?.dialsOut === true ? edgeRetryMs : retryMs;
     const pauses = backoff({ initialMs: 2_000, maxMs, factor: 3 }, random);
     while (!(await this.#options.answers(destination, signal))) {
+      signal.throwIfAborted();
+      destination.direct = 'fails';
+      if (!this.#mayProbe(destination)) return;
       await sleep(clock, pauses.nextMs(), signal);
     }
     signal.throwIfAborted();
     destination.direct = 'works';
+    destination.wasReached = true;
+    if (destination.member !== undefined) this.#options.onDirect(destination.member);
     this.#reconsider(destination);
   }
 }

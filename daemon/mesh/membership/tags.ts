@@ -92,7 +92,8 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   const rpcPort = portOf(tags[keys.rpcPort]);
   if (cluster === undefined || cluster === '' || rpcPort === 0) return undefined;
   const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
-  const { [keys.rpcAddress]: rpcAddress } = tags;
+  const [rpcAddress] =
+    /^(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}$/i.exec(tags[keys.rpcAddress] ?? '') ?? [];
   return {
     cluster,
     rpcPort,

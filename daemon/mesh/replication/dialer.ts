@@ -1,6 +1,7 @@
 // Keeps one stream to a peer open: tries its addresses in turn, waits longer after each round of failures, and starts
 // again when the stream ends.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { backoff } from '../../support/backoff.ts';
 import type { Backoff } from '../../support/backoff.ts';
 import { sleep } from '../../support/clock.ts';
@@ -84,7 +85,9 @@ export class Dialer {
         continue;
       }
       const startedMs = clock.monotonicMs();
-      const end = await this.#options.attempt(address, this.#stop.signal);
+      const end = await this.#options
+        .attempt(address, this.#stop.signal)
+        .catch((error: unknown): StreamEnd => ({ code: 'lost', reason: errorMessage(error) }));
       if (this.#isStopped()) return;
       const reason = `${end.code}: ${end.reason}`;
       // Repeating the same warning every few seconds would bury everything else.

@@ -370,13 +370,13 @@ export class ClosedPool {
   ): void {
     this.#own = own;
     if (own !== undefined) this.#located.resolve(undefined);
-    const dropped = [...edges, ...this.roster.expelledSites];
-    this.#store(updatedNeighbours(this.#neighbours, { neighbours, own, dropped }));
+    const { expelledSites: expelled } = this.roster;
+    this.#store(updatedNeighbours(this.#neighbours, { neighbours, own, edges, expelled }));
   }
 
-  /** Keeps a stored address that has worked, although its site announces another one. */
-  reached(site: string, rpc: string): void {
-    this.#store(withReached(this.#neighbours, site, rpc));
+  /** Keeps an address that has worked, although its site announces another one, or dials out. */
+  reached(neighbour: Neighbour): void {
+    this.#store(withReached(this.#neighbours, neighbour));
   }
 
   #store(neighbours: readonly Neighbour[]): void {

@@ -15,7 +15,7 @@ const neighbour = z.object({
   site: z.string(),
   gossip: z.string(),
   rpc: z.string(),
-  /** The site has answered at `rpc`, although it announces another address. */
+  /** The site has answered at `rpc`, although it announces another address or dials out. */
   isReached: z.boolean().exactOptional(),
 });
 

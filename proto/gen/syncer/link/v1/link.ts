@@ -73,6 +73,9 @@ export interface Member {
   hasLeft: boolean;
   /** Its gossip has a syncer of a version without links, which learns of members only by gossip. */
   seesOlder: boolean;
+  /** Its root, which has signed fields 1 to 8 and 10. */
+  root: string;
+  signature: string;
 }
 
 export interface Member_TagsEntry {
@@ -470,6 +473,8 @@ function createBaseMember(): Member {
     relays: false,
     hasLeft: false,
     seesOlder: false,
+    root: '',
+    signature: '',
   };
 }
 
@@ -507,6 +512,12 @@ export const Member: MessageFns<Member> = {
     }
     if (message.seesOlder !== false) {
       writer.uint32(88).bool(message.seesOlder);
+    }
+    if (message.root !== '') {
+      writer.uint32(98).string(message.root);
+    }
+    if (message.signature !== '') {
+      writer.uint32(106).string(message.signature);
     }
     return writer;
   },
@@ -615,6 +626,22 @@ export const Member: MessageFns<Member> = {
             message.seesOlder = reader.bool();
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.root = reader.string();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.signature = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -651,6 +678,8 @@ export const Member: MessageFns<Member> = {
     message.relays = object.relays ?? false;
     message.hasLeft = object.hasLeft ?? false;
     message.seesOlder = object.seesOlder ?? false;
+    message.root = object.root ?? '';
+    message.signature = object.signature ?? '';
     return message;
   },
 };

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { updatedNeighbours, withReached } from './neighbours.ts';
+
+const at = (site: string, host: string) => ({ site, gossip: `${host}:1`, rpc: `${host}:2` });
+const nothing = { neighbours: [], edges: [], expelled: [], own: undefined };
+
+it('keeps a site that is away, and drops the private address of one that dials out', () => {
+  const stored = [at('away', 'a'), at('edge', 'b'), at('moved', 'c')];
+  const seen = { ...nothing, neighbours: [at('moved', 'd')], edges: ['edge'] };
+  expect(updatedNeighbours(stored, seen)).toEqual([at('moved', 'd'), at('away', 'a')]);
+});
+
+it('keeps the address of a load balancer beside the announced one, until the site is expelled', () => {
+  const stored = withReached([at('hub', 'outer')], { ...at('hub', 'outer'), gossip: 'inner:1' });
+  expect(updatedNeighbours(stored, { ...nothing, neighbours: [at('hub', 'inner')] })).toEqual([
+    at('hub', 'inner'),
+    { ...at('hub', 'outer'), isReached: true },
+  ]);
+  expect(updatedNeighbours(stored, { ...nothing, expelled: ['hub'] })).toEqual([]);
+});
