@@ -44,12 +44,14 @@ export async function askJson<Answer>(machine: Machine, words: string): Promise<
 
 export const stateOf = (machine: Machine): Promise<State> => askJson(machine, 'status');
 
-/** Lets each guest join with `syncer invite` and `syncer join CODE`, one after the other. */
+/** Lets the guests join at the same time, with `syncer invite` and `syncer join CODE`. */
 export async function joinAll(inviter: Machine, guests: readonly Machine[]): Promise<void> {
-  for (const guest of guests) {
-    const { code } = await askJson<{ code: string }>(inviter, 'invite');
-    await askJson(guest, `join ${code}`);
+  const codes: string[] = [];
+  // One after the other, because the first invitation restarts the inviter.
+  while (codes.length < guests.length) {
+    codes.push((await askJson<{ code: string }>(inviter, 'invite')).code);
   }
+  await Promise.all(guests.map((guest, index) => askJson(guest, `join ${codes[index]}`)));
 }
 
 /** Waits until each of these sites says that it is connected to all the others. */

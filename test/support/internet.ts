@@ -18,6 +18,8 @@ export interface Internet {
   addRouter(options?: RouterOptions): Router;
   /** Drops everything between two public addresses. The returned function ends that. */
   block(one: Host, other: Host): () => void;
+  /** Lets only answers pass from one public address to the other, like a company's firewall. */
+  blockDialling(from: Host, to: Host): void;
   /** Drops everything from and to a public address. The returned function ends that. */
   disconnect(host: Host): () => void;
   /** Delays the packets from and to a router, and drops that percentage of them in each direction. Needs perl. */
@@ -150,6 +152,8 @@ export function createInternet(): Internet {
     },
     block: ({ address: one }, { address: other }) =>
       drop(`-s ${one} -d ${other}`, `-s ${other} -d ${one}`),
+    blockDialling: (from, to) =>
+      void drop(`-s ${from.address} -d ${to.address} -m state --state NEW`),
     disconnect: ({ address }) => drop(`-s ${address}/24`, `-d ${address}/24`),
     async degrade({ address }, { roundTripMs, lossPercent }) {
       const table = 100 + delays.length;

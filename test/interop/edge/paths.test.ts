@@ -94,6 +94,30 @@ it('an edge becomes reachable, and moves behind NAT again', async (context) => {
   await expectCopiesKept(machines);
 });
 
+it('two sites of one company network stay direct, also without the founder', async (context) => {
+  const { internet, start } = createEdgeNetwork(context);
+  const founderHost = internet.addHost();
+  const [eastHost, westHost] = [internet.addHost(), internet.addHost()];
+  for (const host of [eastHost, westHost]) internet.blockDialling(founderHost, host);
+  const machines = await Promise.all([
+    start('founder', founderHost),
+    start('east', eastHost),
+    start('west', westHost),
+  ]);
+  const [founder, east, west] = machines;
+  await joinAll(founder, [east, west]);
+  await changesCross(machines);
+  await expectPath(east, west, 'direct');
+
+  await founder.daemon.stop('SIGKILL');
+  await printDuration('the founder is killed', () => changesCross([east, west], [founder]));
+  await west.daemon.stop('SIGKILL');
+  await west.start();
+  await printDuration('west is back', () => changesCross([east, west], [founder]));
+  await expectPath(east, west, 'direct');
+  await expectCopiesKept(machines);
+});
+
 it('peers.through chooses the relay', async (context) => {
   const { internet, start } = createEdgeNetwork(context);
   const pinned = { settings: { peers: { through: ['chosen'] } } };
