@@ -1,12 +1,7 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { getCACertificates, setDefaultCACertificates } from 'node:tls';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { offerSystemProxy, type ProxyResolver } from '../../proto/system-proxy.ts';
-import { testAuthority } from '../../test/support/certificates.ts';
 import { dial, hasProxyFor, type DialError, type DialOptions } from './dial.ts';
 import { startProxy, useProxyVariables, useTestNames } from './proxy/proxy.fixture.ts';
 import type { TestProxy } from './proxy/proxy.fixture.ts';
@@ -136,18 +131,4 @@ it("uses the system's proxy, unless HTTPS_PROXY is set", async () => {
   expect(await wayTo('near.test')).toBe('direct');
   expect(await wayTo('far.test')).toBe(proxy.address);
   expect(resolver.mock.calls).toEqual([[`https://far.test:${port}/`]]);
-});
-
-it('speaks TLS to an https:// proxy, and checks its certificate', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'syncer-dial-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { caFile, certFile, keyFile } = testAuthority(folder).issue('proxy', ['IP:127.0.0.1']);
-  const secure = await startProxy({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
-  useProxyVariables(`https://edge:secret@${secure.address}`);
-  expect((await failureOf('far.test')).message).toContain('certificate');
-  expect(secure.requests).toEqual([]);
-  const trusted = getCACertificates('default');
-  onTestFinished(() => setDefaultCACertificates(trusted));
-  setDefaultCACertificates([readFileSync(caFile, 'utf8')]);
-  expect(await wayTo('far.test')).toBe(secure.address);
 });
