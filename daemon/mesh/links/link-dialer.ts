@@ -54,6 +54,11 @@ export class LinkDialer {
     return [...this.#attempts.values()].flatMap(({ failure }) => failure ?? []);
   }
 
+  /** Whether every target has failed at least once. */
+  get hasTriedAll(): boolean {
+    return this.failures.length === this.#attempts.size;
+  }
+
   /** To be called whenever the targets may have changed. */
   check(): void {
     const { clock, random } = this.#options;

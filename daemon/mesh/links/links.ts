@@ -47,8 +47,6 @@ export interface LinksOptions {
 
 /** The longest pause between attempts at a member: without any relay, with one, and with one while we dial out. */
 const maxWaitMs = { alone: 3_000, linked: 30_000, edge: 600_000 } as const;
-/** If no member has said by then whether it can dial us, gossip is joined all the same. */
-const undecidedMs = 4_000;
 
 export class Links {
   /** Leaving or closing it ends the links, too. */
@@ -105,8 +103,10 @@ export class Links {
       targets: () => this.#targets(),
       connect: (target, signal) => this.#connect(target, signal),
       maxWaitMs: () => this.#maxWaitMs(),
-      onFailure: (failure, isRepeated) =>
-        logger[isRepeated ? 'debug' : 'info'](failure, `no link with ${failure.site}`),
+      onFailure: (failure, isRepeated) => {
+        logger[isRepeated ? 'debug' : 'info'](failure, `no link with ${failure.site}`);
+        this.#schedule();
+      },
       clock,
       random,
     });
@@ -145,7 +145,6 @@ export class Links {
       if ('member' in event) this.#schedule();
     });
     closedPool.onChange(() => this.#schedule());
-    clock.after(undecidedMs, () => this.#decide());
     this.#schedule();
   }
 
@@ -171,6 +170,7 @@ export class Links {
       this.#judge();
       spareLinkOf(this.#network)?.link.close('it is no longer needed');
       this.#dialer.check();
+      if (this.#dialer.hasTriedAll) this.#decide();
       const blocked = hostsToBlock(this.#situation());
       if (isDeepStrictEqual(blocked, this.#blocked)) return;
       this.#blocked = blocked;
@@ -202,6 +202,7 @@ export class Links {
     if (foreign.length > 0) this.#decide();
   }
 
+  /** Gossip is joined once a member has said that it can dial us, or none can be asked. */
   #decide(): void {
     if (this.#isDecided || this.#isStopped) return;
     this.#isDecided = true;
@@ -229,9 +230,9 @@ export class Links {
   #targets(): ReturnType<typeof targetsOf> {
     const { roster, neighbours, expulsion } = this.#options.closedPool;
     if (!roster.isClosed || expulsion !== undefined) return [];
-    const alive = this.#gossiped().flatMap((member) => {
+    const alive = this.#linked.members().flatMap((member) => {
       const tags = readTags(member);
-      if (member.status !== 'alive' || tags?.hasLinks !== true) return [];
+      if (member.status !== 'alive' || tags?.hasLinks !== true || tags.dialsOut === true) return [];
       return { site: tags.cluster, address: rpcAddressOf(member, tags) };
     });
     return targetsOf(this.#network, {

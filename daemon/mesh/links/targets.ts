@@ -11,7 +11,7 @@ export interface Surroundings {
   readonly pinned: readonly string[];
   /** Where members that can be dialled were last seen. */
   readonly stored: readonly Target[];
-  /** The other members that gossip hears and that have links. */
+  /** The members that are alive, have links and can be dialled. */
   readonly alive: readonly Target[];
 }
 
