@@ -65,7 +65,11 @@ export async function measureTable(
   await page.locator('[role=row][data-index="0"]').waitFor();
 
   say('filtering');
-  const texts = Array.from({ length: filterCount }, (_, at) => `host-${(at * 37 + 11) % 900}`);
+  // Each is the end of one service's name. All other instances are searched without a match.
+  const texts = Array.from(
+    { length: filterCount },
+    (_, at) => `-${String((at * 37 + 11) % services).padStart(5, '0')}`,
+  );
   const filterMs = await measureFilters(page, texts);
   await page.locator('[data-filter]').fill('');
   await complete.waitFor();
