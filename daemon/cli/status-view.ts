@@ -308,3 +308,8 @@ function signed(ms: number | undefined, duration: (ms: number | undefined) => st
   if (ms === undefined) return duration(ms);
   return `${ms < 0 ? '−' : '+'}${duration(Math.abs(ms))}`;
 }
+
+/** On a terminal, an endpoint goes without its query. A narrow column would keep that, and cut out the address. */
+export function endpointCell({ io, wide }: Session, endpoint: string): string {
+  return io.isTerminal && !wide ? endpoint.replace(/\?.*/s, '') : endpoint;
+}

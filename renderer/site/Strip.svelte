@@ -1,11 +1,11 @@
 <!-- The states of a site over a day or a month, one cell per period, with the share of the time connected. -->
 <script lang="ts">
   import type { SiteHistory } from '../../proto/gen/syncer/control/v1/site_history.ts';
-  import { formatDuration } from '../../proto/health.ts';
   import { language } from '../lib/language.svelte.ts';
   import {
     cellText,
     countsText,
+    formatBriefly,
     formatMoment,
     formatTick,
     markText,
@@ -101,7 +101,7 @@
     <div class="small quiet">{t(isOwn ? 'ui.site.answered' : 'ui.site.connected')}</div>
     {#if share !== undefined && isPartial(summary.recordedMs, history.nowMs - whole.fromMs)}
       <div class="small quiet">
-        {t('ui.site.of-recorded', { duration: formatDuration(summary.recordedMs, t) })}
+        {t('ui.site.of-recorded', { duration: formatBriefly(summary.recordedMs, t) })}
       </div>
     {/if}
   </div>

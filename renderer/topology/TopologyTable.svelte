@@ -30,10 +30,12 @@
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : formatCount(value, language.locale);
 
-  function aboutOf({ peer, route, relayFor }: SiteState): string {
+  function aboutOf({ peer, relayFor }: SiteState): string {
+    const relay = peer?.route?.relays.join(' → ') ?? peer?.relay;
     return [
       registryText(peer?.registryKind),
-      ...(route === undefined ? [] : [renderText(route, t, 0)]),
+      ...(peer?.dialsOut === true ? [t('ui.topology.dials-out')] : []),
+      ...(relay === undefined ? [] : [t('ui.topology.through', { relay })]),
       ...(relayFor === 0 ? [] : [t('ui.topology.relay-for', { count: relayFor })]),
     ].join(' · ');
   }

@@ -8,7 +8,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
-import { stateCell } from '../status-view.ts';
+import { endpointCell, stateCell } from '../status-view.ts';
 
 export const diffCommand: CommandSpec = {
   name: 'diff',
@@ -104,7 +104,10 @@ function printDifferences(
       title: t('cli.column.service'),
       cell: ({ service }) => `${service?.name ?? ''} ${service?.version ?? ''}`,
     },
-    { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? '–' },
+    {
+      title: t('cli.column.endpoint'),
+      cell: (row) => endpointCell(session, row.endpoints[0] ?? '–'),
+    },
     { title: t('cli.column.since'), cell: (row) => words.ago(row.sinceMs, nowMs) },
     { title: t('cli.column.reason'), cell: (row) => session.renderText(row.reason) },
     { title: t('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId || '–' },

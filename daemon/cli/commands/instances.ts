@@ -4,7 +4,7 @@ import { statusFilters } from '../../../proto/control/instance-status.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { printEmpty } from '../empty-list.ts';
 import { pageFrom, pageOptions, printRemainder } from '../paging.ts';
-import { stateCell } from '../status-view.ts';
+import { endpointCell, stateCell } from '../status-view.ts';
 
 export const instancesCommand: CommandSpec = {
   name: 'instances',
@@ -62,7 +62,10 @@ export const instancesCommand: CommandSpec = {
         title: t('cli.column.service'),
         cell: (row) => `${row.key?.name ?? ''} ${row.key?.version ?? ''}`,
       },
-      { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
+      {
+        title: t('cli.column.endpoint'),
+        cell: (row) => endpointCell(session, row.endpoints[0] ?? row.hostName),
+      },
       {
         title: t('cli.column.status'),
         cell: (row) => (row.unreachable === undefined ? row.status : '–'),

@@ -5,6 +5,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { numberOption } from '../paging.ts';
+import { endpointCell } from '../status-view.ts';
 
 export const queryCommand: CommandSpec = {
   name: 'query',
@@ -41,7 +42,7 @@ export const queryCommand: CommandSpec = {
       session.table(answer.answers.flatMap(rowsOf), [
         { title: t('cli.column.cluster'), cell: (row) => row.cluster },
         { title: t('cli.column.service'), cell: (row) => row.service },
-        { title: t('cli.column.endpoint'), cell: (row) => row.endpoint },
+        { title: t('cli.column.endpoint'), cell: (row) => endpointCell(session, row.endpoint) },
         { title: t('cli.column.status'), cell: (row) => row.status },
         { title: t('cli.column.instance-id'), cell: (row) => row.id },
       ]);

@@ -5,7 +5,7 @@ import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts'
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
-import { routeColumn, stateCell } from '../status-view.ts';
+import { endpointCell, routeColumn, stateCell } from '../status-view.ts';
 import { printActivity } from './activity.ts';
 
 export const whyCommand: CommandSpec = {
@@ -54,7 +54,10 @@ function printFindings(session: Session, { sites, instances, total, history }: W
     session.table(instances, [
       { title: t('cli.column.state'), cell: (row) => stateCell(session, row.state) },
       { title: t('cli.column.service'), cell: ({ key }) => `${key?.name} ${key?.version}` },
-      { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
+      {
+        title: t('cli.column.endpoint'),
+        cell: (row) => endpointCell(session, row.endpoints[0] ?? row.hostName),
+      },
       { title: t('cli.column.status'), cell: (row) => row.status },
       { title: t('cli.column.origin'), cell: (row) => row.originCluster },
     ]);

@@ -46,7 +46,7 @@ export function findingByRoute(
     text: joined([
       ...(site.hasLeft === true ? [textOf('doctor.text.peer-left')] : []),
       textOf('doctor.text.peer-unlinked', { state }),
-      ...failureTexts(route?.failures ?? []),
+      ...failureTexts(dialsOut ? [] : (route?.failures ?? [])),
     ]),
     remedy: textOf(remedy, { subject: shellWord(cluster) }),
   };

@@ -25,7 +25,9 @@ export const relays: Check = {
 };
 
 function cutOff({ sites }: Routes): CheckFinding {
-  const failures = failureTexts([...sites.values()].flatMap((site) => site.failures));
+  const failures = failureTexts(
+    [...sites.values()].flatMap((site) => (site.dialsOut === true ? [] : site.failures)),
+  );
   return {
     status: 'fail',
     text: joined([textOf('doctor.text.relays-cut-off'), ...failures]),
