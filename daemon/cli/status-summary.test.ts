@@ -10,7 +10,13 @@ import { printFittedState } from './status-summary.ts';
 import { printSentence } from './status-view.ts';
 
 /** Prints the status of a pool in which the last sites are silent. */
-function printed(sites: number, silent: number, locale: 'en' | 'zh-CN', isTerminal = true) {
+function printed(
+  sites: number,
+  silent: number,
+  locale: 'en' | 'zh-CN',
+  isTerminal = true,
+  relay?: string,
+) {
   const backend = fixtureBackend('unused');
   const peers = Array.from({ length: sites }, (_, index) =>
     peerStatus({
@@ -19,6 +25,10 @@ function printed(sites: number, silent: number, locale: 'en' | 'zh-CN', isTermin
     }),
   );
   backend.engine.status = () => syncStatus({ peers });
+  if (relay !== undefined) {
+    backend.importLinks = () =>
+      peers.map(({ cluster }) => ({ cluster, relay, registryKind: '', via: 'pull' }));
+  }
   const state = viewState(backend);
   const io = {
     out: () => undefined,
@@ -54,6 +64,13 @@ it.each([
   const rows = lines.filter((line) => line.startsWith('plant-'));
   expect(rows[0]).toMatch(new RegExp(`^plant-guangzhou-${sites - silent} `));
   expect(lines.at(-1)).toContain('syncer status --output wide');
+});
+
+it.each(['en', 'zh-CN'] as const)('the routes of 20 sites fit 80×24, %s', (locale) => {
+  const { lines } = printed(20, 0, locale, true, 'hub');
+  expect(lines.length).toBeLessThanOrEqual(22);
+  expect(Math.max(...lines.map((line) => stringWidth(line)))).toBeLessThanOrEqual(80);
+  expect(lines.find((line) => line.startsWith('plant-'))).toContain('hub');
 });
 
 it('a pipe gets every site', () => {
