@@ -4,6 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { dialLink } from '../../../daemon/mesh/links/handshake.ts';
+import { signMember } from '../../../daemon/mesh/links/member-record.ts';
 import { Network, type MemberRoute } from '../../../daemon/mesh/links/network.ts';
 import { TunnelPaths } from '../../../daemon/mesh/links/tunnel-paths.ts';
 import { TunnelServer } from '../../../daemon/mesh/links/tunnel-server.ts';
@@ -69,7 +70,7 @@ async function play({ content, secret }: Membership, index: number, host: string
   const server = new TunnelServer({ host: '127.0.0.1', port });
   const { tunnelOf } = server;
   const network = new Network({
-    self: memberOf(site, host),
+    self: signMember(memberOf(site, host), pool),
     pinned: [],
     serve: (stream, open) =>
       open.service === playedService ? acceptTunnel(stream) : server.serve(stream, open),

@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { cleanEnvironment } from '../../support/clean-environment.ts';
 import type { Host } from '../../support/netns.ts';
 import type { Membership } from './pool.ts';
 
@@ -33,7 +34,10 @@ export async function startPlayedEdges(
 ): Promise<PlayedEdges> {
   const entry = fileURLToPath(new URL('./played-edges-process.ts', import.meta.url));
   const [file = '', ...args] = host.wrap([process.execPath, entry]);
-  const child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+  const child = spawn(file, args, {
+    env: cleanEnvironment(),
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  });
   const exited = once(child, 'exit');
   const ask = async (question: PlayedOrder | 'counts'): Promise<PlayedCounts> => {
     child.send(question);
