@@ -18,6 +18,7 @@ import { addressesToJoin, hasOlderSyncer, hostsToBlock } from './gossip-scope.ts
 import type { GossipSituation } from './gossip-scope.ts';
 import { acceptLink, answersDirectly, dialLink, OlderVersionError } from './handshake.ts';
 import type { Target } from './handshake.ts';
+import { introduceRelays } from './introductions.ts';
 import { LinkDialer } from './link-dialer.ts';
 import { LinkedPool } from './linked-pool.ts';
 import { signMember } from './member-record.ts';
@@ -59,6 +60,7 @@ export class Links {
   readonly #dialer: LinkDialer;
   readonly #pinned: readonly string[];
   readonly #stopSharing: () => void;
+  readonly #introduced: () => readonly Target[];
   readonly #stopFollowing: () => void;
   /** Addresses at which a version without links has answered. */
   readonly #older = new Set<string>();
@@ -113,6 +115,7 @@ export class Links {
     const isAlive = (node: string): boolean =>
       gossip.members().some(({ name, status }) => name === node && status === 'alive');
     const dialBack = new DialBack({ network, answers, isAlive, clock, random });
+    this.#introduced = introduceRelays(network, () => this.#schedule());
     this.#stopSharing = shareStatements(network, closedPool);
     closedPool.linkService = {
       accept: (socket, caller) => {
@@ -239,7 +242,7 @@ export class Links {
       sites: roster.siteNames,
       pinned: this.#pinned,
       stored: neighbours.map(({ site, rpc: address }) => ({ site, address })),
-      alive,
+      alive: [...alive, ...this.#introduced()],
     });
   }
 

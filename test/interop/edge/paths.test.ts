@@ -200,9 +200,12 @@ it('a clone of an edge beside another registry does not take over the site', asy
   const clone = await createMachine(context, 'north', elsewhere, internet.ownAddress);
   await cp(north.home, clone.home, { recursive: true, filter: (file) => !file.endsWith('.sock') });
   await clone.start();
-  await expect.poll(() => clone.logged(/^two sites use the name/), patiently).toHaveLength(1);
+  const givesWay = /^two sites use the name .* this syncer exports nothing/;
+  await printDuration('the clone gives way', () =>
+    expect.poll(() => clone.logged(givesWay), patiently).toHaveLength(1),
+  );
   await changesCross(machines);
-  expect(north.logged(/^two sites use the name/)).toEqual([]);
+  expect(north.logged(givesWay)).toEqual([]);
 
   await north.daemon.stop('SIGKILL');
   await wait(20_000);

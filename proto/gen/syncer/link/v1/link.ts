@@ -35,6 +35,7 @@ export interface Frame {
     | { $case: 'credit'; credit: number } //
     /** Why the tunnel ends. Empty if one of its ends has closed it. */
     | { $case: 'close'; close: string }
+    | { $case: 'introductions'; introductions: Introductions }
     | undefined;
   /** Odd if the side that has dialled the link opened it, and even otherwise. 0 for frames of the link itself. */
   tunnel: number;
@@ -101,6 +102,17 @@ export interface Relay {
   site: string;
 }
 
+/** From a member that does not relay: where the members are that do. It replaces the last list. */
+export interface Introductions {
+  relays: Introduction[];
+}
+
+export interface Introduction {
+  site: string;
+  /** `host:port` of its RPC. */
+  address: string;
+}
+
 /** Opens a tunnel. Data may follow without waiting for an answer. */
 export interface Open {
   /** Id of the member at its other end. */
@@ -149,6 +161,9 @@ export const Frame: MessageFns<Frame> = {
         break;
       case 'close':
         writer.uint32(82).string(message.content.close);
+        break;
+      case 'introductions':
+        Introductions.encode(message.content.introductions, writer.uint32(106).fork()).join();
         break;
     }
     if (message.tunnel !== 0) {
@@ -256,6 +271,17 @@ export const Frame: MessageFns<Frame> = {
             message.content = { $case: 'close', close: reader.string() };
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.content = {
+              $case: 'introductions',
+              introductions: Introductions.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
           case 11: {
             if (tag !== 88) {
               break;
@@ -356,6 +382,15 @@ export const Frame: MessageFns<Frame> = {
       case 'close': {
         if (object.content?.close !== undefined && object.content?.close !== null) {
           message.content = { $case: 'close', close: object.content.close };
+        }
+        break;
+      }
+      case 'introductions': {
+        if (object.content?.introductions !== undefined && object.content?.introductions !== null) {
+          message.content = {
+            $case: 'introductions',
+            introductions: Introductions.fromPartial(object.content.introductions),
+          };
         }
         break;
       }
@@ -951,6 +986,128 @@ export const Relay: MessageFns<Relay> = {
     const message = createBaseRelay();
     message.id = object.id ?? '';
     message.site = object.site ?? '';
+    return message;
+  },
+};
+
+function createBaseIntroductions(): Introductions {
+  return { relays: [] };
+}
+
+export const Introductions: MessageFns<Introductions> = {
+  encode(message: Introductions, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.relays) {
+      Introduction.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Introductions {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseIntroductions();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.relays.push(Introduction.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Introductions>): Introductions {
+    return Introductions.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Introductions>): Introductions {
+    const message = createBaseIntroductions();
+    message.relays = object.relays?.map((e) => Introduction.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseIntroduction(): Introduction {
+  return { site: '', address: '' };
+}
+
+export const Introduction: MessageFns<Introduction> = {
+  encode(message: Introduction, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== '') {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.address !== '') {
+      writer.uint32(18).string(message.address);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Introduction {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseIntroduction();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Introduction>): Introduction {
+    return Introduction.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Introduction>): Introduction {
+    const message = createBaseIntroduction();
+    message.site = object.site ?? '';
+    message.address = object.address ?? '';
     return message;
   },
 };

@@ -1,0 +1,34 @@
+// A member that refuses to relay announces no routes. So it tells the members that have dialled it where relays are:
+// one that dials out would otherwise never hear of a relay that has joined after it.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Target } from './handshake.ts';
+import type { MemberLink, Network } from './network.ts';
+
+/** One relay that answers is enough, because it announces all the others. */
+const maxIntroduced = 16;
+
+/** Returns a function that lists the relays that were introduced to us. `onChange` is called when that list changes. */
+export function introduceRelays(network: Network, onChange: () => void): () => readonly Target[] {
+  const sent = new WeakMap<MemberLink, readonly Target[]>();
+  const received = new WeakMap<MemberLink, readonly Target[]>();
+  const introduce = (): void => {
+    if (network.self.relays) return;
+    const relays = [...network.routes.best.values()].flatMap(({ member }) =>
+      member.relays ? { site: member.site, address: member.rpc } : [],
+    );
+    for (const to of network.links) {
+      if (to.direction !== 'in' || isDeepStrictEqual(sent.get(to) ?? [], relays)) continue;
+      sent.set(to, relays);
+      to.link.send({ $case: 'introductions', introductions: { relays } });
+    }
+  };
+  network.onRoutes(introduce);
+  network.onLink(introduce);
+  network.onMessage((from, content) => {
+    if (content.$case !== 'introductions') return;
+    received.set(from, content.introductions.relays.slice(0, maxIntroduced));
+    onChange();
+  });
+  return () => network.links.flatMap((link) => received.get(link) ?? []);
+}
