@@ -1,22 +1,25 @@
 // Dubbo's consumers at interface level: ephemeral nodes in `/dubbo/<interface>/consumers`. Other layouts record none.
 
 import type { Service } from '../../../model/service.ts';
-import { dubboServiceKey } from '../../codec/dubbo.ts';
+import { interfaceIn } from '../../codec/dubbo.ts';
 import type { Consumer } from '../../driver.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
 import type { Context } from './context.ts';
 import { tryRead } from './failures.ts';
 
 export async function consumersOf(
-  context: Pick<Context, 'client' | 'roots' | 'permissionsHelp'>,
-  { properties }: Service,
+  context: Pick<Context, 'client' | 'index' | 'roots' | 'permissionsHelp'>,
+  { serviceId }: Service,
   signal: AbortSignal,
 ): Promise<readonly Consumer[] | undefined> {
-  const dubboKey = properties[dubboServiceKey];
-  if (dubboKey === undefined) return undefined;
-  const [name = '', version = '', group = ''] = dubboKey.split(':');
+  // Only the providers tell the interface if the service comes from another kind of registry.
+  const [provider] = context.index.instancesOf(serviceId);
+  const name = provider && interfaceIn(provider.properties);
+  if (provider === undefined || name === undefined) return undefined;
+  const { version = '', group = '' } = provider.properties;
+  const folder = `${context.roots.dubbo}/${encodeURIComponent(name)}/consumers`;
   const read = await tryRead(context, signal, () =>
-    context.client.children(`${context.roots.dubbo}/${name}/consumers`).catch((error: unknown) => {
+    context.client.children(folder).catch((error: unknown) => {
       if (error instanceof ZooKeeperError && error.code === errors.noNode) return [];
       throw error;
     }),

@@ -3,6 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { fenced } from '../../background-writes.fixture.ts';
+import { consumersOf } from './consumers.ts';
 import { FakeServer } from './fake-server.fixture.ts';
 import {
   dubboInstance,
@@ -72,6 +73,23 @@ describe('a Dubbo provider', () => {
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
     expect(server.below(folder)).toHaveLength(1);
   });
+
+  it.each([orderApi, 'com.example.shop.Greeter$Api'])(
+    'of %s has consumers, even if its service comes from a Nacos, without properties',
+    async (name) => {
+      const folder = `/dubbo/${encodeURIComponent(name)}`;
+      const provider = url(20_880).replaceAll(orderApi, encodeURIComponent(name));
+      const { service, instance } = await foreignProvider(`${folder}/providers/${provider}`);
+      await syncer.put({ ...service, properties: {} }, instance);
+      for (const query of ['application=cart&version=1.0.0', 'application=old&version=0.9.0']) {
+        const consumer = encodeURIComponent(`consumer://10.0.0.9/${name}?${query}`);
+        server.put(`${folder}/consumers/${consumer}`, '');
+      }
+      await syncer.reconcile();
+      const [copied] = syncer.services();
+      expect(await consumersOf(syncer.context, copied!, never)).toEqual([{ name: 'cart' }]);
+    },
+  );
 
   it('shows a later run that the ZooKeeper has kept its data', async () => {
     server.put(`${providers}/${url(1)}`, '');
