@@ -84,7 +84,8 @@ async function play({ content, secret }: Membership, index: number, host: string
     answer: () => Promise.resolve(undefined),
   };
   const answers = (): Promise<boolean> => Promise.resolve(false);
-  const paths = new TunnelPaths({ network, answers, tunnelOf, clock, random });
+  const onDirect = (): void => undefined;
+  const paths = new TunnelPaths({ network, answers, onDirect, tunnelOf, clock, random });
   replication.usePaths(paths);
   network.onRoutes((changes) => {
     for (const { before, now } of changes) {
