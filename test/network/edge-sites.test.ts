@@ -46,7 +46,11 @@ it('two edges behind NAT take part fully through a hub', async (context) => {
   expect(await sitesThatOffer(north, 'of-south')).toEqual(['south']);
   expect(await sitesThatOffer(hub, 'for-south')).toEqual([]);
   const why = await askJson<WhyAnswer>(south, 'why for-south');
-  expect(why.sites).toContainEqual({ cluster: 'north', text: 'offers 1 instance, 1 UP' });
+  expect(why.sites).toContainEqual({
+    cluster: 'north',
+    route: 'dials out, through hub',
+    text: 'offers 1 instance, 1 UP',
+  });
 
   await failuresAreDue;
   expect(machines.flatMap((machine) => machine.logged(/^member failed/))).toEqual([]);
