@@ -1,6 +1,7 @@
 // Turns routes, which lead to runs of syncers, into one member for each name and one path for each address.
 
 import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { readTags } from '../membership/tags.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { isGenuineMember } from './member-record.ts';
 import type { MemberRoute, Network } from './network.ts';
@@ -41,7 +42,11 @@ export function followRoutes(
     known.set(member.node, { member, isRouted: route !== undefined });
     const moved = before !== undefined && before.member.rpc !== member.rpc ? [before.member] : [];
     for (const one of [...moved, member]) {
-      const shared = bestOf(({ site, rpc }) => site === one.site && rpc === one.rpc);
+      const isThere = ({ site, rpc }: Member): boolean => site === one.site && rpc === one.rpc;
+      // A clone behind another router has the same address, and may have run for longer than the original.
+      const shared =
+        bestOf((other) => isThere(other) && readTags(other)?.claim !== 'duplicate') ??
+        bestOf(isThere);
       follower.address(shared?.member ?? one, shared);
     }
     follower.member(member, route);

@@ -200,6 +200,7 @@ it('a clone of an edge beside another registry does not take over the site', asy
   const clone = await createMachine(context, 'north', elsewhere, internet.ownAddress);
   await cp(north.home, clone.home, { recursive: true, filter: (file) => !file.endsWith('.sock') });
   await clone.start();
+  // It first waits two minutes for the applications that its registry seems to have lost.
   const givesWay = /^two sites use the name .* this syncer exports nothing/;
   await printDuration('the clone gives way', () =>
     expect.poll(() => clone.logged(givesWay), patiently).toHaveLength(1),
