@@ -256,7 +256,6 @@ export class Links {
     } catch (error) {
       if (error instanceof OlderVersionError) {
         this.#older.add(target.address);
-        this.#paths.foundOlder(target);
         this.#decide();
       }
       throw error;
