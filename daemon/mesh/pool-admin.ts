@@ -16,7 +16,7 @@ import type { Config } from '../config/schema.ts';
 import type { GossipPool, PoolMember } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import type { Links } from './links/links.ts';
-import { directPaths } from './replication/paths.ts';
+import { directPaths, type Paths } from './replication/paths.ts';
 import { readTags, rpcAddressOf } from './membership/tags.ts';
 import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
@@ -54,7 +54,7 @@ export interface PoolAdminOptions {
   readonly place: PoolSetup;
   readonly gossip: GossipPool;
   /** Only in a closed pool. */
-  readonly links?: Pick<Links, 'paths' | 'rejoin'> | undefined;
+  readonly links?: Pick<Links, 'paths' | 'hasFailed' | 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;
   /** Closes a site, which removes its copies, or reopens it. */
@@ -197,10 +197,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   });
 
   if (pool !== undefined && ring !== undefined) {
-    exchange = startExchange(pool, acquaintances, {
-      ...parts,
-      paths: parts.links?.paths ?? directPaths,
-    });
+    const { links } = parts;
+    const pathsTo = ({ site, address }: ExchangePeer): Paths =>
+      links === undefined || links.hasFailed(site, address) ? directPaths : links.paths;
+    exchange = startExchange(pool, acquaintances, { ...parts, pathsTo });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));

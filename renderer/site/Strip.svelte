@@ -1,11 +1,11 @@
 <!-- The states of a site over a day or a month, one cell per period, with the share of the time connected. -->
 <script lang="ts">
   import type { SiteHistory } from '../../proto/gen/syncer/control/v1/site_history.ts';
+  import { formatBriefly } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import {
     cellText,
     countsText,
-    formatBriefly,
     formatMoment,
     formatTick,
     markText,

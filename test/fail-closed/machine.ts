@@ -121,7 +121,7 @@ export class Machine {
   async exchangeWith(other: Machine): Promise<void> {
     const peers = () => [{ site: other.site, address: other.address.rpc }];
     const exchange = startExchange(this.pool, peers, {
-      paths: directPaths,
+      pathsTo: () => directPaths,
       clock: this.clock,
       random: seededRandom(1),
       logger,

@@ -155,6 +155,11 @@ export class Links {
     return statusOf(this.#network, this.#dialer.failures);
   }
 
+  /** Whether our last attempt at a link with this member has failed. It may have expelled or forgotten us. */
+  hasFailed(site: string, address: string): boolean {
+    return this.#dialer.failures.some((one) => one.site === site && one.address === address);
+  }
+
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
   async rejoin(): Promise<void> {
     const { closedPool, gossip } = this.#options;
@@ -256,6 +261,7 @@ export class Links {
     } catch (error) {
       if (error instanceof OlderVersionError) {
         this.#older.add(target.address);
+        this.#paths.foundOlder(target);
         this.#decide();
       }
       throw error;

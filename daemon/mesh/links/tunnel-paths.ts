@@ -106,6 +106,11 @@ export class TunnelPaths implements Paths {
     this.#reconsider(destination);
   }
 
+  /** A version without links has answered, so whatever was announced of that address is outdated. */
+  foundOlder({ site, address }: Target): void {
+    delete this.#find(site, address).member;
+  }
+
   /** Chooses all paths again, because this member has begun or ceased to dial out. */
   moved(): void {
     for (const destination of this.#destinations.values()) {
@@ -136,11 +141,11 @@ export class TunnelPaths implements Paths {
 
   /** Returns why a direct attempt at a member without a route is pointless, if it is. */
   #obstacle({ site, member, wasReached }: Destination): string | undefined {
-    const { self, links } = this.#options.network;
+    const { self } = this.#options.network;
     if (member === undefined || site === self.site || wasReached === true) return undefined;
     if (member.dialsOut) return `'${site}' dials out, and no relay of ours hears it`;
-    const isLinked = links.some(({ peer, isOpen }) => isOpen && peer.site !== self.site);
-    return self.dialsOut && isLinked ? `no relay of ours hears '${site}'` : undefined;
+    // Also without any link: a direct stream would win against the next link, and be ended by it a moment later.
+    return self.dialsOut ? `no relay of ours hears '${site}'` : undefined;
   }
 
   #reconsider(destination: Destination): void {

@@ -20,6 +20,14 @@ export interface ExchangePeer {
   readonly address: string;
 }
 
+export interface ExchangeParts {
+  /** Members to which these have no direct path are only asked by `broadcast`. */
+  readonly pathsTo: (peer: ExchangePeer) => Paths;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
 export interface Exchange {
   /** Sends what we know to all reachable members. Returns how many there are, and how many have answered. */
   broadcast(): Promise<{ readonly told: number; readonly present: number }>;
@@ -74,19 +82,19 @@ function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
 export function startExchange(
   pool: ClosedPool,
   acquaintances: () => readonly ExchangePeer[],
-  { paths, clock, random, logger }: { paths: Paths; clock: Clock; random: Random; logger: Logger },
+  { pathsTo, clock, random, logger }: ExchangeParts,
 ): Exchange {
   let timer: Timer | undefined;
   const known = (): readonly ExchangePeer[] =>
     acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
 
-  const isDirect = ({ site, address }: ExchangePeer): boolean => paths.isDirect(site, address);
+  const isDirect = (peer: ExchangePeer): boolean => pathsTo(peer).isDirect(peer.site, peer.address);
 
   /** `isPush` is true if the member does not know everything that we know. */
   const ask = async ({ site, address }: ExchangePeer, isPush: boolean): Promise<boolean> => {
     try {
       const call = (question: Knowledge): Promise<Knowledge> =>
-        paths.use(site, address, (path) => {
+        pathsTo({ site, address }).use(site, address, (path) => {
           const credentials = credentialsFor(pool, site);
           return callPool('exchange', question, { address: path.address, credentials, timeoutMs });
         });
