@@ -120,8 +120,11 @@ export async function startMember(
   });
   stack.use(daemon);
   // Twenty orderly stops would take a minute. Only a profile needs one.
-  if (context.nodeFlags.length === 0)
-    stack.defer(async () => void (await daemon.daemon.stop('SIGKILL')));
+  if (context.nodeFlags.length === 0) {
+    stack.defer(async () => {
+      await daemon.daemon.stop('SIGKILL');
+    });
+  }
   return { ...daemon, name, url: lab.url, applications, serviceId };
 }
 
