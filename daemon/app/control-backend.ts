@@ -40,7 +40,7 @@ function siteViews({ config, clock }: StartContext, parts: ControlParts): SiteVi
     clock,
     expected() {
       if (closed?.roster.isClosed !== true || closed.expulsion !== undefined) return [];
-      return closed.roster.sites.map(({ name }) => name).filter((name) => name !== closed.site);
+      return closed.roster.siteNames.filter((name) => name !== closed.site);
     },
     onAdmitted: (listener) =>
       closed?.onChange(({ added }) => {
