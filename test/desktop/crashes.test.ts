@@ -2,7 +2,7 @@
 // ends, with what it last said.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { killOnce } from './flows.ts';
+import { killOnce, stopInTray } from './flows.ts';
 import { startShell, waitForProcess, waitUntilGone, type Shell } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 
@@ -28,8 +28,7 @@ describeShell('a daemon that dies', () => {
 
   it('ends the restarts after the fourth time; the daemon can be started by hand', async () => {
     // A start by hand begins to count anew.
-    await stage.tray.click('Stop now');
-    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+    await stopInTray(stage);
     await stage.tray.click('Start this syncer');
     let last = 0;
     for (let count = 0; count < 4; count += 1) {

@@ -6,6 +6,14 @@ import { keyboardOf } from '../ui/flows/keyboard.ts';
 import { isAlive, nextWindow, waitForProcess, waitUntilGone, type DrivenShell } from './shell.ts';
 import type { Site, Stage } from './stage.ts';
 
+/** Stops the daemon, and waits until the tray says who did. */
+export async function stopInTray({ tray }: Pick<Stage, 'tray'>): Promise<void> {
+  // That line begins with the site's name, which the tray only has once the daemon has answered.
+  await tray.waitFor(/^\S+: /);
+  await tray.click('Stop now');
+  await tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+}
+
 /** From the first start to the first instance of another site, without a mouse. */
 export async function setUpByKeyboard(
   shell: DrivenShell,
@@ -47,10 +55,9 @@ export async function stopAndStart(
 ): Promise<void> {
   const before = await shell.daemonPid();
   const running = await tray.icon();
-  await tray.click('Stop now');
+  await stopInTray({ tray });
   await tray.waitFor('Start this syncer');
   await waitUntilGone(before);
-  await tray.waitFor(/: stopped by you at \d\d:\d\d$/);
   expect(await tray.labels()).not.toContain('Stop this syncer');
   expect(await tray.icon()).not.toBe(running);
 

@@ -10,6 +10,7 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
+import { stopInTray } from './flows.ts';
 import { isAlive, timeoutMs, startShell, waitForProcess, type Shell } from './shell.ts';
 import {
   daemonConfig,
@@ -40,9 +41,8 @@ describeShell('the shell and its system', () => {
     await expect.poll(isVisible, { timeout: timeoutMs }).toBe(false);
 
     await shell.app.evaluate(({ app }) => app.emit('activate'));
-    await stage.tray.click('Stop now');
-    // In the background, it would have quit with its daemon.
-    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+    // In the background, it would quit with its daemon.
+    await stopInTray(stage);
     expect(isAlive(daemon)).toBe(false);
     expect(await isVisible()).toBe(true);
   });

@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, it } from 'vitest';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
+import { stopInTray } from './flows.ts';
 import { isAlive, waitForProcess, type DrivenShell, type ShellOptions } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
@@ -123,8 +124,7 @@ describeShell('the shell beside a system service', () => {
 
     // A unit that was only started by hand is still the one to start again.
     unit.isEnabled = false;
-    await stage.tray.click('Stop now');
-    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+    await stopInTray(stage);
     await stage.tray.click('Start this syncer');
     await stage.tray.waitFor(/: no other site is in the pool$/);
     await stage.tray.click('Quit, and keep syncing');
