@@ -71,10 +71,11 @@ it('does not wait for the time limit of a silent address once another one has an
   useProxyVariables('');
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
-  const timers = vi.spyOn(globalThis, 'setTimeout');
+  // Not a spy: Vitest restores spies after each file, which would bring the fake back for the next file.
+  const timers = vi.fn(setTimeout);
+  Object.assign(globalThis, { setTimeout: timers });
   const found = find('silent.test', 'near.test');
   while (!timers.mock.calls.some(([, delayMs]) => delayMs === 300)) await wait(5);
-  timers.mockRestore();
   vi.advanceTimersByTime(300);
   expect(await found).toMatchObject({ address: `near.test:${port}`, proxy: undefined });
 });
