@@ -10,6 +10,7 @@ import { defaultLimits } from '../../daemon/mesh/replication/limits.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
+import { MemoryImport } from '../replication/models/memory-import.ts';
 import { startSite } from '../replication/models/site.ts';
 import { memberSettings } from '../support/member-settings.ts';
 import { generateExport } from './generated-export.ts';
@@ -28,6 +29,17 @@ process.once('SIGTERM', () => process.exit());
 process.once('disconnect', () => process.exit());
 process.send?.({ gossip: first, sites: played });
 
+function withAllCopies(cluster: string): MemoryImport {
+  const sink = new MemoryImport(cluster);
+  const report = sink.report.bind(sink);
+  sink.report = () => {
+    const names = [cluster, ...played.map((site) => site.cluster)];
+    const origins = names.map((name) => ({ cluster: name, leftOut: [], incomplete: [] }));
+    return { ...report(), coverage: { origins } };
+  };
+  return sink;
+}
+
 /** Starts one site. Returns its gossip address, if it has one. */
 async function play(cluster: string, index: number): Promise<string> {
   const registry = `registry-of-${cluster}`;
@@ -35,6 +47,8 @@ async function play(cluster: string, index: number): Promise<string> {
   // Each site behaves as if it were connected to all others, and not only to the daemon.
   const limits = { beatsPerSecond: defaultLimits.beatsPerSecond / sites };
   const state = { source, sinks: new Map() };
+  if (order.reportsTo !== undefined)
+    state.sinks.set(order.reportsTo, withAllCopies(order.reportsTo));
   const site = await startSite(state, { push: 'never', registry, limits, through });
   played.push({ cluster, address: site.address });
   if (order.pushedBy !== undefined) {

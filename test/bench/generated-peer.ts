@@ -13,6 +13,8 @@ export interface PeerOrder {
    * the daemons in the pool. Missing: one, which only exports.
    */
   readonly sites?: number;
+  /** The site of the daemon. With it, each reports that it has the copies of that site and of all the played ones. */
+  readonly reportsTo?: string;
   /** The relays through which they do so. */
   readonly through?: readonly string[];
   /**
