@@ -3,9 +3,6 @@
 import { keepEqual } from '../lib/keep-equal.ts';
 import type { RowPage } from './data-table.ts';
 
-/** Rows in one page. */
-const pageSize = 100;
-
 /** Rows from `from` to before `end`. */
 export interface Range {
   readonly from: number;
@@ -22,6 +19,7 @@ export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
   #pages = $state.raw<ReadonlyMap<number, readonly Row[]>>(new Map());
   readonly #load: (offset: number, limit: number) => Promise<Answer>;
   readonly #wanted: () => Range;
+  readonly #pageSize: number;
   /** The number of the requested list, and of the list that `#pages` belongs to. */
   #asked = 0;
   #shown = 0;
@@ -30,9 +28,14 @@ export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
   #isReloadDue = false;
 
   /** `wanted` returns the rows that should be loaded. Both functions use the current filter and order. */
-  constructor(load: (offset: number, limit: number) => Promise<Answer>, wanted: () => Range) {
+  constructor(
+    load: (offset: number, limit: number) => Promise<Answer>,
+    wanted: () => Range,
+    pageSize = 100,
+  ) {
     this.#load = load;
     this.#wanted = wanted;
+    this.#pageSize = pageSize;
   }
 
   /** Number of rows in the whole list; undefined until the first answer. */
@@ -47,7 +50,7 @@ export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
 
   /** Returns a row, or undefined if it is not loaded. */
   at(index: number): Row | undefined {
-    return this.#pages.get(Math.floor(index / pageSize))?.[index % pageSize];
+    return this.#pages.get(Math.floor(index / this.#pageSize))?.[index % this.#pageSize];
   }
 
   /** Returns the wanted pages that are not loaded; none while a new list is loading. */
@@ -93,8 +96,8 @@ export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
 
   #wantedPages(): readonly number[] {
     const { from, end } = this.#wanted();
-    const first = Math.floor(from / pageSize);
-    const last = Math.floor(Math.max(from, end - 1) / pageSize);
+    const first = Math.floor(from / this.#pageSize);
+    const last = Math.floor(Math.max(from, end - 1) / this.#pageSize);
     return Array.from({ length: last - first + 1 }, (_, at) => first + at);
   }
 
@@ -110,12 +113,12 @@ export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
     const first = wanted[0] ?? 0;
     const count = (wanted.at(-1) ?? first) - first + 1;
     try {
-      const answer = await this.#load(first * pageSize, count * pageSize);
+      const answer = await this.#load(first * this.#pageSize, count * this.#pageSize);
       // An answer to an older question is dropped.
       if (list !== this.#asked) return;
       const pages = new Map(replacesAll ? [] : this.#pages);
       for (let at = 0; at < count; at += 1) {
-        const page = answer.rows.slice(at * pageSize, (at + 1) * pageSize);
+        const page = answer.rows.slice(at * this.#pageSize, (at + 1) * this.#pageSize);
         pages.set(first + at, keepEqual(this.#pages.get(first + at), page));
       }
       this.#pages = pages;

@@ -35,6 +35,8 @@
   const { daemon } = getHost();
   const views = ['all', 'attention', 'single', 'left-out'] as const;
   const legend = ['home', 'copies', 'left-out', 'kept', 'unknown'] as const;
+  /** Few, because each row has a cell for every site, and a filter waits for the first page. */
+  const pageSize = 30;
 
   let inView = $state.raw<Range>({ from: 0, end: 0 });
   let sharing = $state.raw<{ row: MatrixRow; change: Sharing }>();
@@ -51,6 +53,7 @@
   const rows = new RowPages<MatrixRow, ServiceMatrix>(
     (offset, limit) => daemon.serviceMatrix({ ...filter, offset, limit }),
     () => inView,
+    pageSize,
   );
   const matrix = $derived(rows.answer);
   const groups = $derived(groupsOf(matrix?.groups ?? []));

@@ -1,5 +1,6 @@
 // The matrix of services by site: filtered, sorted and paged by the daemon. Only the rows of the page get their cells.
 
+import { isDeepStrictEqual } from 'node:util';
 import { compareNames } from '../../../proto/site-state.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type {
@@ -32,12 +33,22 @@ interface Row {
   readonly found: Found;
   /** The position of its health in `serviceHealths`. */
   readonly rank: number;
+  /** Name and app in lower case. */
+  readonly searched: readonly [string, string];
+}
+
+/** What does not depend on the request. */
+interface Overview extends Pick<ServiceMatrix, 'healths' | 'sites' | 'hasEnvironments' | 'apps'> {
+  readonly presence: Presence;
+  readonly all: readonly Row[];
 }
 
 const namesShown = 3;
 const attentionRanks = serviceHealths.indexOf('empty');
 /** Building the id of each service anew would take most of the time of a request. */
 const ids = new WeakMap<ServicePresence, string>();
+/** Somebody who types a filter asks many times between two changes. Weak, because nobody may ask again. */
+let last: WeakRef<Overview> | undefined;
 
 export function serviceMatrix(
   presence: Presence,
@@ -55,10 +66,9 @@ export function serviceMatrix(
   if (view === undefined) throw wrongArgument('view', request.view, Object.keys(views).join(', '));
   const page = pageOf({ ...request, sortBy: '', descending: false });
 
-  const all = rowsOf(presence);
+  const { all, sites, healths, hasEnvironments, apps } = overviewOf(presence);
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
-  const sites = sitesOf(presence, all);
   return {
     rows: takePage(shown, worstFirst, page).rows.map((row) =>
       viewRow(row, sites, cells, request.id !== ''),
@@ -68,11 +78,39 @@ export function serviceMatrix(
     views: Object.fromEntries(
       Object.entries(views).map(([name, has]) => [name, matching.filter(has).length]),
     ),
-    healths: countHealths(all),
+    healths,
     sites,
+    hasEnvironments,
+    apps,
+  };
+}
+
+function overviewOf(presence: Presence): Overview {
+  const known = last?.deref();
+  if (known !== undefined && isSame(known.presence, presence)) return known;
+  const all = rowsOf(presence);
+  const overview = {
+    presence,
+    all,
+    healths: countHealths(all),
+    sites: sitesOf(presence, all),
     hasEnvironments: all.some(({ key }) => key.environment !== all[0]?.key.environment),
     apps: [...new Set(all.map(({ key }) => key.app))].sort(compareStrings),
   };
+  last = new WeakRef(overview);
+  return overview;
+}
+
+/** A service that has not changed keeps its object. */
+function isSame(
+  { services, ...sites }: Presence,
+  { services: now, ...sitesNow }: Presence,
+): boolean {
+  return (
+    services.length === now.length &&
+    services.every((service, at) => service === now[at]) &&
+    isDeepStrictEqual(sites, sitesNow)
+  );
 }
 
 function rowsOf(presence: Presence): readonly Row[] {
@@ -87,6 +125,7 @@ function rowsOf(presence: Presence): readonly Row[] {
       origins,
       found,
       rank: serviceHealths.indexOf(found.health),
+      searched: [first.key.name.toLowerCase(), first.key.app.toLowerCase()],
     };
   });
 }
@@ -102,11 +141,11 @@ function filterOf(request: ServiceMatrixRequest, cells: ServiceCells): (row: Row
   const text = request.text.toLowerCase();
   const hasId = ({ versions }: Row, wanted: string): boolean =>
     versions.some(({ serviceId }) => serviceId === wanted);
-  const hasText = (field: string): boolean => field.toLowerCase().includes(text);
+  const hasText = (field: string): boolean => field.includes(text);
   return (row) =>
     (id === '' || row.id === id || hasId(row, id)) &&
     (app === '' || row.key.app === app) &&
-    (text === '' || hasText(row.key.name) || hasText(row.key.app) || hasId(row, request.text)) &&
+    (text === '' || row.searched.some(hasText) || hasId(row, request.text)) &&
     (site === '' || cells.homesOf(row.origins).includes(site));
 }
 
