@@ -260,6 +260,11 @@ export const errorTable = {
   'replicas.switched': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'replicas.not-waiting': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
+  'go-syncer.running': { grpc: 'ALREADY_EXISTS', exit: 'temporary' },
+  'go-syncer.unreadable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
+  'go-syncer.no-data': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'go-syncer.same-directory': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
 
