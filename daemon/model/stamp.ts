@@ -2,7 +2,7 @@
 // With hyphens, because Consul allows no dots, and short, because Nacos has 1,024 characters for everything.
 
 import { sharedText } from '../support/compact-strings.ts';
-import type { HealthCheck, StringMap } from './service.ts';
+import type { HealthCheck, Instance, StringMap } from './service.ts';
 
 export const stampKeys = {
   originCluster: 'syncer-origin-cluster',
@@ -12,6 +12,8 @@ export const stampKeys = {
   epoch: 'syncer-epoch',
   /** The origin's own health check (`push/30/3`), because the copy's lease is ours. */
   originHealth: 'syncer-origin-health',
+  /** The id of a copy that the Go syncer has registered. The copy keeps that id (registry/adoption.ts). */
+  adopted: 'syncer-adopted',
   /** Marks the canary (sync/measure/canary.ts). Its text differs with every change. */
   canary: 'syncer-canary',
 } as const;
@@ -40,6 +42,11 @@ export function readInstanceStamp(properties: StringMap): InstanceStamp | undefi
   };
 }
 
+/** Whether this is an adopted copy. Its stand-in has the same properties, but another id. */
+export function isAdopted({ instanceId, properties }: Instance): boolean {
+  return properties[stampKeys.adopted] === instanceId;
+}
+
 /** Returns the cluster that a service was created from, or `undefined` for a native service. */
 export function readServiceStamp(properties: StringMap): string | undefined {
   return properties[stampKeys.originCluster];
@@ -63,6 +70,18 @@ export function stampInstance(
           [stampKeys.originHealth]: sharedText(`${health.mode}/${health.interval}/${health.times}`),
         }),
   };
+}
+
+/** Returns `instance` as an adopted copy. If it has a stamp already, that is more exact than `origin`. */
+export function stampAdopted(instance: Instance, origin: InstanceStamp): Instance {
+  const { instanceId, properties, healthCheck } = instance;
+  const stamped =
+    readInstanceStamp(properties) === undefined
+      ? stampInstance(properties, origin, healthCheck)
+      : properties;
+  // The epoch in a stamp that another site has written is not one of ours.
+  const own = { [stampKeys.epoch]: String(origin.epoch), [stampKeys.adopted]: instanceId };
+  return { ...instance, properties: { ...stamped, ...own } };
 }
 
 /** Returns the properties for a service that we create, marked as ours. */

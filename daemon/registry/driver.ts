@@ -2,6 +2,7 @@
 
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RemovalProof } from '../model/records.ts';
+import type { InstanceStamp } from '../model/stamp.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -249,6 +250,18 @@ export interface RegistryDriver {
     originCluster: string,
     signal: AbortSignal,
   ): Promise<WriteResult<void>>;
+  /**
+   * Built-in drivers only (adoption.ts). Marks an instance as an adopted copy, and changes nothing else. It is the only
+   * call that writes an instance without a stamp. Already gone is ok.
+   */
+  readonly adoptInstance?:
+    | ((
+        key: ServiceKey,
+        ref: InstanceRef,
+        origin: InstanceStamp,
+        signal: AbortSignal,
+      ) => Promise<WriteResult<void>>)
+    | undefined;
   /** Renews leases in batches; returns those that the registry no longer knows. */
   renew(
     refs: readonly InstanceRef[],

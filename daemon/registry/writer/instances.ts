@@ -2,7 +2,12 @@
 // is registered, check its stamp, and only then replace or delete it.
 
 import { serviceKeyText, type Instance, type ServiceKey } from '../../model/service.ts';
-import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
+import {
+  isAdopted,
+  readInstanceStamp,
+  stampAdopted,
+  type InstanceStamp,
+} from '../../model/stamp.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { InstanceRef, WriteResult } from '../driver.ts';
 import { done, failedAs, type Failed } from '../write-failure.ts';
@@ -109,6 +114,25 @@ export class InstanceWriter<Raw> {
     );
   }
 
+  /** Marks an instance as an adopted copy. The caller has the proof that no application has registered it. */
+  adopt(
+    key: ServiceKey,
+    ref: InstanceRef,
+    origin: InstanceStamp,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> {
+    return this.lock(ref, () =>
+      this.#withExisting(ref, 'rewrite', signal, ([existing], confirmed) => {
+        if (!confirmed) return 'overtaken';
+        const found = existing === undefined ? undefined : this.#sink.decode(existing);
+        if (found?.serviceId !== ref.serviceId || isAdopted(found)) return done;
+        const copy = stampAdopted(found, origin);
+        const service = this.#options.serviceOf(ref.serviceId);
+        return this.#write({ intent: 'put', ref, key, copy, existing, confirmed, service }, signal);
+      }),
+    );
+  }
+
   async remove(
     ref: InstanceRef,
     originCluster: string,
@@ -117,17 +141,24 @@ export class InstanceWriter<Raw> {
     signal.throwIfAborted();
     if (!this.#hasService(ref)) return done;
     return this.lock(ref, async () => {
+      let hasMoved = false;
       const result = await this.#withExisting(ref, 'delete', signal, async (found, confirmed) => {
         for (const raw of found) {
           const existing = { instanceId: ref.instanceId, stamp: stampIn(this.#sink, raw) };
           const rejection = checkOwner(existing, { originCluster }) ?? this.#sink.checkOwner?.(raw);
           if (rejection !== undefined) return confirmed ? rejection : 'overtaken';
+          // Where services share instance ids, the put into another service has replaced this copy.
+          if ((this.#sink.decode(raw)?.serviceId ?? ref.serviceId) !== ref.serviceId) {
+            if (!confirmed) return 'overtaken';
+            hasMoved = true;
+            continue;
+          }
           const deleted = await this.#delete(ref, raw, signal);
           if (deleted === 'overtaken' || !deleted.ok) return deleted;
         }
         return done;
       });
-      if (result.ok) this.#options.events.removed(ref, originCluster);
+      if (result.ok && !hasMoved) this.#options.events.removed(ref, originCluster);
       return result;
     });
   }

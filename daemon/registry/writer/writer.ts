@@ -49,7 +49,10 @@ export interface WriterContext<Raw> {
 
 export interface Writer<Raw> extends WriterContext<Raw> {
   readonly calls: ServiceWriter &
-    Pick<RegistryDriver, 'putInstance' | 'removeInstance' | 'renew' | 'readInstance'>;
+    Pick<
+      RegistryDriver,
+      'putInstance' | 'removeInstance' | 'adoptInstance' | 'renew' | 'readInstance'
+    >;
   start(): void;
   stop(): Promise<void>;
 }
@@ -120,6 +123,7 @@ export function createWriter<Raw>(options: WriterOptions<Raw>): Writer<Raw> {
         return update.then(() => instances.put(key, copy, signal));
       },
       removeInstance: (ref, originCluster, signal) => instances.remove(ref, originCluster, signal),
+      adoptInstance: (key, ref, origin, signal) => instances.adopt(key, ref, origin, signal),
       readInstance: (ref, signal) => instances.read(ref, signal),
       async renew(refs, signal) {
         signal.throwIfAborted();

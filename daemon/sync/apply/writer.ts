@@ -274,6 +274,6 @@ export class Writer {
  * changed, and it may have been read meanwhile.
  */
 function hasDuplicate({ copies }: LocalService, { stamp, instance }: LocalCopy): boolean {
-  const copyId = copyIdOf(stamp);
+  const copyId = copyIdOf(instance, stamp);
   return copyId !== instance.instanceId && copies.has(copyId);
 }

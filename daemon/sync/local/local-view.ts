@@ -7,7 +7,12 @@ import {
   type Instance,
   type Service,
 } from '../../model/service.ts';
-import { readInstanceStamp, readServiceStamp, type InstanceStamp } from '../../model/stamp.ts';
+import {
+  isAdopted,
+  readInstanceStamp,
+  readServiceStamp,
+  type InstanceStamp,
+} from '../../model/stamp.ts';
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash, hasSameContent } from '../rules/copy.ts';
 
@@ -54,6 +59,8 @@ export class LocalView {
   readonly #versions = new Map<string, Set<Entry>>();
   /** Cluster → `keyText` → number of its copies there. */
   readonly #copies = new Map<string, Map<string, number>>();
+  /** By `originText`. */
+  readonly #adopted = new Map<string, Pick<LocalCopy, 'instance' | 'stamp'>>();
   #natives = 0;
   #nativeChanges = 0;
   #newestEpoch = 0;
@@ -120,6 +127,13 @@ export class LocalView {
     instanceId,
   }: Pick<Instance, 'serviceId' | 'instanceId'>): LocalCopy | undefined {
     return this.#byId.get(serviceId)?.copies.get(instanceId);
+  }
+
+  /** Returns the adopted copy of an instance of a peer, in whichever service it is. */
+  adopted(cluster: string, instanceId: string): Pick<LocalCopy, 'instance' | 'stamp'> | undefined {
+    return this.#adopted.size === 0
+      ? undefined
+      : this.#adopted.get(originText(cluster, instanceId));
   }
 
   /** Returns the `keyText` of each service that contains copies from `cluster`. */
@@ -198,6 +212,12 @@ export class LocalView {
         stamp,
         hash: hash ?? copyHash(instance),
       });
+      if (isAdopted(instance)) {
+        this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), {
+          instance,
+          stamp,
+        });
+      }
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
       this.#offer(entry);
@@ -245,6 +265,10 @@ export class LocalView {
     const copy = entry.copies.get(instanceId);
     if (copy === undefined) return false;
     entry.copies.delete(instanceId);
+    const { originCluster, originInstance } = copy.stamp;
+    if (this.adopted(originCluster, originInstance)?.stamp === copy.stamp) {
+      this.#adopted.delete(originText(originCluster, originInstance));
+    }
     this.#count(copy.stamp.originCluster, entry.keyText, -1);
     return true;
   }
@@ -296,6 +320,8 @@ export class LocalView {
     if (perKey.size === 0) this.#copies.delete(cluster);
   }
 }
+
+const originText = (cluster: string, instanceId: string): string => `${cluster}\n${instanceId}`;
 
 /** Returns the ids of a service in the local registry. */
 export function refOf(service: Service): ServiceRef {

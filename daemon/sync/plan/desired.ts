@@ -16,6 +16,7 @@ import { ownText } from '../../support/compact-strings.ts';
 import { absencePhase, leaseSecondsFor, type AbsencePhase } from '../rules/absence.ts';
 import { losingClaims } from './conflicts.ts';
 import {
+  asAdopted,
   buildCopy,
   copyHash,
   copyInstanceId,
@@ -48,7 +49,8 @@ export interface DesiredInstance {
   readonly copyId: string;
   /** `copyHash` of the wanted content. */
   readonly hash: number;
-  readonly leaseSeconds: number;
+  /** The copy whose id it keeps. */
+  readonly adopted: Instance | undefined;
   readonly quarantined: boolean;
   /** Why it is kept although its origin is silent, or stopped listing it without proof. */
   readonly kept: Reason | undefined;
@@ -83,6 +85,7 @@ export interface DesiredService {
 interface Derived {
   readonly rulesVersion: number;
   readonly quarantined: boolean;
+  readonly adopted: Instance | undefined;
   readonly copyId: string;
   readonly hash: number;
   readonly endpoints: readonly string[];
@@ -90,6 +93,8 @@ interface Derived {
   readonly problem:
     { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason } | undefined;
 }
+
+type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'>;
 
 let rulesVersions = 0;
 
@@ -100,6 +105,7 @@ export interface DesiredOptions {
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
   readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly view: Pick<LocalView, 'adopted'>;
 }
 
 /** The desired content of the registry under one set of rules. */
@@ -115,15 +121,17 @@ export class DesiredState {
   readonly #fallbacks: Fallbacks;
   readonly #minLeaseSeconds: number;
   readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly #view: DesiredOptions['view'];
 
   constructor(
     rules: CompiledRules,
-    { normalise, minLeaseSeconds, whyUnreachable, clock }: DesiredOptions,
+    { normalise, minLeaseSeconds, whyUnreachable, clock, view }: DesiredOptions,
   ) {
     this.rules = rules;
     this.#normalise = normalise;
     this.#minLeaseSeconds = minLeaseSeconds;
     this.#whyUnreachable = whyUnreachable;
+    this.#view = view;
     this.#fallbacks = new Fallbacks(clock);
   }
 
@@ -175,15 +183,21 @@ export class DesiredState {
     for (const contribution of this.contributions(keyText)) {
       const { peer, source, verdict } = contribution;
       if (!verdict.included || peer.isClosed) continue;
-      for (const { instanceId, unproven, derived } of source.instances.values()) {
-        if (unproven) continue;
-        const cached = derived as Derived | undefined;
+      for (const instance of source.instances.values()) {
+        if (instance.unproven) continue;
         yield (
-          cached?.copyId ??
-          copyInstanceId({ cluster: peer.cluster, serviceId: source.serviceId, instanceId })
+          (instance.derived as Derived | undefined)?.copyId ?? this.copyId(contribution, instance)
         );
       }
     }
+  }
+  copyId(contribution: Contribution, source: PeerInstance): string {
+    const { cluster } = contribution.peer;
+    const { serviceId } = contribution.source;
+    return (
+      this.#adoptedOf(contribution, source)?.instanceId ??
+      copyInstanceId({ cluster, serviceId, instanceId: source.instanceId })
+    );
   }
 
   /** Returns what should be in the service `keyText`; `view` is what is there now. */
@@ -230,11 +244,11 @@ export class DesiredState {
 
   /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */
   build(wanted: DesiredInstance, epoch: number, localServiceId: string): Instance {
-    const { contribution, source, quarantined, copyId } = wanted;
-    const options = { quarantined, epoch, localServiceId, copyId, ...this.#lease };
+    const { contribution, source, quarantined, copyId, adopted } = wanted;
+    const options = { quarantined, epoch, localServiceId, copyId };
     // With the id that is in memory already.
     const original = { ...originalOf(source), instanceId: source.instanceId };
-    const copy = this.#normalise(copyOf(contribution, original, options));
+    const copy = this.#copy(contribution, original, options, adopted);
     // The same for endpoints. Also, a list that a driver has filtered keeps room for 17 entries, and this one does not.
     const endpoints = copy.endpoints.map((endpoint, index) => {
       const cached = wanted.endpoints[index];
@@ -243,8 +257,26 @@ export class DesiredState {
     return { ...copy, endpoints };
   }
 
-  get #lease(): { readonly minLeaseSeconds: number } {
-    return { minLeaseSeconds: this.#minLeaseSeconds };
+  #copy(
+    contribution: Contribution,
+    original: Instance,
+    options: CopyContent,
+    adopted: Instance | undefined,
+  ): Instance {
+    const copy = copyOf(contribution, original, options, this.#minLeaseSeconds);
+    if (adopted === undefined) return this.#normalise(copy);
+    // An announced absence needs the longer lease.
+    const check = this.#minLeaseSeconds === 0 ? adopted.healthCheck : undefined;
+    return this.#normalise(asAdopted(copy, adopted.instanceId, check));
+  }
+
+  #adoptedOf({ peer, source }: Contribution, { instanceId }: PeerInstance): Instance | undefined {
+    const copy = this.#view.adopted(peer.cluster, instanceId);
+    if (copy === undefined) return undefined;
+    // The Go syncer has its own ids for the services of a Eureka, so an unknown id proves nothing.
+    const named = peer.service(copy.stamp.originService);
+    const isOfOther = named !== source && named?.instances.has(instanceId) === true;
+    return isOfOther ? undefined : copy.instance;
   }
 
   #collect(
@@ -257,10 +289,9 @@ export class DesiredState {
     if (peer.isClosed) return;
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
-    const leaseSeconds = Math.max(this.#minLeaseSeconds, leaseSecondsFor(verdict.absence));
     for (const instance of source.instances.values()) {
       const derived = this.#derive(contribution, instance, quarantined);
-      const { copyId, problem, endpoints, isHostLocal } = derived;
+      const { copyId, adopted, problem, endpoints, isHostLocal } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {
         const left = { contribution, source: instance, copyId, endpoints, isHostLocal };
         leftOut.push({ ...left, code, reason });
@@ -287,7 +318,7 @@ export class DesiredState {
           source: instance,
           copyId,
           hash,
-          leaseSeconds,
+          adopted,
           quarantined: isOut,
           kept,
           marked,
@@ -309,23 +340,23 @@ export class DesiredState {
 
   #derive(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
     const cached = source.derived as Derived | undefined;
-    if (cached?.rulesVersion === this.#version && cached.quarantined === quarantined) return cached;
+    const isCurrent =
+      cached?.rulesVersion === this.#version &&
+      cached.quarantined === quarantined &&
+      cached.adopted === this.#adoptedOf(contribution, source);
+    if (isCurrent) return cached;
     const derived = this.#read(contribution, source, quarantined);
     source.derived = derived;
     return derived;
   }
 
   #read(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
-    const { peer } = contribution;
     const rulesVersion = this.#version;
-    const copyId = copyInstanceId({
-      cluster: peer.cluster,
-      serviceId: contribution.source.serviceId,
-      instanceId: source.instanceId,
-    });
+    const adopted = this.#adoptedOf(contribution, source);
+    const copyId = this.copyId(contribution, source);
     const unusable = (code: NonNullable<Derived['problem']>['code'], reason: Reason): Derived => {
       const nothing = { hash: 0, endpoints: [], isHostLocal: false };
-      return { rulesVersion, quarantined, copyId, ...nothing, problem: { code, reason } };
+      return { rulesVersion, quarantined, adopted, copyId, ...nothing, problem: { code, reason } };
     };
     try {
       const original = originalOf(source);
@@ -341,20 +372,13 @@ export class DesiredState {
       if (!choice.included) {
         return unusable('import-rule', because('excluded', { rule: choice.ruleName }));
       }
-      const copy = this.#normalise(
-        copyOf(contribution, original, {
-          quarantined,
-          epoch: 0,
-          localServiceId: '',
-          copyId,
-          ...this.#lease,
-        }),
-      );
+      const options = { quarantined, epoch: 0, localServiceId: '', copyId };
+      const copy = this.#copy(contribution, original, options, adopted);
       const endpoints = endpointKeys(copy).map(ownText);
       const isHostLocal = hostLocalReason(endpoints) !== undefined;
       const hash = copyHash(copy);
       const problem = undefined;
-      return { rulesVersion, quarantined, copyId, hash, endpoints, isHostLocal, problem };
+      return { rulesVersion, quarantined, adopted, copyId, hash, endpoints, isHostLocal, problem };
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       return unusable('unreadable', verbatim(error.message));
@@ -386,15 +410,14 @@ export class DesiredState {
 export function copyOf(
   { peer, verdict }: Contribution,
   original: Instance,
-  options: Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'> & {
-    readonly minLeaseSeconds?: number;
-  },
+  options: CopyContent,
+  minLeaseSeconds = 0,
 ): Instance {
   return buildCopy(original, {
     ...options,
     cluster: peer.cluster,
     endpoints: verdict.endpoints,
-    leaseSeconds: Math.max(options.minLeaseSeconds ?? 0, leaseSecondsFor(verdict.absence)),
+    leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
   });
 }
 

@@ -72,7 +72,7 @@ function replacementOf(
   { keyText, service }: Contribution,
   view: LocalView,
 ): NonNullable<RemovalEvidence['replacement']> {
-  const copyId = copyIdOf(stamp);
+  const copyId = copyIdOf(instance, stamp);
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
   return { where, present: view.byKey(keyText)?.copies.has(copyId) === true };

@@ -84,6 +84,7 @@ export class SyncState {
     const { driver, clock, whyUnreachable } = this.#options;
     return new DesiredState(rules, {
       clock,
+      view: this.view,
       whyUnreachable,
       minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),

@@ -25,13 +25,16 @@ export function copyInstanceId(origin: Origin): string {
   return ownText(hash('sha1', text, 'hex').slice(0, 32));
 }
 
-/** Returns the id that the copy with this stamp should have. */
-export function copyIdOf({ originCluster, originService, originInstance }: InstanceStamp): string {
-  return copyInstanceId({
-    cluster: originCluster,
-    serviceId: originService,
-    instanceId: originInstance,
-  });
+/** Returns the id that this copy should have. */
+export function copyIdOf({ properties }: Instance, stamp: InstanceStamp): string {
+  return (
+    properties[stampKeys.adopted] ??
+    copyInstanceId({
+      cluster: stamp.originCluster,
+      serviceId: stamp.originService,
+      instanceId: stamp.originInstance,
+    })
+  );
 }
 
 export interface CopyOptions {
@@ -73,6 +76,19 @@ export function buildCopy(original: Instance, options: CopyOptions): Instance {
     ),
     healthCheck: leaseCheck(options.leaseSeconds),
   };
+}
+
+/**
+ * Returns `copy` with the id of an adopted copy and, if given, its health check. A ServiceCenter can change neither, and
+ * consumers would get both registrations while one replaces the other.
+ */
+export function asAdopted(
+  copy: Instance,
+  instanceId: string,
+  check: HealthCheck | undefined,
+): Instance {
+  const properties = { ...copy.properties, [stampKeys.adopted]: instanceId };
+  return { ...copy, instanceId, properties, healthCheck: check ?? copy.healthCheck };
 }
 
 /** Returns a push health check with a lease of `leaseSeconds`, or slightly more if that cannot be expressed. */

@@ -13,7 +13,6 @@ import { originalOf, type PeerInstance, type PeerRemoval } from '../peers/peer-r
 import { copyOf, type Contribution } from '../plan/desired.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
-import { copyInstanceId } from '../rules/copy.ts';
 import { choiceFor, type Choice } from '../rules/rules.ts';
 import type { InstanceRow, KnownService } from '../types.ts';
 import { presentFacts, withDecisions, type Facts, type FactSource } from './facts.ts';
@@ -173,8 +172,8 @@ function rejectionsOf(
   const contribution = contributionOf(state, cluster, serviceId);
   if (contribution === undefined) return [];
   const { keyText, source } = contribution;
-  const copies = [...source.instances.keys()].map((instanceId) =>
-    copyJobKey(keyText, copyInstanceId({ cluster, serviceId, instanceId })),
+  const copies = [...source.instances.values()].map((instance) =>
+    copyJobKey(keyText, state.desired.copyId(contribution, instance)),
   );
   // A service that exists here reports its own rejection.
   const jobs = state.view.byKey(keyText) === undefined ? [keyText, ...copies] : copies;
