@@ -20,7 +20,7 @@ export const layers = [
   ...['driver-kit/examples', 'driver-kit/template', 'driver-kit'],
   ...['registry/catalog', 'registry/drivers', 'registry/plugin', 'registry/assemble.ts'],
   ...['registry/writer', 'registry/informer', 'registry/http', 'registry/codec', 'registry'],
-  ...['store/etcd', 'store/sqlite', 'store'],
+  ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store'],
   'model',
   'support',
 ];

@@ -15,6 +15,7 @@ import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
+import { readGoSyncerData } from '../store/go-syncer/data.ts';
 import type { Store } from '../store/ports.ts';
 import { openSqliteStore } from '../store/sqlite/store.ts';
 import { isWildcard } from '../support/address.ts';
@@ -34,6 +35,8 @@ export async function openSite({ config, configAccess, clock, loggerOf, onStop }
   const { dataDir, clusterName: cluster } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
+  const goDirectory = config.goSyncer.dataDir;
+  const goSyncer = goDirectory === undefined ? undefined : readGoSyncerData(goDirectory);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
   const security = await choosePoolSetup(config, configAccess, {
     clock,
@@ -49,7 +52,8 @@ export async function openSite({ config, configAccess, clock, loggerOf, onStop }
   const { addresses } = config.registry;
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const isRelay = config.peers.through.includes(cluster);
-  return { cluster, node: claimStore.nodeName, registry, isRelay, auth, security, claimStore };
+  const node = claimStore.nodeName;
+  return { cluster, node, registry, isRelay, auth, security, claimStore, goSyncer };
 }
 
 /** The name of this machine, for a registry that is addressed by loopback. */

@@ -165,6 +165,16 @@ export const configSchema = z.strictObject({
       password: text.exactOptional().register(keyFacts, { secret: true }),
     }),
   }),
+  goSyncer: z.strictObject({
+    dataDir: filePath
+      .exactOptional()
+      .register(keyFacts, {
+        flag: 'go-syncer-data',
+        argument: 'directory|none',
+        input: 'directory',
+      }),
+    version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, {}),
+  }),
   rules: rulesSchema,
   reach: z.strictObject({
     try: z.array(triedNetwork).min(1).max(1000).prefault(['near']).register(keyFacts, {}),

@@ -58,7 +58,7 @@ const layout = {
   },
   advanced: {
     log: under('log', 'level', 'format', 'file', 'fileMaxMb', 'filesKept'),
-    other: ['metrics.bind', 'dataDir'],
+    other: ['metrics.bind', 'dataDir', ...under('goSyncer', 'dataDir', 'version')],
   },
   appearance: {},
   desktop: {},
