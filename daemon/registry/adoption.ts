@@ -24,7 +24,7 @@ const concurrency = 8;
 
 export interface AdoptionOptions extends Pick<DriverEnvironment, 'clock' | 'logger'> {
   /** Returns the origin if the mapping proves this instance to be a copy. */
-  originOf(instance: Instance): InstanceStamp | undefined;
+  originOf(instance: Instance, key: ServiceKey): InstanceStamp | undefined;
   /** Every proven copy has its stamp or is gone, so the mapping must not be used again. */
   finished(adopted: number): void;
 }
@@ -132,9 +132,9 @@ class Adoption {
   }
 
   #prove(instance: Instance): Copy | undefined {
-    const origin = this.#options.originOf(instance);
     const { serviceId, instanceId } = instance;
     const key = this.#keys.get(serviceId);
+    const origin = key && this.#options.originOf(instance, key);
     if (origin === undefined || key === undefined) return undefined;
     const ref = { domain: key.domain, project: key.project, serviceId, instanceId };
     const copy: Copy = { key, ref, origin, state: 'unstamped' };

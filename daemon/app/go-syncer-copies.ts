@@ -1,0 +1,97 @@
+// Decides which instances the mapping of a replaced Go syncer proves to be its copies, and for how long it is believed.
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { errorMessage } from '../../proto/error-message.ts';
+import type { Instance, ServiceKey } from '../model/service.ts';
+import type { InstanceStamp } from '../model/stamp.ts';
+import { adoptCopies } from '../registry/adoption.ts';
+import type { DriverEnvironment, RegistryDriver } from '../registry/driver.ts';
+import { parseServiceId } from '../registry/drivers/eureka/service-id.ts';
+import type { GoSyncerData, GoSyncerMapping } from '../store/go-syncer/data.ts';
+import { writeJson } from '../support/write-json.ts';
+
+const fileName = 'go-syncer-adopted.json';
+
+/**
+ * At a Eureka, a copy has an id that an application may use as well, so the mapping only counts while the copies can
+ * still be alive. Eureka drops them after three minutes without a renewal, and looks once a minute.
+ */
+const eurekaProofMs = 5 * 60_000;
+
+type Parts = Pick<DriverEnvironment, 'clock' | 'logger'> & { readonly dataDir: string };
+
+/** Returns a driver that adopts the Go syncer's copies, or `driver` itself if there is nothing to adopt. */
+export function adoptGoSyncerCopies(
+  driver: RegistryDriver,
+  data: Pick<GoSyncerData, 'mappings' | 'writtenAtMs'> | undefined,
+  { dataDir, clock, logger }: Parts,
+): RegistryDriver {
+  if (data === undefined || data.mappings.length === 0) return driver;
+  const { mappings, writtenAtMs } = data;
+  const isEureka = driver.kind === 'eureka';
+  if (!isEureka && driver.kind !== 'servicecenter') return driver;
+  if (adoptedAtMs(dataDir) === writtenAtMs) return driver;
+  if (isEureka && clock.nowMs() - writtenAtMs > eurekaProofMs) {
+    logger.warn(
+      { copies: mappings.length },
+      'the Go syncer stopped more than 5 minutes ago, so its mapping proves nothing at a Eureka: ' +
+        'if any of its copies are left, delete them there, or they count as native instances',
+    );
+    return driver;
+  }
+  const byId = Map.groupBy(mappings, ({ instanceId }) => instanceId);
+  const originIn = isEureka ? originAtEureka : originAtServiceCenter;
+  return adoptCopies(driver, {
+    clock,
+    logger,
+    originOf: (instance, key) =>
+      byId
+        .get(instance.instanceId)
+        ?.map((mapping) => originIn(mapping, instance, key))
+        .find((origin) => origin !== undefined),
+    finished(copies) {
+      logger.info({ copies }, 'the copies of the Go syncer are adopted');
+      try {
+        writeJson(dataDir, fileName, { writtenAtMs });
+      } catch (thrown) {
+        logger.warn({ error: errorMessage(thrown) }, 'the end of the adoption was not stored');
+      }
+    },
+  });
+}
+
+/** Returns `writtenAtMs` of the mapping that was adopted. A Go syncer that has run again since has a newer one. */
+function adoptedAtMs(dataDir: string): unknown {
+  try {
+    const text = readFileSync(path.join(dataDir, fileName), 'utf8');
+    return (JSON.parse(text) as { writtenAtMs?: unknown }).writtenAtMs;
+  } catch {
+    return undefined;
+  }
+}
+
+function originAtServiceCenter(
+  mapping: GoSyncerMapping,
+  { serviceId }: Instance,
+  { app, name }: ServiceKey,
+): InstanceStamp | undefined {
+  if (mapping.serviceId !== serviceId) return undefined;
+  const isFromEureka = app === 'eureka' && name === mapping.originServiceId;
+  return stampOf(mapping, isFromEureka ? name.toUpperCase() : mapping.originServiceId);
+}
+
+/** The Go syncer's id of a service is the name of the application, which is also the first part of ours. */
+function originAtEureka(
+  mapping: GoSyncerMapping,
+  { serviceId }: Instance,
+): InstanceStamp | undefined {
+  if (parseServiceId(serviceId)?.app !== mapping.serviceId.toUpperCase()) return undefined;
+  const isFromEureka = mapping.originServiceId === mapping.serviceId;
+  return stampOf(mapping, isFromEureka ? serviceId : mapping.originServiceId);
+}
+
+function stampOf(mapping: GoSyncerMapping, originService: string): InstanceStamp {
+  const { cluster: originCluster, originInstanceId: originInstance } = mapping;
+  return { originCluster, originService, originInstance, epoch: 0 };
+}
