@@ -24,6 +24,7 @@ import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
+import { adoptGoSyncerCopies } from './go-syncer-copies.ts';
 import type { StartContext } from './start-context.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
@@ -120,16 +121,18 @@ async function createCoordinator(
 /** Returns the driver and the engine, not started. `syncerHostsOf` returns the addresses of a peer's syncers. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, isRelay }: Site,
+  { cluster, isRelay, goSyncer }: Site,
   coordinator: Coordinator,
   syncerHostsOf: (peer: string) => readonly string[],
 ) {
   const { registry, dataDir } = config;
   const settings = { registry: registryAccess(registry, cluster), options: registry.options };
+  const parts = { dataDir, clock, logger: loggerOf('registry') };
+  const created = createDriver(registry.kind, settings, { clock, random, logger });
   const sameRegistry = requireSameRegistry(
-    createDriver(registry.kind, settings, { clock, random, logger }),
+    adoptGoSyncerCopies(created, goSyncer, parts),
     registry,
-    { dataDir, logger: loggerOf('registry') },
+    parts,
   );
   const driver = coordinator.fence(sameRegistry.driver);
   const engine = createSyncEngine({
