@@ -265,6 +265,25 @@ export const errorTable = {
   'go-syncer.no-data': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'go-syncer.same-directory': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
+  'import.unknown-format': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.syntax': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.wrong-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.dump-damaged': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.no-tables': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.no-columns': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.which-database': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'import.several-releases': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.one-list': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.too-large': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.wrong-url': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'import.no-answer': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'import.refused': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'import.not-nacos-sync': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'import.incomplete': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'import.invalid': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.exists': { grpc: 'ALREADY_EXISTS', exit: 'failure' },
+  'import.unwritable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
+
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
 
