@@ -284,6 +284,9 @@ export const errorTable = {
   'import.exists': { grpc: 'ALREADY_EXISTS', exit: 'failure' },
   'import.unwritable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
 
+  'move.not-chosen': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'move.one-site': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
 
