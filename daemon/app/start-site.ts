@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { createAuth } from '../api/auth/auth.ts';
 import { watchStorage } from '../api/control/durability-check.ts';
 import { holdDataDir } from '../config/data-dir.ts';
+import { takeOverGoSyncer } from '../config/go-syncer/record.ts';
 import { etcdAccess, registryAccess } from '../config/registry-access.ts';
 import type { Config } from '../config/schema.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
@@ -15,7 +16,6 @@ import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
-import { readGoSyncerData } from '../store/go-syncer/data.ts';
 import type { Store } from '../store/ports.ts';
 import { openSqliteStore } from '../store/sqlite/store.ts';
 import { isWildcard } from '../support/address.ts';
@@ -36,8 +36,7 @@ export async function openSite({ config, configAccess, clock, loggerOf, onStop }
   const { dataDir, clusterName: cluster } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
-  const goDirectory = config.goSyncer.dataDir;
-  const goSyncer = goDirectory === undefined ? undefined : readGoSyncerData(goDirectory);
+  const goSyncer = takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
   const security = await choosePoolSetup(config, configAccess, {
     clock,

@@ -1,6 +1,7 @@
 // Flags for the keys of the configuration, generated from its schema.
 
 import { closeSync, existsSync, openSync } from 'node:fs';
+import { goSyncerFlags } from '../config/go-syncer/keys.ts';
 import { aboutKey, configKeys } from '../config/keys.ts';
 import { configFileOf, type ConfigInput, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../app/load-checked.ts';
@@ -11,12 +12,16 @@ import { readConfigText, thisMachine } from '../config/machine.ts';
 import type { OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 
-/** `--config` and a flag for every key that has one. */
+/** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
 export const configOptions: readonly OptionSpec[] = [
   { flags: '--config <file>', about: 'cli.option.config' },
   ...configKeys.flatMap(({ flag, argument, path }) =>
     flag === undefined ? [] : [{ flags: `--${flag} <${argument}>`, about: aboutKey(path) }],
   ),
+  ...goSyncerFlags.map(({ flag, argument }) => ({
+    flags: `--${flag} <${argument}>`,
+    about: `cli.option.go-syncer.${flag}` as const,
+  })),
 ];
 
 const flagNames = new Set(

@@ -5,6 +5,7 @@ import { harmless } from '../../proto/harmless.ts';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
 import { redact, redactValues } from '../../proto/redact.ts';
 import { createTranslator, pickLocale, type Translate } from '../../proto/translate.ts';
+import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
 import { runProgram } from './program.ts';
@@ -12,7 +13,7 @@ import { secretsIn } from './secret-arguments.ts';
 
 /** Runs a command line (without node and script) and returns the exit code. Never throws. */
 export async function runCli(typed: readonly string[], io: CliIo = processIo()): Promise<number> {
-  const argv = typed.map(withPlainDashes);
+  const argv = withDaemonFirst(typed.map(withPlainDashes));
   const locale = pickLocale(languageIn(argv), io.environment, io.systemLocale);
   const json = argv.includes('--json');
   const translate = createTranslator(locale);
@@ -37,6 +38,13 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
 /** Restores the dashes of a flag that a word processor or chat has replaced by a long dash. */
 function withPlainDashes(word: string): string {
   return word.replace(/^-?[\u2010-\u2015\u2212\uFF0D]+-?(?=[a-z])/, word.length === 2 ? '-' : '--');
+}
+
+/** The Go syncer also took its flags before the word `daemon`. */
+function withDaemonFirst(argv: readonly string[]): readonly string[] {
+  let at = 0;
+  while (isGoSyncerFlag(argv[at] ?? '')) at += argv[at]?.includes('=') === true ? 1 : 2;
+  return argv[at] === 'daemon' ? ['daemon', ...argv.toSpliced(at, 1)] : argv;
 }
 
 /** Names the option that a person typed before a wrong value, where the daemon names the field of its API. */

@@ -30,7 +30,7 @@ export function fieldOfOption(name: string, option: DriverOption): ConfigField {
   return {
     type: option.file === true ? 'file' : type,
     secret: option.secret === true,
-    choices: [...(option.words ?? [])],
+    choices: option.type === 'list' ? [] : [...(option.words ?? [])],
     open: false,
     unit: unitOf(name),
     defaultJson: JSON.stringify(option.default),

@@ -5,7 +5,7 @@ import { isAlias, isMap, isScalar } from 'yaml';
 import { isSecretName } from '../../proto/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { nearest } from '../support/nearest.ts';
-import { originalKeyReplacement } from './go-syncer-keys.ts';
+import { goSyncerFlags, originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
 import { redacted } from '../../proto/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
@@ -46,6 +46,12 @@ export function readFlags(flags: Readonly<Record<string, string | undefined>>): 
     if (name === 'config') continue;
     const key = configKeys.find((candidate) => candidate.flag === name);
     const source: ValueSource = { kind: 'flag', name };
+    const old = goSyncerFlags.find(({ flag }) => flag === name)?.key;
+    if (old !== undefined) {
+      // Our own flag for the key takes precedence.
+      if (text !== '' && !values.has(old)) values.set(old, rawValue(translated(old, text), source));
+      continue;
+    }
     if (key === undefined) {
       problems.push(unknownKey(`--${name}`, source, nearestFlag(`--${name}`)));
       continue;
@@ -219,6 +225,6 @@ function nearestPath(path: string, parent: readonly string[]): string | undefine
   return nearest(path, siblings) ?? nearest(path, all);
 }
 
-function rawValue(value: unknown, source: ValueSource): RawValue {
+export function rawValue(value: unknown, source: ValueSource): RawValue {
   return { value, source, sourceOf: () => source };
 }

@@ -204,16 +204,16 @@ describe('errors', () => {
       'The configuration file missing.yaml cannot be read: no such file. Check the path given by --config, and the permissions of the file.',
     ],
     [
-      { yaml: 'servicecenter:\n  addr: http://a:1\n' },
-      'servicecenter belongs to the original Go syncer and has no meaning here (syncer.yaml:1). Use registry instead.',
+      { yaml: 'servicecenter:\n  addr: http://a:1\nclusterName: a\n' },
+      'servicecenter is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Use registry instead. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
     [
-      { yaml: 'cluster: west\n' },
-      'cluster belongs to the original Go syncer and has no meaning here (syncer.yaml:1). Use clusterName instead.',
+      { yaml: 'cluster: west\nlog: { level: info }\n' },
+      'cluster is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Use clusterName instead. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
     [
-      { yaml: 'task:\n  kind: ticker\n' },
-      'task belongs to the original Go syncer and has no meaning here (syncer.yaml:1). Remove it: it is no longer needed.',
+      { yaml: 'task:\n  kind: ticker\nguard: { count: 1 }\n' },
+      'task is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Remove it: it is no longer needed. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
   ] satisfies readonly (readonly [Given, string])[])('%j', (given, expected) => {
     expect(complaints(given)).toEqual([expected]);

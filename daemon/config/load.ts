@@ -8,19 +8,17 @@ import { SyncerError } from '../../proto/errors.ts';
 import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
+import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
+import { asGoSyncerReads, findGoSyncer, replaceGoSyncer } from './go-syncer/defaults.ts';
+import { readGoSyncerFile, type GoSyncerFile } from './go-syncer/file.ts';
+import type { GoSyncerMachine } from './go-syncer/types.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigKey } from './keys.ts';
 import { readEnvironment, readFlags, readYaml } from './layers.ts';
 import type { Layer, RawValue } from './layers.ts';
-import {
-  folderName,
-  newNode,
-  type FoundNode,
-  type NodeFacts,
-  type NodeRecord,
-} from './node-name.ts';
-import { capped, showValue, sourceName } from './problems.ts';
+import type { FoundNode, NodeFacts, NodeRecord } from './node-name.ts';
+import { capped, sourceName } from './problems.ts';
 import { redacted } from '../../proto/redact.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
@@ -33,9 +31,8 @@ import {
   withoutOverrides,
 } from './typed-value.ts';
 import type { Config } from './schema.ts';
-import { originalName, siteName, type KnownName } from './site-name.ts';
-import { filePath, parseHostPort } from './values.ts';
-import { isLoopback } from '../support/address.ts';
+import type { KnownName } from './site-name.ts';
+import { filePath } from './values.ts';
 import type { LocalText } from '../registry/plugin/definition.ts';
 
 /** Facts about the machine that defaults depend on. */
@@ -55,6 +52,8 @@ export interface Machine {
   readonly home?: string;
   /** Where a daemon without a configuration file saves the settings of its page, if anywhere. */
   readonly keptSettings?: (dataDir: string) => string;
+  /** Finds a Go syncer that this one replaces. */
+  readonly goSyncer?: GoSyncerMachine | undefined;
 }
 
 export interface ConfigInput {
@@ -92,41 +91,34 @@ export interface LoadedConfig {
 
 /** Loads the configuration. Never throws; every error of every layer is in `problems`. */
 export function loadConfig(input: ConfigInput): LoadedConfig {
+  const { machine } = input;
   const flags = readFlags(input.flags);
   const environment = readEnvironment(input.environment);
-  const file = configFileOf(input);
-  const yaml = readConfigFile(input, file);
-  const notices: Message[] = [];
+  const goFile = goSyncerFileOf(input);
+  const file = goFile === undefined ? configFileOf(input) : keptFileOf(input);
+  const isNamed = goFile === undefined && isFileNamed(input);
+  const yaml = readConfigFile(input, file, isNamed);
+  const below = [...(goFile === undefined ? [] : [goFile.layer]), yaml, environment];
+
+  const combine = (layers: readonly Layer[]) => {
+    const checked = checkLayers(layers, input);
+    const { values } = checked;
+    fillDefaultAddress(values);
+    noticePorts(values, checked.notices);
+    if (file !== undefined && !isNamed) keepDirectory(file, values);
+    return { ...checked, layers, node: findNode(values, machine) };
+  };
+  const ours = combine([...below, flags]);
+  const goSyncer = findGoSyncer(ours.values, { ...input, goFile, dataDir: ours.node.dataDir });
+  const isReplacing = goSyncer.finding.kind === 'replaced';
+  const combined = isReplacing ? combine([...below, asGoSyncerReads(flags)]) : ours;
+  const { values, wrong, layers } = combined;
+  const { dataDir, record: nodeRecord } = combined.node;
+  const notices = [...goSyncer.notices, ...combined.notices];
   const problems = [...flags.problems, ...environment.problems, ...yaml.problems];
-
-  // All layers are checked, even overridden values.
-  const values = new Map<string, RawValue>();
-  const wrong = new Set<string>();
-  const variables = { HOME: input.machine.home, ...input.environment };
-  const layers = [yaml, environment, flags];
-  for (const layer of withoutOverrides(layers, notices)) {
-    for (const key of configKeys) {
-      const given = layer.values.get(key.path);
-      if (given === undefined) continue;
-      const raw = {
-        ...given,
-        value: valueOf(key, given, { variables, notices, sealing: input.sealing }),
-      };
-      const isClosed = holdsSecrets(key) && isSealed(raw.value);
-      const found = isClosed ? [] : checkValue(key.path, key.schema, raw, key.secret);
-      problems.push(...found);
-      if (found.length > 0) wrong.add(key.path);
-      values.set(key.path, raw);
-    }
-  }
-  for (const key of wrong) values.delete(key);
-  problems.push(...sealedProblems(values));
-
-  fillDefaultAddress(values);
-  noticePorts(values, notices);
-  if (file !== undefined && !isFileNamed(input)) keepDirectory(file, values);
-  const { dataDir, record: nodeRecord } = findNode(values, input.machine);
-  derive(values, wrong, { ...input.machine, node: nodeRecord.name, dataDir }, notices);
+  problems.push(...combined.problems);
+  problems.push(...replaceGoSyncer(goSyncer.finding, values, { ...input, layers, notices }));
+  derive(values, wrong, { ...machine, node: nodeRecord.name, dataDir }, notices);
   problems.push(...combinationProblems(values));
   const driver = readDriverOptions(values);
   problems.push(...driver.problems);
@@ -149,6 +141,33 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   };
 }
 
+/** Returns the values of the highest layers. All are checked, even overridden ones. */
+function checkLayers(layers: readonly Layer[], input: ConfigInput) {
+  const notices: Message[] = [];
+  const problems: ConfigProblem[] = [];
+  const values = new Map<string, RawValue>();
+  const wrong = new Set<string>();
+  const variables = { HOME: input.machine.home, ...input.environment };
+  for (const layer of withoutOverrides(layers, notices)) {
+    for (const key of configKeys) {
+      const given = layer.values.get(key.path);
+      if (given === undefined) continue;
+      const raw = {
+        ...given,
+        value: valueOf(key, given, { variables, notices, sealing: input.sealing }),
+      };
+      const isClosed = holdsSecrets(key) && isSealed(raw.value);
+      const found = isClosed ? [] : checkValue(key.path, key.schema, raw, key.secret);
+      problems.push(...found);
+      if (found.length > 0) wrong.add(key.path);
+      values.set(key.path, raw);
+    }
+  }
+  for (const key of wrong) values.delete(key);
+  problems.push(...sealedProblems(values));
+  return { values, wrong, notices, problems };
+}
+
 /** Secrets that cannot be decrypted, unless a higher layer overrides them. */
 function sealedProblems(values: ReadonlyMap<string, RawValue>): readonly ConfigProblem[] {
   return configKeys.filter(holdsSecrets).flatMap((key): readonly ConfigProblem[] => {
@@ -165,12 +184,35 @@ export function isFileNamed({ flags, environment }: ConfigInput): boolean {
   return (flags.config ?? environment.SYNCER_CONFIG ?? '').trim() !== '';
 }
 
-/** Returns the given configuration file, or that of the data directory, if any. */
+/** Whether the file with our settings was given, so that it must exist. */
+export function areSettingsNamed(input: ConfigInput): boolean {
+  return isFileNamed(input) && goSyncerFileOf(input) === undefined;
+}
+
+/**
+ * Returns the file that changes are written to: the given one, or that of the data directory, if any. A file of the Go
+ * syncer is never written, so that of the data directory then overrides it.
+ */
 export function configFileOf(input: ConfigInput): string | undefined {
+  return areSettingsNamed(input) ? namedFileOf(input) : keptFileOf(input);
+}
+
+/** Returns the given configuration file, if any. */
+export function namedFileOf(input: ConfigInput): string | undefined {
+  if (!isFileNamed(input)) return undefined;
   const { flags, environment, machine } = input;
-  if (!isFileNamed(input)) return keptFileOf(input);
   const typed = flags.config ?? environment.SYNCER_CONFIG ?? '';
   return pathMeant(typed, { HOME: machine.home, ...environment });
+}
+
+function goSyncerFileOf(input: ConfigInput): GoSyncerFile | undefined {
+  const file = namedFileOf(input);
+  try {
+    return file === undefined ? undefined : readGoSyncerFile(input.readFile(file), file, input);
+  } catch {
+    // Reading it as ours reports the reason.
+    return undefined;
+  }
 }
 
 /** Returns a path without the quotes of an env file, and with `~` or a variable at its start replaced. */
@@ -185,7 +227,12 @@ export function pathMeant(typed: string, variables: ConfigInput['environment']):
 function keptFileOf(input: ConfigInput): string | undefined {
   const { keptSettings, ...machine } = input.machine;
   if (keptSettings === undefined) return undefined;
-  const { entries } = loadConfig({ ...input, machine });
+  // The search may read a large file, and has no effect on the data directory.
+  const goSyncer = machine.goSyncer && {
+    ...machine.goSyncer,
+    find: () => ({ kind: 'none' }) as const,
+  };
+  const { entries } = loadConfig({ ...input, machine: { ...machine, goSyncer } });
   const directory = entries.find(({ key }) => key === 'dataDir')?.value;
   return typeof directory === 'string' ? keptSettings(directory) : undefined;
 }
@@ -201,14 +248,14 @@ function isMissing(thrown: unknown): boolean {
   return errorCode(thrown) === 'ENOENT';
 }
 
-function readConfigFile(input: ConfigInput, file: string | undefined): Layer {
+function readConfigFile(input: ConfigInput, file: string | undefined, isNamed: boolean): Layer {
   if (file === undefined) return { values: new Map(), problems: [] };
   const named = input.flags.config === undefined ? 'SYNCER_CONFIG' : '--config';
-  const source = isFileNamed(input) ? named : '--data-dir';
+  const source = isNamed ? named : '--data-dir';
   try {
     return readYaml(input.readFile(file), file);
   } catch (thrown) {
-    if (!isFileNamed(input) && isMissing(thrown)) return { values: new Map(), problems: [] };
+    if (!isNamed && isMissing(thrown)) return { values: new Map(), problems: [] };
     if (thrown instanceof SyncerError) {
       const { code, parameters } = thrown;
       return { values: new Map(), problems: [{ code, parameters }] };
@@ -217,83 +264,6 @@ function readConfigFile(input: ConfigInput, file: string | undefined): Layer {
     const parameters = { file, reason, source };
     return { values: new Map(), problems: [{ code: 'config.file-unreadable', parameters }] };
   }
-}
-
-/** Returns the data directory, and the default name of the node. */
-function findNode(values: ReadonlyMap<string, RawValue>, machine: Machine): FoundNode {
-  const bind = parseHostPort(String(rawOf(values, 'gossip.bind'))) ?? { host: '', port: 0 };
-  const facts = { hostname: machine.hostname, machineId: machine.id ?? '', bind };
-  const [node, given] = [values.get('node'), values.get('dataDir')];
-  const isDefault = node === undefined && (given === undefined || given.source.kind === 'derived');
-  const renamed = isDefault ? machine.renamedNode?.(facts, registryOf(values)) : undefined;
-  const fresh = newNode(facts);
-  const fallback = path.join(machine.stateRoot, folderName((node?.value ?? fresh.name) as string));
-  const dataDir = (given?.value ?? renamed?.dataDir ?? fallback) as string;
-  if (dataDir === renamed?.dataDir) return renamed;
-  return { dataDir, record: machine.knownNode?.(dataDir, facts) ?? fresh };
-}
-
-function registryOf(values: ReadonlyMap<string, RawValue>): readonly string[] {
-  const addresses = rawOf(values, 'registry.addresses') as readonly string[];
-  return addresses.map((address) => address.replace(/\/+$/, ''));
-}
-
-/** Adds the defaults that depend on the machine or on other keys. */
-function derive(
-  values: Map<string, RawValue>,
-  wrong: ReadonlySet<string>,
-  machine: Machine & { readonly node: string; readonly dataDir: string },
-  notices: Message[],
-): void {
-  const put = (key: string, from: string, value: string): void => {
-    if (wrong.has(key) || values.has(key)) return;
-    const source: ValueSource = { kind: 'derived', from };
-    values.set(key, { value, source, sourceOf: () => source });
-  };
-  put('node', 'hostname, gossip.bind', machine.node);
-  put('dataDir', 'node', machine.dataDir);
-
-  if (values.has('clusterName') || wrong.has('clusterName')) return;
-  const addresses = registryOf(values);
-  const known = machine.knownName?.(String(rawOf(values, 'dataDir')));
-  if (known?.kind === 'named') {
-    put('clusterName', 'dataDir', known.name);
-    return;
-  }
-  if (known === undefined) {
-    const facts = { mode: String(rawOf(values, 'mode')), node: String(rawOf(values, 'node')) };
-    const name = siteName({ ...facts, hostname: machine.hostname, addresses });
-    put('clusterName', 'mode, node, registry.addresses', name);
-    return;
-  }
-  // Its copies at other sites carry this name.
-  const name = originalName(addresses);
-  put('clusterName', 'registry.addresses', name);
-  const loopback = addresses.find((address) => isLoopback(new URL(address).hostname));
-  if (loopback !== undefined) {
-    notices.push({
-      key: 'notices.config.loopback-name',
-      parameters: { address: loopback, name },
-    });
-  }
-}
-
-function noticeLoopback(values: ReadonlyMap<string, RawValue>, notices: Message[]): void {
-  for (const key of ['gossip.bind', 'rpc.bind']) {
-    const raw = values.get(key);
-    const place = parseHostPort(String(raw?.value));
-    if (raw === undefined || place === undefined || !isLoopback(place.host)) continue;
-    notices.push({
-      key: 'notices.config.loopback-bind',
-      parameters: { key, value: showValue(raw.value), source: sourceName(raw.source) },
-    });
-  }
-}
-
-/** The value in force, or the default. */
-function rawOf(values: ReadonlyMap<string, RawValue>, path: string): unknown {
-  const raw = values.get(path);
-  return raw === undefined ? configKeys.find((key) => key.path === path)?.defaultValue : raw.value;
 }
 
 function entryOf(key: ConfigKey, raw: RawValue | undefined, isSecret: boolean): ConfigEntry {

@@ -6,6 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { decodeText } from '../../proto/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
+import { goSyncerMachine } from './go-syncer/find.ts';
 import type { Machine } from './load.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
 import { knownName } from './site-name.ts';
@@ -22,7 +23,17 @@ export function thisMachine(environment: Readonly<Record<string, string | undefi
     knownName,
     home: os.homedir(),
     keptSettings: (dataDir) => path.join(dataDir, 'settings.yaml'),
+    goSyncer: goSyncerMachine(workingDirectory()),
   };
+}
+
+function workingDirectory(): string {
+  try {
+    return process.cwd();
+  } catch {
+    // It was deleted.
+    return path.sep;
+  }
 }
 
 /** Hashed, because machine-id(5) asks to keep it confidential. Empty on macOS, on Windows and in most containers. */

@@ -145,6 +145,7 @@ export const configSchema = z.strictObject({
     ca: filePath.exactOptional().register(keyFacts, { flag: 'tls-ca', argument: 'file' }),
     cert: filePath.exactOptional().register(keyFacts, { flag: 'tls-cert', argument: 'file' }),
     key: filePath.exactOptional().register(keyFacts, { flag: 'tls-key', argument: 'file' }),
+    verify: z.enum(['both', 'server', 'none']).prefault('both').register(keyFacts, {}),
   }),
   cluster: z.strictObject({
     port: port.prefault(30_192).register(keyFacts, { flag: 'cluster-port', argument: 'port' }),
@@ -166,13 +167,11 @@ export const configSchema = z.strictObject({
     }),
   }),
   goSyncer: z.strictObject({
-    dataDir: filePath
-      .exactOptional()
-      .register(keyFacts, {
-        flag: 'go-syncer-data',
-        argument: 'directory|none',
-        input: 'directory',
-      }),
+    dataDir: filePath.exactOptional().register(keyFacts, {
+      flag: 'go-syncer-data',
+      argument: 'directory|none',
+      input: 'directory',
+    }),
     version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, {}),
   }),
   rules: rulesSchema,

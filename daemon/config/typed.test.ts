@@ -325,10 +325,13 @@ describe('is refused by its cause', () => {
     ],
     [{ env: { SYNCER_JOIN: 'x' } }, 'Did you mean SYNCER_JOIN_ADDR?'],
     [{ env: { SYNCER_REGISTRY_TENANT: 'x' } }, 'Did you mean SYNCER_REGISTRY_TENANTS?'],
-    [{ flags: { join: 'x' } }, 'Did you mean --join-addr?'],
+    [{ flags: { 'gossip-join': 'x' } }, 'Did you mean --join-addr?'],
     [{ flags: { 'gossip-join': 'x' } }, 'Did you mean --join-addr?'],
     [{ yaml: 'registry: http://a:30100' }, 'Did you mean registry.addresses?'],
-    [{ yaml: 'registry: { address: x }' }, 'Use registry.addresses instead.'],
+    [
+      { yaml: 'registry: { address: x, kind: nacos }' },
+      'Use registry.addresses instead. “syncer config convert” converts an unchanged file of the Go syncer.',
+    ],
     [{ yaml: 'registry:\naddresses: x' }, 'Did you mean registry.addresses?'],
     [{ yaml: 'sc-addr: x' }, 'Did you mean registry.addresses?'],
   ])('%j hints at the right key', (typed: Typed, remedy) => {

@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { goSyncerDirectory } from '../config/go-syncer/record.ts';
 import type { ConfigEntry } from '../config/load.ts';
 import type { Config } from '../config/schema.ts';
 import { hasPool } from './trust/pool-file.ts';
@@ -25,7 +26,10 @@ const outwardKeys: readonly string[] = [
 ];
 
 /** `set` has the keys that somebody has set. */
-export function isLoopbackOnly({ dataDir, mode }: Config, set: readonly string[]): boolean {
+export function isLoopbackOnly(config: Config, set: readonly string[]): boolean {
+  const { dataDir, mode } = config;
+  // Other sites may have joined the Go syncer, which listened on all addresses.
+  if (goSyncerDirectory(config) !== undefined) return false;
   const wasInPool = hasPool(dataDir) || existsSync(join(dataDir, snapshotName));
   return mode === 'single' && !wasInPool && !set.some((key) => outwardKeys.includes(key));
 }

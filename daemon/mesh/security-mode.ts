@@ -85,7 +85,11 @@ export async function choosePoolSetup(
     config,
     set.map(({ key }) => key),
   );
-  const standing = isLocal ? 'local' : tls.ca === undefined ? 'open' : 'own';
+  const standing = isLocal
+    ? 'local'
+    : tls.ca === undefined || tls.verify !== 'both'
+      ? 'open'
+      : 'own';
   if (standing === 'open') {
     const text = 'the pool is open: whoever reaches its ports can read and offer instances';
     parts.logger.warn({}, `${text}; “syncer secure” closes it`);
@@ -174,11 +178,12 @@ function certificatesOf(
 }
 
 /** The files that the configuration names. */
-function tlsFiles({ ca, cert, key }: Config['tls']): TlsFiles | undefined {
+function tlsFiles({ ca, cert, key, verify }: Config['tls']): TlsFiles | undefined {
   if (ca === undefined && cert === undefined && key === undefined) return undefined;
   return {
     ...(ca === undefined ? {} : { caFile: ca }),
     ...(cert === undefined ? {} : { certFile: cert }),
     ...(key === undefined ? {} : { keyFile: key }),
+    ...(verify === 'both' ? {} : { verify }),
   };
 }

@@ -44,7 +44,7 @@ const layout = {
   },
   security: {
     admission: ['pool.closed'],
-    certificates: [...under('tls', 'ca', 'cert', 'key'), 'gossip.keys'],
+    certificates: [...under('tls', 'ca', 'cert', 'key', 'verify'), 'gossip.keys'],
   },
   people: {
     web: under('ui', 'bind', 'url'),

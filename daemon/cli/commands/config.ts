@@ -8,7 +8,8 @@ import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import { driverOptionsOf } from '../../api/control/config-view.ts';
 import { fieldOfKey } from '../../config/fields.ts';
-import { configFileOf, type LoadedConfig } from '../../config/load.ts';
+import { converted } from '../../config/go-syncer/convert.ts';
+import { configFileOf, namedFileOf, type LoadedConfig } from '../../config/load.ts';
 import {
   describeSource,
   showValue,
@@ -18,7 +19,7 @@ import {
 import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
-import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
+import { problemsJson, printNotices, printConfigProblems, refused } from '../problem-list.ts';
 import { runningConfig, runningValue, verdictOf, type RunningConfig } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
@@ -62,7 +63,8 @@ async function notesOf(session: Session, { daemon }: RunningConfig): Promise<rea
 
 /** Returns the file that was checked, if there is one. */
 function fileOf({ io, isElsewhere }: Session, { options, daemon }: RunningConfig): string {
-  const file = daemon?.state.file ?? configFileOf(configInput(options, io)) ?? '';
+  const input = configInput(options, io);
+  const file = daemon?.state.file ?? namedFileOf(input) ?? configFileOf(input) ?? '';
   return file !== '' && (isElsewhere || existsSync(file)) ? file : 'none';
 }
 
@@ -171,11 +173,38 @@ function sourceLabel(source: string, t: Translate): string {
   return source === 'default' ? t('config.source.default') : source;
 }
 
+/** Prints the flags and the file of a Go syncer as one file of ours. */
+const convertCommand: CommandSpec = {
+  name: 'convert',
+  about: 'cli.about.config-convert',
+  examples: ['syncer config convert --config conf/syncer.yaml --join 10.0.0.10:30190 > ours.yaml'],
+  options: configOptions,
+  ownDataDir: true,
+  exits: ['config'],
+  run(session, _args, options) {
+    const loaded = loadFrom(options, session.io);
+    if (loaded.config === undefined) throw refused(session, loaded.problems);
+    const { text, secrets } = converted(loaded.entries, process.cwd());
+    const notices: Message[] = [
+      ...loaded.notices.filter(({ key }) => key !== 'notices.go-syncer.file'),
+      ...secrets.map((key) => ({ key: 'notices.go-syncer.secret', parameters: { key } }) as const),
+    ];
+    if (session.json) {
+      const texts = notices.map(({ key, parameters }) => session.t(key, parameters));
+      session.printJson({ yaml: text, notices: texts });
+    } else {
+      printNotices(session, notices);
+      session.io.out(text);
+    }
+    return Promise.resolve();
+  },
+};
+
 export const configCommand: CommandSpec = {
   name: 'config',
   about: 'cli.about.config',
   examples: [],
-  subcommands: [checkCommand, showCommand, setCommand, backCommand, applyCommand],
+  subcommands: [checkCommand, showCommand, setCommand, backCommand, applyCommand, convertCommand],
 };
 
 /** Loads the file that the options mean. That of a daemon elsewhere is only known by its values. */

@@ -3,7 +3,7 @@
 // to it.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import { isFileNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
+import { areSettingsNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
 import { sourceName, type ConfigProblem } from '../problems.ts';
 import { redacted } from '../../../proto/redact.ts';
 import {
@@ -273,7 +273,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     async take() {
       const text = file.read();
       // A named file that is gone is an error, not an empty one.
-      const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
+      const after = file.load(text === '' && areSettingsNamed(input) ? undefined : text);
       if (after.config === undefined) {
         fileProblems = after.problems;
         return status();

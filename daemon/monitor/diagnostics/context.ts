@@ -49,7 +49,11 @@ export function checkContextOf(
     rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,
     guarded: {
       gossip: isClosed || config.gossip.keys.length > 0,
-      rpc: isClosed || (config.tls.cert !== undefined && config.tls.ca !== undefined),
+      rpc:
+        isClosed ||
+        (config.tls.cert !== undefined &&
+          config.tls.ca !== undefined &&
+          config.tls.verify === 'both'),
     },
     advertise: config.gossip.advertise,
     joinAddresses: config.gossip.join,

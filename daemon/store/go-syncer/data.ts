@@ -35,6 +35,8 @@ export interface GoSyncerData {
    * native instance since.
    */
   readonly writtenAtMs: number;
+  /** Counts the changes of its etcd. Of the Go syncers of one site, that with the highest has the newest mapping. */
+  readonly revision: number;
 }
 
 type Keys = Map<string, Buffer>;
@@ -46,15 +48,22 @@ type Keys = Map<string, Buffer>;
 export function readGoSyncerData(directory: string): GoSyncerData | undefined {
   if (!isEtcdDirectory(directory)) return undefined;
   if (isInUse(directory)) throw new SyncerError('go-syncer.running', { directory });
+  return readEtcdDirectory(directory);
+}
+
+/** Also reads beside a running Go syncer, whose writes may then look like damage. Throws `go-syncer.unreadable`. */
+export function readEtcdDirectory(directory: string): GoSyncerData {
   try {
     const { keys, applied } = readBoltFile(directory);
-    for (const request of requestsAfter(walFiles(directory), applied)) replay(request, keys);
+    const requests = requestsAfter(walFiles(directory), applied);
+    for (const request of requests) replay(request, keys);
     const mappings = [...below(keys, 'mappings')].map(([key, value]) => mappingOf(key, value));
     return {
       mappings,
       exported: { services: below(keys, 'services'), instances: below(keys, 'instances') },
       clusters: [...new Set(mappings.map(({ cluster }) => cluster))].sort(),
-      writtenAtMs: writtenAtMs(directory),
+      writtenAtMs: writtenAtMs(directory) ?? 0,
+      revision: Number(applied) + requests.length,
     };
   } catch (thrown) {
     // Windows refuses to read what is locked.

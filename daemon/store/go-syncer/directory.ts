@@ -2,6 +2,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { errorCode } from '../../../proto/error-message.ts';
 import { openSqlite, sqliteCode } from '../../support/sqlite.ts';
 import { BoltFile } from './bolt-file.ts';
 import { memberIdOf, walFiles } from './wal.ts';
@@ -10,14 +11,23 @@ export function boltFileOf(directory: string): string {
   return path.join(directory, 'member', 'snap', 'db');
 }
 
+/** etcd closes its directory to other users, so one that we may not enter counts, too. */
 export function isEtcdDirectory(directory: string): boolean {
-  return existsSync(path.join(directory, 'member'));
+  try {
+    return statSync(path.join(directory, 'member')).isDirectory();
+  } catch (thrown) {
+    return errorCode(thrown) === 'EACCES' && existsSync(directory);
+  }
 }
 
-/** Returns when etcd wrote last. Throws if the files cannot be read. */
-export function writtenAtMs(directory: string): number {
-  const files = [boltFileOf(directory), ...walFiles(directory).slice(-1)];
-  return Math.floor(Math.max(...files.map((file) => statSync(file).mtimeMs)));
+/** Returns when etcd wrote last, or `undefined` if its files are missing or of another user. */
+export function writtenAtMs(directory: string): number | undefined {
+  try {
+    const files = [boltFileOf(directory), ...walFiles(directory).slice(-1)];
+    return Math.floor(Math.max(...files.map((file) => statSync(file).mtimeMs)));
+  } catch {
+    return undefined;
+  }
 }
 
 /**

@@ -1,0 +1,89 @@
+// What our data directory remembers of the Go syncer that was replaced, so that later starts need neither its working
+// directory nor its data.
+
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import type { GoSyncerData } from '../../store/go-syncer/data.ts';
+import { fieldsOf } from '../../store/go-syncer/fields.ts';
+import { openGoSyncerData } from '../../store/go-syncer/saved-data.ts';
+import { writeJson } from '../../support/write-json.ts';
+import type { Config } from '../schema.ts';
+import type { ReplacedSyncer } from './types.ts';
+
+const fileName = 'go-syncer.json';
+
+const recordSchema = z.object({
+  directory: z.string().min(1),
+  version: z.enum(['1.3', '1.4']),
+  node: z.string().min(1),
+  tenants: z.array(z.string()),
+  eurekaSites: z.array(z.string()),
+  /** Of the data that `tenants` and `eurekaSites` come from. */
+  writtenAtMs: z.number(),
+});
+
+export type GoSyncerRecord = z.output<typeof recordSchema>;
+type Contents = Pick<ReplacedSyncer, 'tenants' | 'eurekaSites'>;
+
+export function readRecord(dataDir: string): GoSyncerRecord | undefined {
+  try {
+    return recordSchema.parse(JSON.parse(readFileSync(path.join(dataDir, fileName), 'utf8')));
+  } catch {
+    // The file is missing or unreadable.
+    return undefined;
+  }
+}
+
+/** Returns the directory of the Go syncer that this syncer replaces, if any. */
+export function goSyncerDirectory({ goSyncer }: Pick<Config, 'goSyncer'>): string | undefined {
+  return goSyncer.dataDir === 'none' ? undefined : goSyncer.dataDir;
+}
+
+/**
+ * Returns the data of the Go syncer that is being replaced, if any, and remembers that syncer. The caller holds the
+ * data directory. Throws `go-syncer.running`, `go-syncer.unreadable` or `data-dir.unusable`.
+ */
+export function takeOverGoSyncer(config: Config): GoSyncerData | undefined {
+  const { dataDir, node, goSyncer } = config;
+  const directory = goSyncerDirectory(config);
+  const data = directory === undefined ? undefined : openGoSyncerData(directory, dataDir);
+  if (data === undefined) return undefined;
+  const before = readRecord(dataDir);
+  const { writtenAtMs } = data;
+  if (
+    before?.writtenAtMs !== writtenAtMs ||
+    before.directory !== directory ||
+    before.node !== node
+  ) {
+    const contents = contentsOf(data, before);
+    const { version } = goSyncer;
+    writeJson(dataDir, fileName, { directory, version, node, ...contents, writtenAtMs });
+  }
+  return data;
+}
+
+/** Returns what the data says about the settings that the site needs, in addition to what was known `before`. */
+export function contentsOf({ mappings, exported }: GoSyncerData, before?: Contents): Contents {
+  const tenants = [
+    ...mappings.map(({ domainProject }) => domainProject),
+    ...[...exported.services.values()].map((service) => fieldsOf(Buffer.from(service)).text(6)),
+  ];
+  const eurekaSites = mappings
+    .filter(({ serviceId, originServiceId }) => serviceId === eurekaServiceId(originServiceId))
+    .map(({ cluster }) => cluster);
+  return {
+    tenants: sortedSet([...(before?.tenants ?? []), ...tenants.filter((one) => one.includes('/'))]),
+    eurekaSites: sortedSet([...(before?.eurekaSites ?? []), ...eurekaSites]),
+  };
+}
+
+/** ServiceCenter hashes the index key of a service. The Go syncer puts Eureka's services into the app `eureka`. */
+function eurekaServiceId(name: string): string {
+  return hash('sha1', `/cse-sr/ms/indexes/default/default//eureka/${name}/0.0.1`, 'hex');
+}
+
+function sortedSet(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort();
+}
