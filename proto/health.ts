@@ -35,6 +35,13 @@ export const healthTable = {
   'paused-there': 'info',
   'refused-there': 'warning',
   'peer-foreign-version': 'warning',
+  'go-syncer': 'info',
+  'go-near-limit': 'warning',
+  'go-too-large': 'error',
+  'go-ambiguous': 'error',
+  'go-not-pulling': 'warning',
+  'go-same-name': 'warning',
+  'go-similar-name': 'warning',
   'clock-skew': 'warning',
   'link-between': 'info',
 
@@ -103,6 +110,9 @@ export type HealthCode = keyof typeof healthTable;
 export function stopsWriting({ code }: { readonly code: string }): boolean {
   return ['no-leader', 'etcd-away', 'withdrawn'].includes(code) || code.startsWith('registry-');
 }
+
+/** The conditions under which a Go site receives nothing from here. */
+export const goCutOffCodes: readonly string[] = ['go-too-large', 'go-ambiguous', 'go-not-pulling'];
 
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =

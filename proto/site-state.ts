@@ -63,7 +63,7 @@ export interface SiteState {
   readonly text: Text;
   /** When the state began, if that is known. */
   readonly sinceMs: number | undefined;
-  /** `undefined` for a site of Go syncers, with which nothing is synchronised. */
+  /** `undefined` for Go syncers in a closed pool, with which nothing is synchronised. */
   readonly peer: Peer | undefined;
   /** Empty if the pool does not list them. */
   readonly syncers: readonly Syncer[];
@@ -220,6 +220,7 @@ interface Facts {
 function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
   const has = (code: string) => facts.conditions.find((one) => one.code === code);
   if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
+  if (has('peer-foreign-version') !== undefined) return { kind: 'foreign' };
   const absence = absenceOf(peer, has);
   if (absence !== undefined && tones[absence.kind] === 'silent') return absence;
   if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };

@@ -2,7 +2,7 @@
 // tray and the command line all show these words.
 
 import type { Condition, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
-import { textOf } from './health.ts';
+import { goCutOffCodes, textOf } from './health.ts';
 import {
   isInTrouble,
   siteStates,
@@ -186,6 +186,7 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   'registry-incomplete': ['peer-origin-unknown'],
   'registry-unknown': ['peer-origin-unknown'],
   'refused-there': ['refused-there'],
+  'one-way': goCutOffCodes,
   foreign: ['peer-foreign-version'],
   paused: ['peer-paused'],
   'paused-there': ['paused-there'],

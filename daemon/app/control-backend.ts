@@ -91,7 +91,7 @@ export function controlBackend(
     guide: parts.guide,
     logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),
-    poolView: () => membership.view,
+    poolView: () => ({ ...membership.view, goSites: parts.goSites.sites() }),
     troubles: () => membership.problems(),
     certificates: certificateValidities(config, clock),
 

@@ -8,6 +8,8 @@ import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
 import type { GuideParts } from '../ha/guide/parts.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
+import type { GoAdapter } from '../mesh/go-syncer/adapter.ts';
+import { servePull } from '../mesh/go-syncer/rpc.ts';
 import type { BlockingPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
 import { Links } from '../mesh/links/links.ts';
@@ -23,6 +25,7 @@ import { watchOtherSites } from '../monitor/diagnostics/other-sites.ts';
 import { hostPort } from '../support/address.ts';
 import { RelayedExports } from '../sync/export/relayed-exports.ts';
 import type { StartContext } from './start-context.ts';
+import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
 
 /** The `syncer.replication` version that we announce in the pool (mesh/membership/tags.ts). */
@@ -58,7 +61,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     return relayed?.keep(sink) ?? sink;
   };
   const gossipAddress = Promise.withResolvers<GossipAddress>();
-  const replication = createReplication({
+  const streams = createReplication({
     mayExport: () => claim.mayExport(),
     cluster,
     node,
@@ -70,6 +73,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     through: site.isRelay ? [] : config.peers.through,
     lookup: lookupSource(engine, cluster),
     gossipAddress: gossipAddress.promise,
+    extend: (server) => servePull(server, goSites.reply),
     listen: security.listen(config.rpc.bind),
     tls: security.tls,
     certificates: security.certificates,
@@ -77,6 +81,8 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     random,
     logger: loggerOf('replication'),
   });
+  const goSites: GoAdapter = createGoAdapter(context, parts, claim, streams);
+  const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
   let stopped: Promise<void> | undefined;
   /** Only the first call counts. */
@@ -87,6 +93,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     ...parts,
     claim,
     replication,
+    goSites,
     rpc,
     stopReplication,
     gossipListens: gossipAddress.resolve,
@@ -171,7 +178,9 @@ function startLinks(
 
 export function startMembership(context: StartContext, parts: WithGossip) {
   const { config, clock, random, loggerOf } = context;
-  const { site, engine, replication, pool, tags } = parts;
+  const { site, engine, replication, goSites, pool, tags } = parts;
+  goSites.start(pool);
+  context.onStop('Go sites', () => goSites.stop());
   const membership = createMembership({
     pool,
     own: tags,
@@ -179,9 +188,8 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     registrySample: () => engine.registrySample,
     joinAddresses: config.gossip.join,
     askGossipAddress: gossipAddressClient((host) => replication.credentials(host, tags.tls)),
-    source: engine.exportSource,
     connector: guardConnector(replication, site.security.pool),
-    isLeader: () => engine.status().role === 'leader',
+    followGoSites: (sites) => goSites.follow(sites),
     clock,
     random,
     logger: loggerOf('membership'),
@@ -206,6 +214,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     awayForMs = forMs;
     const tooShort = forMs !== undefined && isLast() ? await engine.extendLeases(forMs) : 0;
     membership.stop();
+    goSites.stop();
     await sayGoodbye();
     await pool.leave();
     context.requestExit('leave');

@@ -14,6 +14,7 @@ import { readRegistry } from '../support/checker/read-registry.ts';
 import { goesOn } from '../support/cluster-checks.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../support/daemon.ts';
 import { etcdPid } from '../support/etcd-process.ts';
+import { freePort } from '../support/free-port.ts';
 import { memberSettings } from '../support/member-settings.ts';
 import { poll } from '../support/poll.ts';
 import {
@@ -124,8 +125,9 @@ describe('a site of three', () => {
     },
   );
 
-  it('announces a change once', async () => {
-    const listener = createInProcessPool(memberSettings('listener', { profile: 'local' }), {
+  it('announces a change to a Go syncer once', async () => {
+    const tags = { 'syncer-cluster-name': 'go', 'syncer-rpc-port': String(await freePort()) };
+    const listener = createInProcessPool(memberSettings('listener', { profile: 'local', tags }), {
       clock: systemClock,
       random: systemRandom,
       logger: silentLogger,
@@ -143,12 +145,12 @@ describe('a site of three', () => {
         if (Buffer.from(event.event.payload).toString() === site.cluster) heard += 1;
       });
       await listener.join([far.gossip]);
-      await wait(2_000);
+      await poll(() => heard > 0 || undefined, 30_000);
       heard = 0;
       await applications.instance(service);
       await poll(() => heard > 0 || undefined, 30_000);
       await wait(2_000);
-      // The regular one of every 30 s may come in between, but never one from each replica.
+      // The regular one of every 25 s may come in between, but never one from each replica.
       expect(heard).toBeLessThan(3);
     } finally {
       await listener.leave();

@@ -17,6 +17,7 @@ const addressSchema = z.object({
   gossip: z.string().optional(),
   rpc: z.string(),
   tls: z.boolean(),
+  isGoSyncer: z.literal(true).optional(),
   /** Who dials out, if either does. Trying the addresses then says nothing about the site. */
   dialsOut: z.enum(['there', 'here']).optional(),
 });
@@ -45,18 +46,23 @@ export function sitesInPool(members: readonly PoolMember[], ownNode?: string): K
   const isOwnEdge = members.some((one) => one.name === ownNode && readTags(one)?.dialsOut === true);
   const syncers = members.flatMap((member) => {
     const tags = readTags(member);
-    return tags === undefined || tags.api === 0 || tags.claim === 'duplicate'
-      ? []
-      : [{ member, tags }];
+    return tags === undefined || tags.claim === 'duplicate' ? [] : [{ member, tags }];
   });
   return new Map(
     [...Map.groupBy(syncers, ({ tags }) => tags.cluster)].map(([cluster, all]) => {
       const present = all.filter(({ member }) => member.status !== 'left');
-      const places = (present.length > 0 ? present : all).map(({ member, tags }) => ({
+      const listed = present.length > 0 ? present : all;
+      // A Go syncer that was replaced stays in the list as a failed member.
+      const isRunning = listed.some(({ member }) => member.status === 'alive');
+      const current = listed.filter(
+        ({ member, tags }) => tags.api > 0 || member.status === 'alive' || !isRunning,
+      );
+      const places = current.map(({ member, tags }) => ({
         node: member.name,
         gossip: hostPort(member.address, member.port),
         rpc: rpcAddressOf(member, tags),
         tls: tags.tls,
+        ...(tags.api === 0 && { isGoSyncer: true as const }),
         ...(isOwnEdge && { dialsOut: 'here' as const }),
         ...(tags.dialsOut === true && { dialsOut: 'there' as const }),
       }));

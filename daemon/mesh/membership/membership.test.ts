@@ -34,7 +34,6 @@ it('publishes no sample of a registry that does not answer: its replicas would s
     node: 'a',
     members: () => [],
     onEvent: () => () => undefined,
-    sendEvent: () => Promise.resolve(),
     setTags: (tags: Readonly<Record<string, string>>) => {
       samples.push(tags['syncer-holds']);
       return Promise.resolve();
@@ -48,9 +47,8 @@ it('publishes no sample of a registry that does not answer: its replicas would s
     own: tagsOf('a'),
     registrySample: () => sample,
     joinAddresses: [],
-    source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: { connect: () => undefined, disconnect: () => undefined },
-    isLeader: () => true,
+    followGoSites: () => undefined,
     claim,
     clock,
     random: seededRandom(1),
@@ -75,7 +73,6 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
       tell = listener;
       return () => undefined;
     },
-    sendEvent: () => Promise.resolve(),
   } as Partial<GossipPool> as GossipPool;
   const ended: string[] = [];
   const membership = createMembership({
@@ -84,12 +81,11 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     own: tagsOf('a'),
     registrySample: () => '',
     joinAddresses: [],
-    source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: {
       connect: () => undefined,
       disconnect: (cluster) => ended.push(cluster),
     },
-    isLeader: () => true,
+    followGoSites: () => undefined,
     claim,
     clock: new VirtualClock(),
     random: seededRandom(1),

@@ -1,18 +1,16 @@
-// Turns the members of the pool into the clusters to replicate with: joins, announces, and tells replication where to
-// connect.
+// Turns the members of the pool into the clusters to replicate with: joins, and tells replication where to connect.
 
 import { Emitter } from '../../../proto/emitter.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
-import type { ExportSource } from '../../model/records.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 import type { Random } from '../../support/random.ts';
-import { createAnnouncer } from './announcer.ts';
 import type { Claim } from './claim.ts';
 import { createJoinLoop, type JoinState } from './join-loop.ts';
-import { viewPool, type SharedRegistry, type IdentityConflict, type PoolView } from './peers.ts';
+import { viewPool } from './peers.ts';
+import type { IdentityConflict, PeerCluster, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
 import { readTags, writeTags, type SyncerTags } from './tags.ts';
@@ -38,9 +36,9 @@ export interface MembershipOptions {
   readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
   readonly joinAddresses: readonly string[];
   readonly askGossipAddress: AskGossipAddress;
-  readonly source: ExportSource;
   readonly connector: PeerConnector;
-  readonly isLeader: () => boolean;
+  /** Gets all sites of Go syncers after every change. */
+  readonly followGoSites: (sites: readonly PeerCluster[]) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -90,7 +88,6 @@ export function createMembership(options: MembershipOptions): Membership {
 
   const changed = changes.emit;
   const joinLoop = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
-  const announcer = createAnnouncer(pool, options.source, options);
 
   const refresh = (): void => {
     const members = pool.members();
@@ -120,6 +117,7 @@ export function createMembership(options: MembershipOptions): Membership {
       const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
       connector.disconnect(cluster, left || isRenamed);
     }
+    options.followGoSites(view.peers.filter(({ replicates }) => !replicates));
     for (const conflict of view.conflicts) nameConflict(conflict);
     for (const double of view.doubles ?? []) nameDouble(double);
     changed();
@@ -224,7 +222,6 @@ export function createMembership(options: MembershipOptions): Membership {
       stopListening = pool.onEvent(take);
       refresh();
       joinLoop.start();
-      announcer.start();
       sampleTimer = every(clock, sampleIntervalMs, sample);
       sample();
       claim.start(pool, publish);
@@ -232,7 +229,6 @@ export function createMembership(options: MembershipOptions): Membership {
     stop() {
       stopListening?.();
       joinLoop.stop();
-      announcer.stop();
       claim.stop();
       sampleTimer?.cancel();
     },

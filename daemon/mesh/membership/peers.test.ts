@@ -56,6 +56,17 @@ describe('viewPool', () => {
     expect(view.conflicts).toEqual([]);
   });
 
+  it.each([
+    ['alive', 'alive', true],
+    ['failed', 'alive', true],
+    ['alive', 'left', false],
+  ] as const)('dials one kind of a site: Go %s, ours %s', (goStatus, status, replicates) => {
+    const go = member('a', 'x', { api: 0, registry: '', status: goStatus });
+    const { peers, conflicts } = viewPool([go, member('b', 'x', { status })], own, new Map());
+    expect(peers).toMatchObject([{ replicates, presence: 'live', addresses: { length: 1 } }]);
+    expect(conflicts).toEqual([]);
+  });
+
   it('distinguishes failed from left, and Go syncers from ours', () => {
     const view = viewPool(
       [

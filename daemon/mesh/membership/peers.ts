@@ -1,5 +1,6 @@
 // Groups the members of the pool into clusters to replicate with: a pure function, run again on every change.
 
+import type { GoSite } from '../../model/go-site.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { describeMember } from './claim.ts';
 import type { RegistryComparer } from './registry-comparer.ts';
@@ -15,7 +16,7 @@ export interface PeerCluster {
   readonly tls: boolean;
   /** `live`: a member is alive; `silent`: all have failed; `left`: all have announced leaving. */
   readonly presence: 'live' | 'silent' | 'left';
-  /** False for Go syncers, which are shown but not replicated with. */
+  /** False for a site of Go syncers, which mesh/go-syncer exchanges instances with. */
   readonly replicates: boolean;
 }
 
@@ -46,6 +47,8 @@ export interface PoolView {
   readonly doubles?: readonly SharedRegistry[];
   /** Replicas of our own cluster, including this one. */
   readonly replicas: readonly PoolMember[];
+  /** Added for the status: what mesh/go-syncer knows of the Go sites that it exchanges instances with. */
+  readonly goSites?: readonly GoSite[];
 }
 
 interface Candidate {
@@ -113,8 +116,9 @@ export function viewPool(
         own: cluster === own.cluster,
       });
     }
-    if (cluster === own.cluster) replicas = isDuplicate ? [] : accepted.map(({ member }) => member);
-    else if (accepted.length > 0) peers.push(peerOf(cluster, kept, accepted));
+    if (cluster !== own.cluster) {
+      if (accepted.length > 0) peers.push(peerOf(cluster, kept, inCharge(accepted)));
+    } else if (!isDuplicate) replicas = accepted.filter(isOurs).map(({ member }) => member);
     const { node } = own;
     const beside = accepted.filter(({ member, tags }) => {
       if (node === undefined || member.name === node || !isLive(member)) return false;
@@ -168,6 +172,21 @@ function ownerOf(
   const owner = before ?? present.find(({ member }) => isLive(member)) ?? present[0];
   if (owner !== undefined) pins.set(key, owner.member.name);
   return owner?.member.name;
+}
+
+/**
+ * Returns the members that speak for a site while its Go syncers are replaced, or come back: ours if one is live,
+ * otherwise the kind that is live, or was so last.
+ */
+function inCharge(candidates: readonly Candidate[]): readonly Candidate[] {
+  const live = candidates.filter(({ member }) => isLive(member));
+  const last = candidates.toSorted((a, b) => b.member.sinceMs - a.member.sinceMs).slice(0, 1);
+  const areOurs = (live.length > 0 ? live : last).some(isOurs);
+  return candidates.filter((candidate) => isOurs(candidate) === areOurs);
+}
+
+function isOurs({ tags }: Candidate): boolean {
+  return tags.api > 0;
 }
 
 function peerOf(cluster: string, registry: string, candidates: readonly Candidate[]): PeerCluster {

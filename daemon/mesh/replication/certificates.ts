@@ -24,6 +24,8 @@ export interface TlsFiles {
   readonly certFile?: string;
   /** `--tls-key`: PEM of the certificate's private key. */
   readonly keyFile?: string;
+  /** Whose certificate is checked. Default: both. */
+  readonly verify?: 'both' | 'server' | 'none';
 }
 
 /** The files are unusable. The message names the flag, the file and the remedy. */
@@ -96,13 +98,14 @@ export function watchCertificates(
   logger: Logger,
   intervalMs = reloadIntervalMs,
 ): Certificates {
+  const { verify = 'both' } = files;
   let material = load(files);
   let loadedAtMs = clock.nowMs();
   let loadError = '';
   const server =
     material.cert === undefined
       ? undefined
-      : new ReloadingCredentials(material, files.caFile !== undefined);
+      : new ReloadingCredentials(material, files.caFile !== undefined && verify === 'both');
   const reload = (): void => {
     try {
       const next = load(files);
@@ -121,7 +124,10 @@ export function watchCertificates(
   const timer = every(clock, intervalMs, reload);
   return {
     server: server ?? ServerCredentials.createInsecure(),
-    client: (tls, host, cluster) => (tls ? dial(material, host, cluster) : insecure()),
+    client(tls, host, cluster) {
+      if (!tls) return insecure();
+      return verify === 'none' ? dialUnchecked(material) : dial(material, host, cluster);
+    },
     get facts() {
       const { subject, validTo } = material;
       const validUntilMs = validTo === undefined ? undefined : Date.parse(validTo);
@@ -185,6 +191,13 @@ function dial(material: Material, host: string, cluster: string | undefined): Ch
           `(it names: ${certificate.subjectaltname ?? 'nothing'})`,
       );
     },
+  });
+}
+
+function dialUnchecked(material: Material): ChannelCredentials {
+  return ChannelCredentials.createFromSecureContext(createSecureContext(contextOf(material)), {
+    rejectUnauthorized: false,
+    checkServerIdentity: () => undefined,
   });
 }
 

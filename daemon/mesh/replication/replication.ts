@@ -47,6 +47,8 @@ export interface ReplicationOptions {
   readonly lookup: LookupSource;
   /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
+  /** Adds further services to our port. */
+  readonly extend?: (server: Server) => void;
   readonly listen: { readonly host: string; readonly port: number };
   /**
    * The files for TLS. Without them, nothing is encrypted. They are watched, and may be replaced.
@@ -227,6 +229,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         lookup: options.lookup,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
+        extend: options.extend,
         onSubscribe: (address, port) =>
           exports.openStreams < openStreams
             ? exports.open('pull', address, port, paths.tunnelOf(address))

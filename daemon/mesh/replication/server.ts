@@ -42,6 +42,8 @@ export interface ReplicationServerOptions {
   readonly lookupHeaders?: () => Metadata;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;
+  /** Adds further services to the port. */
+  readonly extend?: ((server: Server) => void) | undefined;
   /** Called when a peer requests our export. */
   onSubscribe(address: string, port: ExporterPort): OpenedSession<ImporterFrame> | StreamEnd;
   /** Called when a peer pushes its export. It has not announced itself yet. */
@@ -101,6 +103,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     return made;
   };
   const server = serverWith(pingOptions);
+  options.extend?.(server);
   if (options.gate !== undefined) {
     const tunnelled = serverWith({});
     const taken = await options.gate.listen({ direct: server, tunnelled }, { host, port });

@@ -1,11 +1,11 @@
 // The other sites that the self-checks try, with and without a running daemon.
 
-import { errorMessage } from '../../../proto/error-message.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../../config/schema.ts';
 import { splitAddress } from '../../config/addresses.ts';
 import type { OtherSites } from './check.ts';
 import { probeTimeoutMs, type OtherSite, type SiteProbes } from './site-probe.ts';
+import { goClient } from '../../mesh/go-syncer/rpc.ts';
 import type { GossipPool } from '../../mesh/gossip/pool.ts';
 import { hasLeft } from '../health/peer-conditions.ts';
 import {
@@ -23,6 +23,7 @@ import { probeRpc } from '../../mesh/replication/probe.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
 import { silentLogger, type Logger } from '../../support/logger.ts';
 import type { PeerStatus, SyncEngine } from '../../sync/types.ts';
 
@@ -139,17 +140,18 @@ export function rememberedSites(config: Config, clock: Clock): OtherSites {
 }
 
 function rpcProbe(credentials: Credentials, clock: Clock): SiteProbes['rpc'] {
-  return async (cluster, { rpc, tls }) => {
+  return async (cluster, { rpc, tls, isGoSyncer }) => {
     try {
-      return await probeRpc(
-        rpc,
-        credentials(splitAddress(rpc).host, tls, cluster),
-        clock,
-        probeTimeoutMs,
-      );
+      const given = credentials(splitAddress(rpc).host, tls, cluster);
+      if (isGoSyncer !== true) return await probeRpc(rpc, given, clock, probeTimeoutMs);
+      await goClient(rpc, given, probeTimeoutMs).isVersion2();
+      return { kind: 'answered' };
     } catch (error) {
-      // Our own certificate is unusable.
-      return { kind: 'refused', detail: errorMessage(error) };
+      // Our own certificate is unusable, or a Go syncer has not answered.
+      const reason = grpcReason(error);
+      return reason === 'Deadline exceeded'
+        ? { kind: 'silent' }
+        : { kind: 'refused', detail: reason };
     }
   };
 }

@@ -1,6 +1,7 @@
 // Problems between us and one peer.
 
 import type { TextValue } from '../../../proto/health.ts';
+import { unsupportedReason } from '../../model/go-site.ts';
 import { causeOf } from '../../model/reason.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition, type ConditionFacts } from './condition.ts';
@@ -110,6 +111,8 @@ function linkConditions(
   expelled: readonly string[],
 ): readonly Condition[] {
   const subject = peer.cluster;
+  // That has a condition of its own. Earlier copies still need their countdown.
+  if (peer.linkReason === unsupportedReason && peer.copies === 0) return [];
   const detail = peer.linkReason === '' ? 'none' : peer.linkReason;
   if (peer.link !== 'connected' && peer.awayUntilMs !== undefined) {
     const { awayUntilMs } = peer;

@@ -4,6 +4,7 @@ import type { JoinFailure } from '../../mesh/gossip/pool.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import { goConditions } from './go-conditions.ts';
 import { isLinked } from './routes.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 
@@ -24,7 +25,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
     ...(input.view?.conflicts ?? []).map(nameConflict),
     ...(input.view?.doubles ?? []).map((doubles) => sameRegistry(doubles, input.sync.cluster)),
     ...replicaConditions(input),
-    ...versionConditions(input),
+    ...goConditions(input),
     ...expulsion(input),
     ...input.troubles
       // A closed pool is supposed to keep out members without its key.
@@ -88,11 +89,4 @@ function replicaConditions({ view, node }: HealthInput): readonly Condition[] {
     .map((member) =>
       condition('replica-failed', { subject: member.name, sinceMs: member.sinceMs }),
     );
-}
-
-/** Syncers that we cannot replicate with: other protocol versions, and the original Go syncer. */
-function versionConditions({ view }: HealthInput): readonly Condition[] {
-  return (view?.peers ?? [])
-    .filter((peer) => !peer.replicates && peer.presence === 'live')
-    .map((peer) => condition('peer-foreign-version', { subject: peer.cluster }));
 }

@@ -4,7 +4,7 @@
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
+import { goCutOffCodes, stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, staleAfterMs } from './peer-conditions.ts';
 
@@ -105,7 +105,7 @@ function main(
   const lacksOurs = ({ cluster }: PeerStatus): boolean =>
     conditions.some(
       ({ code, subject }) =>
-        (code === 'refused-there' || code === 'backlog-there') && subject === cluster,
+        ['refused-there', 'backlog-there', ...goCutOffCodes].includes(code) && subject === cluster,
     );
   const good = conditions.some(stopsWriting)
     ? 0

@@ -1,0 +1,180 @@
+// The exchange with Go syncers. Connects the importers, the responder and the announcer.
+
+import { status } from '@grpc/grpc-js';
+import { Emitter } from '../../../proto/emitter.ts';
+import type { GoSite } from '../../model/go-site.ts';
+import type { ImportSink } from '../../model/records.ts';
+import { every, type Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { GossipPool } from '../gossip/pool.ts';
+import type { PeerCluster } from '../membership/peers.ts';
+import { readTags } from '../membership/tags.ts';
+import type { LinkStatus } from '../replication/link-status.ts';
+import { Announcer } from './announcer.ts';
+import { GoImporter } from './importer.ts';
+import { inheritedIds, type InheritedIds, type StoredExport } from './inherited.ts';
+import { Responder, type ResponderOptions } from './responder.ts';
+import type { Caller, GoClient, Reply } from './rpc.ts';
+import { exportLinkOf, goSiteOf, pullExpectedMs } from './site-status.ts';
+
+const discoveredEvent = 'discovered';
+/** How often importers confirm to the engine that gossip hears their site. */
+const tickMs = 1_000;
+
+type Pool = Pick<GossipPool, 'members' | 'onEvent' | 'sendEvent'>;
+
+export interface GoAdapterOptions extends Omit<ResponderOptions, 'sites' | 'inherited'> {
+  /** Of the Go syncer that this syncer has replaced. */
+  readonly storedExport: StoredExport | undefined;
+  sinkFor(cluster: string): ImportSink;
+  connect(cluster: string, address: string, tls: boolean): GoClient;
+  /** False in a closed pool. */
+  isOffered(): boolean;
+  isLeader(): boolean;
+  readonly logger: Logger;
+}
+
+export class GoAdapter {
+  readonly #options: GoAdapterOptions;
+  readonly #importers = new Map<string, GoImporter>();
+  readonly #responder: Responder;
+  readonly #changes = new Emitter();
+  readonly onChange = this.#changes.on;
+  #pool: Pool | undefined;
+  #stopListening: (() => void) | undefined;
+  /** Only while gossip hears a Go syncer. */
+  #running: { readonly announcer: Announcer; readonly timer: Timer } | undefined;
+  #inherited: InheritedIds | undefined;
+
+  constructor(options: GoAdapterOptions) {
+    this.#options = options;
+    this.#responder = new Responder({
+      ...options,
+      sites: () => [...this.#importers.values()],
+      inherited: (record, service) => (this.#inherited ??= this.#readInherited())(record, service),
+    });
+  }
+
+  start(pool: Pool): void {
+    this.#pool = pool;
+    this.#stopListening = pool.onEvent((event) => {
+      if (event.type !== 'user-event' || event.event.name !== discoveredEvent) return;
+      this.#importers.get(Buffer.from(event.event.payload).toString())?.announced();
+    });
+  }
+
+  /** Takes all sites of Go syncers. A site that is no longer among them has a syncer of ours now. */
+  follow(sites: readonly PeerCluster[]): void {
+    const offered = this.#options.isOffered() ? sites : [];
+    for (const [cluster, importer] of this.#importers) {
+      if (offered.some((site) => site.cluster === cluster)) continue;
+      if (!this.#options.isOffered()) importer.update({ ...importer.site, presence: 'left' });
+      this.#remove(cluster);
+    }
+    let hasNewcomer = false;
+    for (const site of offered) {
+      const known = this.#importers.get(site.cluster);
+      hasNewcomer ||= site.presence === 'live' && known?.site.presence !== 'live';
+      if (known !== undefined) known.update(site);
+      else if (site.presence !== 'left') this.#add(site);
+    }
+    if (this.#live.length === 0) this.#rest();
+    else if (hasNewcomer) (this.#running ??= this.#run()).announcer.soon();
+  }
+
+  readonly reply = async (caller: Caller): Promise<Reply> => {
+    if (!this.#options.isOffered()) {
+      return { code: status.UNIMPLEMENTED, details: 'this pool is closed' };
+    }
+    const before = JSON.stringify(this.sites());
+    const reply = await this.#responder.reply(caller);
+    if (!Buffer.isBuffer(reply)) {
+      this.#options.logger.debug({ ...caller }, `no answer for a Go syncer: ${reply.details}`);
+    }
+    if (JSON.stringify(this.sites()) !== before) this.#changes.emit();
+    return reply;
+  };
+
+  /** The Go sites that gossip hears. */
+  sites(): readonly GoSite[] {
+    return this.#live.map((importer) => this.#siteOf(importer));
+  }
+
+  links(): readonly LinkStatus[] {
+    return [...this.#importers.values()].flatMap((importer) => [
+      importer.link,
+      exportLinkOf(importer, this.#siteOf(importer)),
+    ]);
+  }
+
+  stop(): void {
+    this.#stopListening?.();
+    for (const cluster of this.#importers.keys()) this.#remove(cluster);
+    this.#rest();
+  }
+
+  get #live(): readonly GoImporter[] {
+    return [...this.#importers.values()].filter(({ site }) => site.presence === 'live');
+  }
+
+  #siteOf(importer: GoImporter): GoSite {
+    const { cluster, clock } = this.#options;
+    const ours = this.#pool?.members().filter((member) => readTags(member)?.cluster === cluster);
+    const pull = this.#responder.lastPull(importer.site.cluster);
+    return goSiteOf(importer, pull, pullExpectedMs(ours?.length ?? 1), clock);
+  }
+
+  #add(site: PeerCluster): void {
+    const options = this.#options;
+    const { cluster } = site;
+    const importer = new GoImporter(site, {
+      sink: options.sinkFor(cluster),
+      connect: (address, tls) => options.connect(cluster, address, tls),
+      onChange: this.#changes.emit,
+      clock: options.clock,
+      logger: options.logger,
+    });
+    this.#importers.set(cluster, importer);
+  }
+
+  #remove(cluster: string): void {
+    this.#importers.get(cluster)?.stop();
+    this.#importers.delete(cluster);
+    this.#responder.forget(cluster);
+  }
+
+  #run(): { readonly announcer: Announcer; readonly timer: Timer } {
+    const { cluster, source, clock, logger } = this.#options;
+    const send = (): void => {
+      if (!this.#options.isLeader()) return;
+      this.#pool?.sendEvent(discoveredEvent, Buffer.from(cluster), true).catch((error: unknown) => {
+        logger.debug({ error: String(error) }, 'the discovered event could not be sent');
+      });
+    };
+    return {
+      announcer: new Announcer({ source, clock, send, listeners: () => this.#live }),
+      timer: every(clock, tickMs, () => {
+        if (!this.#options.isOffered()) this.follow([]);
+        for (const importer of this.#importers.values()) importer.tick();
+      }),
+    };
+  }
+
+  #rest(): void {
+    this.#running?.announcer.stop();
+    this.#running?.timer.cancel();
+    this.#running = undefined;
+  }
+
+  #readInherited(): InheritedIds {
+    const { storedExport, logger } = this.#options;
+    try {
+      if (storedExport !== undefined) return inheritedIds(storedExport);
+    } catch (error) {
+      const text =
+        'the last export of the Go syncer is unreadable, so its peers replace their copies';
+      logger.warn({ error: String(error) }, text);
+    }
+    return () => undefined;
+  }
+}

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { poolMember } from '../../api/control/samples.fixture.ts';
+import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
+import { goSite } from '../../mesh/go-syncer/exchange.fixture.ts';
+import { assess, type HealthInput } from './assess.ts';
+import { input, nowMs } from './input.fixture.ts';
+import { overallOf } from './summary.ts';
+
+const fine: GoSite = {
+  cluster: 'shanghai',
+  version: '1.4',
+  trouble: undefined,
+  callerHost: '192.0.2.1',
+  answerBytes: 1_000,
+};
+
+function found(goSites: readonly GoSite[], others: string[] = [], more: Partial<HealthInput> = {}) {
+  const ours = others.map((name) => goSite(name, '192.0.2.2', { replicates: true }));
+  const peers = [goSite('shanghai', '192.0.2.1'), ...ours];
+  const given = input({}, { view: { peers, conflicts: [], replicas: [], goSites }, ...more });
+  const conditions = assess(given);
+  return [overallOf(given.sync, conditions, nowMs), ...conditions.map(({ code }) => code)];
+}
+
+it.each<[Partial<GoSite>, string[]]>([
+  [{}, ['in-sync', 'go-syncer']],
+  [{ answerBytes: 0.8 * maxAnswerBytes }, ['degraded', 'go-near-limit', 'go-syncer']],
+  [{ answerBytes: 5e6, trouble: 'too-large' }, ['degraded', 'go-too-large', 'go-syncer']],
+  [{ trouble: 'ambiguous' }, ['degraded', 'go-ambiguous', 'go-syncer']],
+  [{ trouble: 'not-pulling' }, ['degraded', 'go-not-pulling', 'go-syncer']],
+  [{ version: '2.0' }, ['degraded', 'peer-foreign-version']],
+])('a Go site with %j gives %j', (more, expected) => {
+  expect(found([{ ...fine, ...more }])).toEqual(expected);
+});
+
+it('names a Go syncer that a closed pool exchanges nothing with', () => {
+  expect(found([])).toEqual(['degraded', 'peer-foreign-version']);
+});
+
+it('warns of names that a Go syncer confuses', () => {
+  expect(found([fine], ['beijing-2'])).toContain('go-similar-name');
+  const tags = { 'syncer-cluster-name': 'beijing', 'syncer-rpc-port': '1' };
+  const members = [{ ...poolMember('old', 'beijing'), tags }];
+  expect(found([fine], [], { members })).toContain('go-same-name');
+});
