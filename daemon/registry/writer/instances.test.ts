@@ -129,3 +129,26 @@ it('converts the error of a request to a failure that names the write', async ()
     failure: { code: 'rights', retry: true, detail: 'register i: HTTP 403  denied' },
   });
 });
+
+it('does not remove a copy that has moved to another service with its id', async () => {
+  const { remove, instances, requests } = setUp();
+  instances.set('i', { ...copyOf(), serviceId: 'renamed' });
+  expect(await remove()).toEqual(done);
+  expect(requests).toEqual([]);
+});
+
+it('adopts an instance once, with its content, and never registers one that is gone', async () => {
+  const { calls, instances, requests } = setUp({ peek: () => [native] });
+  const origin = { originCluster: 'south', originService: 's', originInstance: 'o', epoch: 0 };
+  const adopt = () => calls.adoptInstance!(key, refOf(), origin, signal);
+  expect(await adopt()).toEqual(done);
+  expect(requests).toEqual([]);
+  instances.set('i', native);
+  await adopt();
+  await adopt();
+  expect(requests).toEqual(['put i']);
+  expect(instances.get('i')).toEqual({
+    ...native,
+    properties: expect.objectContaining({ 'syncer-adopted': 'i', 'syncer-origin-instance': 'o' }),
+  });
+});

@@ -1,0 +1,64 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { readInstanceStamp } from '../model/stamp.ts';
+import { scriptedDriver } from '../registry/adoption.fixture.ts';
+import { native } from '../registry/writer/writer.fixture.ts';
+import { silentLogger } from '../support/logger.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+import { adoptGoSyncerCopies } from './go-syncer-copies.ts';
+
+const mapping = {
+  cluster: 'south',
+  domainProject: 'default/default',
+  originServiceId: 'orders',
+  originInstanceId: 'o',
+  serviceId: 'orders',
+  instanceId: 'i',
+};
+
+function setUp() {
+  const dataDir = mkdtempSync(path.join(tmpdir(), 'adoption-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const clock = new VirtualClock();
+  /** Runs a syncer for two minutes; returns the stamp with which it has reported the instance. */
+  const run = async (kind: string, serviceId: string, writtenAtMs: number) => {
+    const { driver: inner, report } = scriptedDriver(kind, serviceId);
+    const parts = { dataDir, clock, logger: silentLogger };
+    const driver = adoptGoSyncerCopies(inner, { mappings: [mapping], writtenAtMs }, parts);
+    let stamp;
+    driver.start({
+      changed: ({ instances }) => (stamp = readInstanceStamp(instances[0]!.properties)),
+      condition: () => undefined,
+    });
+    report({ instances: [{ ...native, serviceId }] });
+    await clock.advanceAsync(120_000);
+    await driver.stop();
+    return stamp;
+  };
+  return { clock, run };
+}
+
+it('believes a mapping once, and again after the Go syncer has run again', async () => {
+  const { run } = setUp();
+  expect(await run('servicecenter', 'orders', 1)).toMatchObject({ originCluster: 'south' });
+  expect(await run('servicecenter', 'orders', 1)).toBeUndefined();
+  expect(await run('servicecenter', 'orders', 2)).toMatchObject({ originInstance: 'o' });
+});
+
+it.each([
+  ['servicecenter', 'stock'],
+  ['eureka', 'STOCK'],
+  ['nacos', 'orders'],
+])('takes the same id for a native at %s in %s', async (kind, serviceId) => {
+  const { clock, run } = setUp();
+  expect(await run(kind, serviceId, clock.nowMs())).toBeUndefined();
+});
+
+it('believes the mapping at a Eureka only while its copies can be alive', async () => {
+  const { clock, run } = setUp();
+  expect(await run('eureka', 'ORDERS', clock.nowMs() - 360_000)).toBeUndefined();
+  const stamp = await run('eureka', 'ORDERS', clock.nowMs() - 60_000);
+  expect(stamp).toMatchObject({ originService: 'ORDERS' });
+});

@@ -1,0 +1,59 @@
+// A copy that the Go syncer had registered keeps its id and its lease, so consumers never get it twice.
+
+import { expect, it } from 'vitest';
+import { decodeInstance } from '../../daemon/model/record-codec.ts';
+import { stampAdopted } from '../../daemon/model/stamp.ts';
+import { instanceRecord, service, setUp } from './one-engine.ts';
+
+const healthCheck = { mode: 'push', port: 0, interval: 30, times: 3, url: '' } as const;
+
+async function withAdoptedCopy(originService: string) {
+  const site = setUp();
+  const serviceId = site.registry.putService(service);
+  const found = { ...decodeInstance(instanceRecord(0).payload), serviceId, healthCheck };
+  const origin = { originCluster: 'b', originService, originInstance: 'instance-0', epoch: 0 };
+  site.registry.register(serviceId, stampAdopted({ ...found, instanceId: 'random' }, origin));
+  const engine = await site.start();
+  const instances = () =>
+    [...site.registry.services.get(serviceId)!.instances.values()].map(({ instance }) => instance);
+  const pass = async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) {
+      site.beat(engine);
+      await site.clock.advanceAsync(1_000);
+    }
+  };
+  site.snapshot(engine, 1);
+  await pass(3);
+  return { ...site, engine, instances, pass };
+}
+
+it.each(['s', 'the id of the Go syncer'])(
+  'is renewed, updated and removed like any copy, if its stamp names the service "%s"',
+  async (originService) => {
+    const { clock, engine, instances, pass } = await withAdoptedCopy(originService);
+    await pass(300);
+    expect(instances()).toMatchObject([{ instanceId: 'random', healthCheck }]);
+
+    const changed = instanceRecord(0, { properties: { lane: 'blue' } });
+    engine.peer('b').upsert([{ ...changed, revision: 101 }], clock.nowMs());
+    await pass(3);
+    expect(instances()).toMatchObject([{ instanceId: 'random', properties: { lane: 'blue' } }]);
+
+    const removal = { ...changed, revision: 102, proof: 'tombstone' } as const;
+    engine.peer('b').remove([removal], clock.nowMs());
+    await pass(3);
+    expect(instances()).toEqual([]);
+    void engine.stop(0);
+    await clock.advanceAsync(1_000);
+  },
+);
+
+it('gets a longer lease for an announced absence', async () => {
+  const { clock, engine, instances, pass } = await withAdoptedCopy('s');
+  const tooShort = engine.extendLeases(3_600_000);
+  await pass(10);
+  expect(await tooShort).toBe(0);
+  expect(instances()[0]!.healthCheck!.interval).toBeGreaterThan(900);
+  void engine.stop(0);
+  await clock.advanceAsync(1_000);
+});
