@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
+import { isOfferedId } from '../mesh/go-syncer/offered-ids.ts';
 import type { Instance, ServiceKey } from '../model/service.ts';
 import type { InstanceStamp } from '../model/stamp.ts';
 import { adoptCopies } from '../registry/adoption.ts';
@@ -92,6 +93,7 @@ function originAtEureka(
 }
 
 function stampOf(mapping: GoSyncerMapping, originService: string): InstanceStamp {
-  const { cluster: originCluster, originInstanceId: originInstance } = mapping;
+  const { cluster: originCluster, originInstanceId: id } = mapping;
+  const originInstance = isOfferedId(id) ? id.slice(0, id.lastIndexOf('~')) : id;
   return { originCluster, originService, originInstance, epoch: 0 };
 }
