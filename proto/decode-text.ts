@@ -27,7 +27,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
 }
 
 /** Uses the byte order mark. Without one, every second byte of Latin letters in UTF-16 is zero. */
-function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second, third, fourth] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';

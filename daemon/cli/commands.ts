@@ -16,6 +16,7 @@ import { explainCommand } from './commands/explain.ts';
 import { heldCommand } from './commands/held.ts';
 import { historyCommand } from './commands/history.ts';
 import { impactCommand } from './commands/impact.ts';
+import { importCommand } from './commands/import.ts';
 import { instancesCommand } from './commands/instances.ts';
 import { keysCommand } from './commands/keys.ts';
 import { labCommand } from './commands/lab.ts';
@@ -76,6 +77,7 @@ export const commands: readonly CommandSpec[] = [
   tokenCommand,
   logsCommand,
   configCommand,
+  importCommand,
   driverCommand,
   labCommand,
   demoCommand,

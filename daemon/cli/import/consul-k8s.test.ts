@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { imported } from './crossing.fixture.ts';
+
+const importOf = (keys: string, more = '') =>
+  imported(`syncCatalog: { enabled: true, ${keys} }\n${more}`);
+
+describe('the rules for the values of consul-k8s', () => {
+  it('follow the defaults of the chart', () => {
+    const { copiesOf, registry } = importOf('');
+    expect(copiesOf('kubernetes', 'shop/orders')).toEqual(['consul: shop/orders-shop']);
+    expect(copiesOf('kubernetes', 'kube-system/dns')).toEqual([]);
+    expect(copiesOf('consul', 'stock')).toEqual(['kubernetes: default/stock']);
+    expect(registry('kubernetes').options).toMatchObject({
+      ...{ export: 'all', address: 'auto-or-pod', nodeAddress: 'external' },
+      ...{ consulAnnotations: true, headless: true },
+    });
+  });
+
+  it('copy only allowed namespaces that are not denied, in one direction', () => {
+    const { copiesOf, registry } = importOf(
+      'default: false, toK8S: no, consulPrefix: east-, ' +
+        'k8sAllowNamespaces: [shop, bank, "team-*"], k8sDenyNamespaces: [bank]',
+    );
+    expect(copiesOf('kubernetes', 'shop/orders')).toEqual(['consul: shop/east-orders-shop']);
+    const others = ['bank/orders', 'team-a/orders', 'lab/orders'];
+    expect(others.flatMap((service) => copiesOf('kubernetes', service))).toEqual([]);
+    expect(copiesOf('consul', 'stock')).toEqual([]);
+    expect(registry('kubernetes').options).toMatchObject({
+      export: 'annotated',
+      namespaces: ['shop'],
+    });
+  });
+
+  it('add nothing to a name from the annotation', () => {
+    const tags = { 'consul-service-name': 'pay' };
+    const { copiesOf } = importOf('consulPrefix: east-');
+    expect(copiesOf('kubernetes', 'shop/pay', { tags })).toEqual(['consul: shop/pay']);
+  });
+
+  it.each([
+    ['addK8SNamespaceSuffix: false', ['consul: shop/orders']],
+    ['toConsul: false', []],
+    ['k8sAllowNamespaces: []', []],
+    ['k8sDenyNamespaces: [shop]', []],
+    ['k8sSourceNamespace: bank', []],
+  ])('follow %s', (keys, copies) => {
+    expect(importOf(keys).copiesOf('kubernetes', 'shop/orders')).toEqual(copies);
+  });
+
+  it('put k8sPrefix before the services of Consul', () => {
+    expect(importOf('k8sPrefix: c-').copiesOf('consul', 'stock')).toEqual([
+      'kubernetes: default/c-stock',
+    ]);
+  });
+});
+
+describe('the values of consul-k8s', () => {
+  it('give the addresses of external servers, and say what they lack', () => {
+    const { registry, notes } = importOf(
+      'toK8S: false, toK8s: true, nodePortSyncType: ExternalOnly, syncClusterIPServices: false',
+      'global: { tls: { enabled: true }, acls: { manageSystemACLs: true } }\n' +
+        'externalServers: { enabled: true, hosts: [consul.lan], httpsPort: 443 }',
+    );
+    expect(registry('consul').addresses).toEqual(['https://consul.lan:443']);
+    expect(registry('kubernetes').options).toMatchObject({ address: 'auto' });
+    expect(notes.map((note) => note.split(':')[0]).sort()).toEqual([
+      ...['consul-ca', 'external-only', 'k8s-tag', 'kubeconfig', 'token', 'unknown-key'],
+    ]);
+  });
+
+  it('are read from the output of helm, with the names of the release', () => {
+    const { registry } = imported(
+      'WARNING: Kubernetes configuration file is group-readable. Location: /root/.kube/config\n' +
+        'NAME: mesh\nLAST DEPLOYED: Mon Jan  5 10:00:00 2026\nNAMESPACE: infra\n' +
+        'USER-SUPPLIED VALUES:\r\nsyncCatalog:\r\n  enabled: true\r\n\r\n' +
+        'COMPUTED VALUES:\nsyncCatalog: {}\nNOTES:\nThank you: a: b',
+    );
+    expect(registry('consul').addresses).toEqual(['http://mesh-consul-server.infra.svc:8500']);
+    expect(registry('kubernetes').options).toMatchObject({ namespace: 'infra' });
+  });
+
+  it('are found in the values of a parent chart', () => {
+    expect(imported('consul:\n  syncCatalog:\n    enabled: true').sites).toHaveLength(2);
+  });
+
+  it('import nothing unless the sync is enabled', () => {
+    expect(imported('syncCatalog: { toK8S: false }').notes).toEqual([
+      'paused: syncCatalog.enabled',
+    ]);
+  });
+
+  it('are refused with the key of a wrong value', () => {
+    expect(() => importOf('toK8S: maybe')).toThrow('syncCatalog.toK8S cannot be “maybe”');
+  });
+});

@@ -1,0 +1,197 @@
+// Translates `syncCatalog` in the Helm values of consul-k8s. Missing keys have the defaults of the chart. Pure.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import { bracketed } from '../../support/address.ts';
+import { fieldsOf, flagOf, listOf, textOf, type Fields } from './documents.ts';
+import { differs, todo } from './setup.ts';
+import type { ImportOptions, Note, Setup, Site, Transfer } from './setup.ts';
+
+/** The name and the namespace of a Helm release, which its values do not contain. */
+export interface Release {
+  readonly name?: string | undefined;
+  readonly namespace?: string | undefined;
+}
+
+const translatedKeys = [
+  ...['enabled', 'default', 'toConsul', 'toK8S', 'k8sPrefix', 'consulPrefix', 'consulNamespaces'],
+  ...['k8sAllowNamespaces', 'k8sDenyNamespaces', 'k8sSourceNamespace', 'addK8SNamespaceSuffix'],
+  ...['syncClusterIPServices', 'syncLoadBalancerEndpoints', 'nodePortSyncType', 'ingress'],
+  ...['k8sTag', 'consulNodeName', 'aclSyncToken'],
+];
+/** These describe the pod of consul-k8s, and not what it copies. */
+const deploymentKeys = [
+  ...['image', 'priorityClassName', 'nodeSelector', 'affinity', 'tolerations', 'serviceAccount'],
+  ...['resources', 'logLevel', 'extraLabels', 'annotations', 'metrics', 'consulWriteInterval'],
+  'cleanupNodeOnRemoval',
+];
+const nodePortTypes = ['ExternalFirst', 'ExternalOnly', 'InternalOnly'];
+/** The name of the release and of its namespace in the installation guide of Consul. */
+const usualName = 'consul';
+
+/** The values, by their dotted keys. */
+function readerOf(values: Fields) {
+  const get = (key: string): unknown =>
+    key.split('.').reduce<unknown>((value, name) => fieldsOf(value)[name], values);
+  return {
+    get,
+    text: (key: string) => textOf(get(key)).trim(),
+    flag: (key: string, fallback: boolean) => flagOf(get(key), key, fallback),
+    /** In Helm, `null` removes the default. */
+    list: (key: string, fallback: readonly string[]) =>
+      get(key) === undefined ? fallback : listOf(get(key)).map(textOf).filter(Boolean),
+  };
+}
+type Values = ReturnType<typeof readerOf>;
+
+export function setupOfConsulK8s(
+  given: Fields,
+  release: Release,
+  { paused }: ImportOptions,
+): Setup {
+  const values = readerOf(given);
+  const { text, flag } = values;
+  const isEnabled =
+    text('syncCatalog.enabled') === '-'
+      ? flag('global.enabled', true)
+      : flag('syncCatalog.enabled', false);
+  if (!isEnabled && !paused) {
+    const notes = [differs('paused', 'syncCatalog.enabled')];
+    return { tool: 'consul-k8s', sites: [], transfers: [], notes };
+  }
+  const notes: Note[] = [];
+  const toK8s = flag('syncCatalog.toK8S', true);
+  const toConsul = flag('syncCatalog.toConsul', true);
+  const { allowed, denied } = namespacesOf(values);
+  const consul = consulSite(values, release, notes);
+  const kubernetes: Site = {
+    name: 'kubernetes',
+    kind: 'kubernetes',
+    addresses: [],
+    credentials: {},
+    options: {
+      ...(toConsul ? exportOptions(values, allowed, notes) : {}),
+      // Like the `ExternalName` Services of consul-k8s, a headless Service leaves the port to the caller.
+      ...(toK8s ? { namespace: release.namespace ?? usualName, headless: true } : {}),
+    },
+  };
+  notes.push(todo('kubeconfig', kubernetes.name));
+
+  const transfers: Transfer[] = [];
+  if (toConsul) {
+    const suffix = flag('syncCatalog.addK8SNamespaceSuffix', true) ? '-{app}' : '';
+    const common = {
+      from: kubernetes,
+      to: consul,
+      label: 'toConsul',
+      ...renaming(`${prefixOf(values, 'syncCatalog.consulPrefix')}{service}${suffix}`),
+      // The annotation `service-name` replaces the prefix and the suffix as well.
+      keepsName: { tag: { 'consul-service-name': '?*' } },
+    };
+    if (allowed === undefined) transfers.push({ ...common, match: {}, exceptApps: denied });
+    for (const app of allowed ?? []) transfers.push({ ...common, match: { app } });
+    const isCopied = (name: string): boolean => allowed?.includes(name) ?? !denied.includes(name);
+    notes.push(
+      ...['kube-system', 'kube-public'].filter(isCopied).map((name) => differs('system', name)),
+    );
+    notes.push(
+      differs('k8s-tag', 'k8sTag, consulNodeName', { tag: text('syncCatalog.k8sTag') || 'k8s' }),
+    );
+  }
+  if (toK8s) {
+    const name = `${prefixOf(values, 'syncCatalog.k8sPrefix')}{service}`;
+    transfers.push({ from: consul, to: kubernetes, label: 'toK8S', match: {}, ...renaming(name) });
+    notes.push(differs('external-name', 'toK8S'));
+    if (release.namespace === undefined) notes.push(todo('release-namespace', kubernetes.name));
+  }
+  for (const key of Object.keys(fieldsOf(given.syncCatalog))) {
+    if (deploymentKeys.includes(key)) notes.push(differs('deployment', key));
+    else if (!translatedKeys.includes(key)) notes.push(differs('unknown-key', key));
+  }
+  return { tool: 'consul-k8s', sites: [kubernetes, consul], transfers, notes };
+}
+
+/** `allowed` is `undefined` for all namespaces. A denied namespace is never allowed. */
+function namespacesOf({ text, list }: Values) {
+  const denied = list('syncCatalog.k8sDenyNamespaces', ['kube-system', 'kube-public']);
+  const single = text('syncCatalog.k8sSourceNamespace');
+  const listed = single === '' ? list('syncCatalog.k8sAllowNamespaces', ['*']) : [single];
+  // consul-k8s compares names exactly, so `team-*` matches no namespace there, and must match none here.
+  const isName = (name: string): boolean => /^[a-z\d-]+$/.test(name);
+  const allowed = [...new Set(listed)].filter((name) => isName(name) && !denied.includes(name));
+  return { allowed: listed.includes('*') ? undefined : allowed, denied: denied.filter(isName) };
+}
+
+function exportOptions(
+  { text, flag }: Values,
+  allowed: readonly string[] | undefined,
+  notes: Note[],
+): Site['options'] {
+  const key = 'syncCatalog.nodePortSyncType';
+  const nodePorts = text(key) || 'ExternalFirst';
+  if (!nodePortTypes.includes(nodePorts)) {
+    const expected = nodePortTypes.join(', ');
+    throw new SyncerError('import.wrong-value', { key, value: nodePorts, expected });
+  }
+  if (nodePorts === 'ExternalOnly') notes.push(differs('external-only', 'nodePortSyncType'));
+  if (flag('syncCatalog.ingress.enabled', false)) notes.push(differs('ingress', 'ingress.enabled'));
+  const hasClusterIps = flag('syncCatalog.syncClusterIPServices', true);
+  const hasEndpoints = flag('syncCatalog.syncLoadBalancerEndpoints', false);
+  const ofClusterIps = hasEndpoints ? 'pod' : 'auto-or-pod';
+  const address = hasClusterIps ? ofClusterIps : 'auto';
+  if (hasEndpoints)
+    notes.push(differs('balancer-endpoints', 'syncLoadBalancerEndpoints', { address }));
+  return {
+    export: flag('syncCatalog.default', true) ? 'all' : 'annotated',
+    consulAnnotations: true,
+    ...(allowed === undefined || allowed.length === 0 ? {} : { namespaces: allowed }),
+    address,
+    nodeAddress: nodePorts === 'InternalOnly' ? 'internal' : 'external',
+  };
+}
+
+function consulSite(values: Values, release: Release, notes: Note[]): Site {
+  const { text, flag, list } = values;
+  const name = 'consul';
+  const hasTls = flag('global.tls.enabled', false);
+  const scheme = hasTls ? 'https' : 'http';
+  const external = flag('externalServers.enabled', false) ? list('externalServers.hosts', []) : [];
+  // A host may also be a command (`exec=…`) with secrets of a cloud provider.
+  const hosts = external.filter((host) => /^[\w.-]+$|^[\da-f:]+$/i.test(host));
+  const port = text('externalServers.httpsPort') || '8501';
+  const addresses = hosts.map((host) => `${scheme}://${bracketed(host)}:${port}`);
+  if (addresses.length === 0) {
+    const chart = text('nameOverride') || usualName;
+    const prefix =
+      text('fullnameOverride') || text('global.name') || `${release.name ?? usualName}-${chart}`;
+    const host = `${prefix}-server.${release.namespace ?? usualName}.svc`;
+    const address = `${scheme}://${host}:${hasTls ? 8501 : 8500}`;
+    addresses.push(address);
+    notes.push(todo('consul-address', name, { address }));
+  }
+  if (hasTls && !flag('externalServers.useSystemRoots', false)) notes.push(todo('consul-ca', name));
+  const hasAcls = flag('global.acls.manageSystemACLs', false);
+  if (hasAcls || text('syncCatalog.aclSyncToken.secretName') !== '')
+    notes.push(todo('token', name));
+  const options: Record<string, string> = {};
+  if (flag('global.adminPartitions.enabled', false)) {
+    options.partition = text('global.adminPartitions.name') || 'default';
+  }
+  if (flag('global.enableConsulNamespaces', false)) {
+    options.namespace =
+      text('syncCatalog.consulNamespaces.consulDestinationNamespace') || 'default';
+    if (flag('syncCatalog.consulNamespaces.mirroringK8S', true)) {
+      notes.push(differs('mirroring', 'consulNamespaces.mirroringK8S', options));
+    }
+  }
+  return { name, kind: 'consul', addresses, credentials: {}, options };
+}
+
+/** Braces would be placeholders in a rule. They come from a template that was not rendered. */
+function prefixOf({ text }: Values, key: string): string {
+  if (!/[{}]/.test(text(key))) return text(key);
+  throw new SyncerError('import.wrong-value', { key, value: text(key), expected: 'a-z, 0-9, -' });
+}
+
+function renaming(service: string): Pick<Transfer, 'rename'> {
+  return service === '{service}' ? {} : { rename: { service } };
+}
