@@ -103,7 +103,8 @@ export async function startGoSyncer(options: GoSyncerOptions): Promise<GoSyncer>
     for (const stream of [child.stdout, child.stderr]) {
       stream?.on('data', (chunk: Buffer) => (output += chunk.toString()));
     }
-    const mark = options.isReplica === true ? 'EventMemberJoin' : 'start service done';
+    const ready = version === '1.3' ? 'Handle Tick' : 'start service done';
+    const mark = options.isReplica === true ? 'EventMemberJoin' : ready;
     const hasStarted = (): boolean => output.includes(mark, from);
     await poll(() => hasStarted() || !isRunning() || undefined, 60_000).catch(() => undefined);
     if (hasStarted()) return;

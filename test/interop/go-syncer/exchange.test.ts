@@ -43,7 +43,7 @@ function stage({ onTestFinished }: TestContext) {
       const schemas = [{ schemaId: `${name}.api`, summary: 'a1', schema: `title: ${name}` }];
       const service = await applications.service({ serviceName: name, schemas });
       const add = (port: number, serviceId = service): Promise<string> =>
-        applications.instance(serviceId, { endpoints: [`rest://127.0.0.1:${port}`] });
+        applications.instance(serviceId, { endpoints: [`rest://192.0.2.1:${port}`] });
       const ids: string[] = [];
       for (const port of ports) ids.push(await add(port));
       return { url: registry.url, registry, applications, service, ids, add };
@@ -125,11 +125,7 @@ describe.skipIf(missing !== undefined).concurrent(`a Go syncer 1.4${skipNote(mis
 
   it('gets what the rules offer, and its empty answer is a mass loss', async (context) => {
     const start = stage(context);
-    const [a, c] = [await start.site('a', []), await start.site('c', [31], 'lab')];
-    // Nobody can tell whether these still listen.
-    for (const port of [11, 12, 13]) {
-      await a.applications.instance(a.service, { endpoints: [`rest://0.0.0.0:${port}`] });
-    }
+    const [a, c] = [await start.site('a', [11, 12, 13]), await start.site('c', [31], 'lab')];
     await a.add(19, await a.applications.service({ serviceName: 'unwanted' }));
     await c.add(39, await c.applications.service({ serviceName: 'secret' }));
     const file = path.join(await start.directory(), 'syncer.yaml');
@@ -157,8 +153,8 @@ describe.skipIf(missing !== undefined).concurrent(`a Go syncer 1.4${skipNote(mis
     const instance = {
       instanceId: 'host:stock:11',
       app: 'STOCK',
-      hostName: '127.0.0.1',
-      ipAddr: '127.0.0.1',
+      hostName: '192.0.2.1',
+      ipAddr: '192.0.2.1',
       status: 'UP',
       port: { $: 11, '@enabled': 'true' },
       dataCenterInfo: {
