@@ -44,6 +44,26 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'The services that would have no instance left here if a site failed, and their callers.',
     'zh-CN': '某个站点故障后在本站点将没有实例的服务，以及它们的调用方。',
   },
+  moves: {
+    en: 'The recorded moves from one registry to another, and the sites to choose from.',
+    'zh-CN': '已记录的注册中心迁移，以及可选的站点。',
+  },
+  move: {
+    en: 'How far a move is, and whether the old registry can be switched off.',
+    'zh-CN': '迁移的进度，以及旧注册中心能否关闭。',
+  },
+  startMove: {
+    en: 'Starts a move, and sets up the daemon of the new site if there is none.',
+    'zh-CN': '开始迁移；如果新站点还没有守护进程，则一并创建。',
+  },
+  finishMove: {
+    en: 'Finishes a move: withdraws the copies and retires the old site. `dryRun` returns the plan.',
+    'zh-CN': '完成迁移：撤回同步实例并下线旧站点。`dryRun` 只返回计划。',
+  },
+  cancelMove: {
+    en: 'Goes back to the old registry. `dryRun` returns the plan.',
+    'zh-CN': '退回到旧注册中心。`dryRun` 只返回计划。',
+  },
   siteHistory: {
     en: 'The states of a site for 30 days, and its delays and copies for 24 hours.',
     'zh-CN': '某个站点 30 天的状态，以及 24 小时的延迟和同步实例数。',

@@ -1,6 +1,7 @@
 // Gives the control API access to the parts of this daemon.
 
 import { exportLinks } from '../api/control/export-links.ts';
+import { factsTimeoutMs } from '../api/control/move/facts.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
@@ -98,6 +99,17 @@ export function controlBackend(
     exportLinks: () => exportLinks(cluster, replication.links(), engine.exportSource),
     importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.consumersOf,
+    moves: {
+      secondDaemon: () => undefined,
+      finished: () => undefined,
+      start: () => Promise.reject(new Error('not implemented')),
+      finish: () => Promise.reject(new Error('not implemented')),
+      cancel: () => Promise.reject(new Error('not implemented')),
+    },
+    moveFacts: (name, request) =>
+      name === cluster
+        ? parts.moveFacts(request, 'here')
+        : replication.moveFacts(name, request, factsTimeoutMs),
     checkContext: () => ({
       ...checkContextOf(config, clock, {
         node,

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
+import { createMoveFacts } from '../api/control/move/facts.ts';
 import { lookupSource } from '../api/control/peer-lookup.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
@@ -61,6 +62,11 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     return relayed?.keep(sink) ?? sink;
   };
   const gossipAddress = Promise.withResolvers<GossipAddress>();
+  const moveFacts = createMoveFacts({
+    engine,
+    consumersOf: parts.sameRegistry.driver.consumersOf,
+    clock,
+  });
   const streams = createReplication({
     mayExport: () => claim.mayExport(),
     cluster,
@@ -72,6 +78,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     relayed: relayed?.of,
     through: site.isRelay ? [] : config.peers.through,
     lookup: lookupSource(engine, cluster),
+    moveFacts: (request) => moveFacts(request, 'peer'),
     gossipAddress: gossipAddress.promise,
     extend: (server) => servePull(server, goSites.reply),
     listen: security.listen(config.rpc.bind),
@@ -92,6 +99,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   return {
     ...parts,
     claim,
+    moveFacts,
     replication,
     goSites,
     rpc,

@@ -23,6 +23,7 @@ import { labCommand } from './commands/lab.ts';
 import { forceLeaveCommand, leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
 import { membersCommand } from './commands/members.ts';
+import { moveCommand } from './commands/move.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
 import { notifyCommand } from './commands/notify.ts';
 import { planCommand } from './commands/plan.ts';
@@ -67,6 +68,7 @@ export const commands: readonly CommandSpec[] = [
   leaveCommand,
   forceLeaveCommand,
   acceptCommand,
+  moveCommand,
   retireCommand,
   withdrawCommand,
   keysCommand,

@@ -22,6 +22,8 @@ const needs: readonly (readonly [key: string, other: string])[] = [
   ['cluster.etcdCredentials.user', 'cluster.etcdCredentials.password'],
   ['cluster.etcdCredentials.password', 'cluster.etcdCredentials.user'],
   ['cluster.etcdCredentials.user', 'cluster.etcd'],
+  ['move.from', 'move.to'],
+  ['move.to', 'move.from'],
   ['ui.url', 'ui.bind'],
   ['ui.signIn.issuer', 'ui.bind'],
   ['ui.signIn.issuer', 'ui.signIn.clientId'],
@@ -77,6 +79,19 @@ export function combinationProblems(
       });
     }
   });
+  const to = values.get('move.to');
+  if (to !== undefined && to.value === values.get('move.from')?.value) {
+    problems.push({
+      code: 'config.wrong-value',
+      parameters: {
+        key: 'move.to',
+        value: showValue(to.value),
+        source: sourceName(to.source),
+        nearest: 'none',
+      },
+      expects: { key: 'config.expects.other-site', parameters: { other: 'move.from' } },
+    });
+  }
   problems.push(...clusterProblems(values));
   return problems;
 }

@@ -1,4 +1,4 @@
-// The keys under `rules` and `guard` as people write them. They take effect at once, and belong to the whole site.
+// The keys under `rules`, `guard` and `move` as people write them. They take effect at once, and belong to the whole site.
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
@@ -8,12 +8,12 @@ import { configSchema, type Config } from './schema.ts';
 
 /** Plain data by key, such as `rules.export`. */
 export type RuleValues = Readonly<Record<string, unknown>>;
-export type RuleConfig = Pick<Config, 'rules' | 'guard'>;
+export type RuleConfig = Pick<Config, 'rules' | 'guard' | 'move'>;
 
 export const exportKey = 'rules.export';
 
 export function isOfRules(key: string): boolean {
-  return /^(?:rules|guard)\./.test(key);
+  return /^(?:rules|guard|move)\./.test(key);
 }
 
 export const ruleKeys: readonly string[] = configKeys.map(({ path }) => path).filter(isOfRules);
@@ -27,9 +27,14 @@ export function ruleValuesOf(entries: readonly Pick<ConfigEntry, 'key' | 'value'
 const ruleConfigSchema = z.object({
   rules: configSchema.shape.rules,
   guard: configSchema.shape.guard,
+  move: configSchema.shape.move,
 });
 
-export const defaultRuleConfig: RuleConfig = ruleConfigSchema.parse({ rules: {}, guard: {} });
+export const defaultRuleConfig: RuleConfig = ruleConfigSchema.parse({
+  rules: {},
+  guard: {},
+  move: {},
+});
 
 export const defaultRuleValues = ruleValuesOf(
   configKeys.map((key) => ({ key: key.path, value: key.defaultValue })),
@@ -41,8 +46,8 @@ export function hasRules(values: RuleValues): boolean {
 
 /** Returns `undefined` if the values are damaged, or need a newer version. */
 export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
-  const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {} };
-  for (const key of ruleKeys) {
+  const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {}, move: {} };
+  for (const key of ruleKeys.filter((each) => values[each] !== undefined)) {
     const [group = '', name = ''] = key.split('.');
     tree[group] = { ...tree[group], [name]: values[key] };
   }

@@ -13,6 +13,7 @@ import {
   filePath,
   gossipKey,
   httpHeaders,
+  instant,
   issuerUrl,
   joinAddress,
   listenAddress,
@@ -187,6 +188,12 @@ export const configSchema = z.strictObject({
     static: sitePeers.prefault([]).register(keyFacts, {}),
     through: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
     relay: z.boolean().prefault(true).register(keyFacts, {}),
+  }),
+  move: z.strictObject({
+    from: poolName.exactOptional().register(keyFacts, {}),
+    to: poolName.exactOptional().register(keyFacts, {}),
+    since: instant.exactOptional().register(keyFacts, {}),
+    retired: poolName.exactOptional().register(keyFacts, {}),
   }),
   objectives: z.record(z.string(), objective).prefault({}).register(keyFacts, {}),
   canary: z.strictObject({

@@ -170,6 +170,12 @@ export const poolName = readAs(
   { kind: 'name' },
 );
 
+/** A date, or a date and time as in `2026-03-02T10:00:00Z`. The result is in milliseconds since 1970. */
+export const instant = readAs('config.expects.instant', (text) => {
+  const ms = /^\d{4}-\d\d-\d\d(?:T|$)/.test(text) ? Date.parse(text) : NaN;
+  return Number.isNaN(ms) ? undefined : ms;
+});
+
 /** An objective for the link from another site. */
 export const objective = readAs('config.expects.objective', parseObjective);
 

@@ -2,6 +2,7 @@
 // replication (which moves them) and sync (which makes and uses them).
 
 import type { ImportReport } from './import-report.ts';
+import type { Move } from './move.ts';
 import type { Instance, Service } from './service.ts';
 
 export type RecordKind = 'service' | 'instance';
@@ -69,6 +70,8 @@ export interface ExportHealth {
   readonly registryVersion?: string | undefined;
   /** Removals that wait for a person there, by the site that the copies came from. Missing if it does not say. */
   readonly held?: Readonly<Record<string, number>> | undefined;
+  /** The move that is recorded there, if any. */
+  readonly move?: Move | undefined;
 }
 
 /** When a site's registry accepted the last change of the canary (sync/measure/canary.ts), as in `ExportRecord`. */

@@ -7,6 +7,7 @@ import { sleep, type Clock } from '../support/clock.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import { isStopped } from './apply/writer.ts';
+import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { Canary } from './measure/canary.ts';
@@ -28,6 +29,7 @@ interface CommandDependencies extends RecoveryWaitDependencies {
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly exporter: Exporter;
+  readonly log: ExportLog;
   readonly decisions: DecisionLog;
   readonly canary: Canary;
   readonly clock: Clock;
@@ -81,6 +83,13 @@ export function createCommands(deps: CommandDependencies): {
       changed();
     },
 
+    setMove(move) {
+      state.moves.own = move;
+      deps.log.updateHealth({ move });
+      if (state.moves.refresh()) dirty.markAll();
+      changed();
+    },
+
     pause(cluster, untilMs, by) {
       peers.pauses.pause(cluster, untilMs);
       stopPaused();
@@ -105,12 +114,14 @@ export function createCommands(deps: CommandDependencies): {
 
     close(cluster, by) {
       peers.close(cluster);
+      state.moves.refresh();
       deps.canary.tick();
       dirty.markAll();
       note(closeAction(cluster), cluster, by);
     },
     reopen(cluster, by) {
       peers.reopen(cluster);
+      state.moves.refresh();
       dirty.markAll();
       note('reopened', cluster, by);
     },
@@ -143,6 +154,7 @@ export function createCommands(deps: CommandDependencies): {
     overrideChanged(key, value) {
       const closure = peers.applyOverride(key, value);
       stopPaused();
+      state.moves.refresh();
       dirty.markAll();
       // Any replica may lead, so each needs the incident that explains why copies go or come back.
       if (closure !== undefined) {

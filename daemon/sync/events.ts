@@ -93,6 +93,7 @@ export class Events implements RegistryObserver {
     exporter.condition(condition, clock.nowMs());
     this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
     if (mayHaveLost(before, condition)) leases.renewSoon();
+    if (state.moves.hasLostNatives) dirty.markAll();
     if (before.state === 'unknown' && condition.state === 'answering') {
       queue.retryNow();
       dirty.markAll();
@@ -163,6 +164,7 @@ export class Events implements RegistryObserver {
       return { cluster, state, sinceMs };
     });
     log.updateHealth({ links });
+    if (state.moves.refresh()) dirty.markAll();
     dirty.markPeer(peer.cluster);
     this.#deps.changed();
   }

@@ -91,6 +91,8 @@ function keepRecords({ state, dirty, held, log, decisions, downWatch }: Writing)
   log.updateHealth({ held: Object.fromEntries(held.waiting) });
   decisions.held(held.waiting);
   if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
+  // No event tells which natives go missing or return while the driver waits for proof.
+  if (state.moves.hasLostNatives) dirty.markAll();
   decisions.save();
 }
 

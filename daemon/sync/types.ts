@@ -3,6 +3,7 @@
 
 import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
 import type { Incident } from '../model/incident.ts';
+import type { Move, SiteService } from '../model/move.ts';
 import type { ObjectiveStatus } from '../model/objective.ts';
 import type { Person } from '../model/person.ts';
 import type { Reason } from '../model/reason.ts';
@@ -96,6 +97,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly links?: readonly SiteLink[] | undefined;
   /** Missing if it does not report it. */
   readonly registryVersion?: string | undefined;
+  /** The move that it last reported, even if that is over. */
+  readonly move?: Move | undefined;
   /** Missing if it has no objective. */
   readonly objective?: ObjectiveStatus | undefined;
 }
@@ -148,6 +151,10 @@ export interface SyncStatus {
   };
   readonly peers: readonly PeerStatus[];
   readonly conflicts: number;
+  /** The move in the settings of this site, even if it is over. */
+  readonly move?: Move | undefined;
+  /** The moves that are under way, as recorded here or at other sites. */
+  readonly moves?: readonly Move[];
   /** Copies that somebody else removes or changes again and again; missing if there are none. */
   readonly contested?: TamperFigures | undefined;
   /** What is wrong with the store (disk full, ...), if anything. */
@@ -218,7 +225,7 @@ export interface InstanceRow {
     /** Its removal waits for a person. */
     | 'held'
     | 'quarantined'
-    /** Known from the peer, and left out by a rule or a conflict. */
+    /** Known from the peer, and left out by a rule or a conflict, or because it is registered twice during a move. */
     | 'left-out';
   /** `undefined` if the state needs no explanation. */
   readonly stateReason: Reason | undefined;
@@ -354,6 +361,8 @@ export interface Queries {
    * Everything that is registered here or exported by peers, including services without instances and excluded ones.
    */
   knownServices(): Iterable<KnownService>;
+  /** What applications have registered at this site, or what another site exports to it. */
+  siteServices(cluster: string): Iterable<SiteService>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
   /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
@@ -386,6 +395,8 @@ export interface Queries {
 /** Requests that change something (commands.ts). */
 export interface Commands {
   setRules(rules: Rules, limits: GuardLimits): void;
+  /** Sets the move that this site has recorded, and tells the other sites. */
+  setMove(move: Move | undefined): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
    * renewed.

@@ -106,6 +106,9 @@ const probe = (kind: string) => ({
 
 /** For requests that wait for other machines, read files, or go through all instances. */
 const slow = (): number => 60_000;
+/** These steps wait for a second daemon, and for all copies to be written or removed. */
+const moveTimeoutMs = (): number => 600_000;
+const endMove = body({ dryRun: z.boolean(), force: z.boolean() });
 
 export const requests = {
   getVersion: {
@@ -228,6 +231,43 @@ export const requests = {
       retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
     },
   },
+
+  listMoves: { role: 'viewer', routes: { moves: empty } },
+  getMove: {
+    role: 'viewer',
+    timeoutMs: slow,
+    routes: {
+      move: mapped(
+        z.strictObject({
+          ...page.pick({ offset: true, limit: true }).shape,
+          from: name,
+          to: name,
+          text: name,
+          states: z.array(name).max(10),
+          except: z.array(name).max(1000).optional(),
+        }),
+        (given) => ({ ...given, except: given.except ?? [] }),
+      ),
+    },
+  },
+  startMove: {
+    role: 'administrator',
+    timeoutMs: moveTimeoutMs,
+    routes: {
+      startMove: body({
+        from: name,
+        to: name,
+        registry: name,
+        kind: name,
+        settings: z
+          .array(z.strictObject({ key: name, valueJson: z.string().max(65_536) }))
+          .max(100),
+        dryRun: z.boolean(),
+      }),
+    },
+  },
+  finishMove: { role: 'administrator', timeoutMs: moveTimeoutMs, routes: { finishMove: endMove } },
+  cancelMove: { role: 'administrator', timeoutMs: moveTimeoutMs, routes: { cancelMove: endMove } },
 
   listMembers: { role: 'viewer' },
   query: {

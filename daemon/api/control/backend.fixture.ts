@@ -1,6 +1,7 @@
 // A daemon for tests of the control API and the command line. Tests set its answers, and every
 // order is recorded.
 
+import { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { noRoutes } from '../../monitor/health/routes.ts';
 import { originCounts } from '../../model/service-presence.fixture.ts';
 import { because } from '../../model/reason.ts';
@@ -161,6 +162,17 @@ export function fixtureBackend(
     poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
     troubles: () => [],
     consumersOf: undefined,
+    moves: {
+      secondDaemon: () => undefined,
+      finished: () => undefined,
+      start: never,
+      finish: never,
+      cancel: never,
+    },
+    moveFacts: (site) =>
+      site === 'beijing'
+        ? Promise.resolve(MoveFacts.create({ answering: true, callers: 'told' }))
+        : Promise.reject(new Error('an earlier version')),
     importLinks: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
     history: {
       read: () => ({ spans: [], samples: [], stepMs: 300_000 }),
@@ -240,6 +252,8 @@ function engineOf(
     stop: never,
     peer: never,
     setRules: never,
+    setMove: never,
+    siteServices: () => [],
     extendLeases: never,
     close: never,
     reopen: never,

@@ -32,7 +32,12 @@ const ranks: Readonly<Record<DifferenceKind, number>> = {
 
 /** Returns the comparison. Throws for an unknown site or kind. */
 export function compareSites(
-  { engine, sites, clock }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'>,
+  {
+    engine,
+    sites,
+    clock,
+    poolView,
+  }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> & Partial<Pick<ControlBackend, 'poolView'>>,
   { cluster, except, limit }: DifferencesRequest,
 ): DifferencesResponse {
   const wrong = except.find((kind) => !Object.hasOwn(ranks, kind));
@@ -68,9 +73,16 @@ export function compareSites(
   const privateNetworks = new Map(
     sites.privateCopies(status).map((one) => [one.cluster, one.networks]),
   );
+  const goSites = new Set(poolView?.()?.goSites?.map((site) => site.cluster));
   return {
     nowMs: clock.nowMs(),
-    sites: peers.map((peer) => compareSite(status, peer, counts.get(peer.cluster) ?? 0)),
+    sites: peers.map((peer) =>
+      compareSite(
+        peer,
+        counts.get(peer.cluster) ?? 0,
+        whyUnknown(status, peer, goSites.has(peer.cluster)),
+      ),
+    ),
     differences: rows.map(viewDifference),
     total,
     proposals: peers.flatMap((peer) => {
@@ -83,8 +95,11 @@ export function compareSites(
   };
 }
 
-function compareSite(status: SyncStatus, peer: PeerStatus, differences: number): SiteComparison {
-  const reason = whyUnknown(status, peer);
+function compareSite(
+  peer: PeerStatus,
+  differences: number,
+  reason: Reason | undefined,
+): SiteComparison {
   return {
     cluster: peer.cluster,
     state: differences > 0 ? 'different' : reason === undefined ? 'equal' : 'unknown',
@@ -99,7 +114,11 @@ function compareSite(status: SyncStatus, peer: PeerStatus, differences: number):
 }
 
 /** Returns why the comparison is not possible, if so. */
-function whyUnknown({ condition }: SyncStatus, peer: PeerStatus): Reason | undefined {
+function whyUnknown(
+  { condition }: SyncStatus,
+  peer: PeerStatus,
+  isGoSyncer: boolean,
+): Reason | undefined {
   const { cluster, link, linkReason, originHealth } = peer;
   if (condition.state === 'unknown') {
     return because('registry-unknown', causeOf(condition.reason, condition.detail));
@@ -112,6 +131,7 @@ function whyUnknown({ condition }: SyncStatus, peer: PeerStatus): Reason | undef
     return because('origin-unknown', { cluster, ...originCause(peer.originReason) });
   }
   if (peer.excess !== undefined) return because('peer-too-large', { cluster });
+  if (isGoSyncer) return because('go-syncer', { cluster });
   // While a new snapshot arrives, an earlier proof says nothing.
   const isProven = peer.provenEqualMs !== undefined && peer.isWhole !== false;
   return isProven ? undefined : because('not-compared', { cluster });

@@ -7,22 +7,21 @@ import type {
   ImpactedService,
   ImpactRequest,
 } from '../../../proto/gen/syncer/control/v1/impact.ts';
+import { textArgument } from '../../../proto/health.ts';
 import type { LinkStatus } from '../../mesh/replication/link-status.ts';
+import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
-import type { Consumer, RegistryDriver } from '../../registry/driver.ts';
-import { inBatches } from '../../support/batches.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
+import { askCallers, type CallerSources } from './callers.ts';
 
-export interface ImpactSources {
+export interface ImpactSources extends CallerSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
-  readonly consumersOf: RegistryDriver['consumersOf'];
   importLinks(): readonly Pick<LinkStatus, 'cluster' | 'relay'>[];
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
 const maxAskedServices = 500;
-const concurrentRequests = 4;
 /** How long the registry may take for all callers. */
 const callersTimeoutMs = 15_000;
 const outcomes = ['lost', 'uncertain', 'version-lost'];
@@ -90,7 +89,7 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
   for (const row of sources.engine.instances({})) {
     if (row.instance.status !== 'UP' || row.state === 'quarantined') continue;
     // If this site fails, it does not matter which instances its own consumers get.
-    if (row.state === 'left-out' && failing !== status.cluster) continue;
+    if (row.state === 'left-out' && failing !== status.cluster && !standsIn(row, failing)) continue;
     const { key, originCluster, state } = row;
     const name = withoutVersion(serviceKeyText(key));
     const id = status.ignoresCase === true ? name.toLowerCase() : name;
@@ -105,6 +104,11 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
     } else supply.remainingVersions.add(key.version);
   }
   return [...supplies.values()].filter(({ instances }) => instances > 0);
+}
+
+/** Whether an instance has no copy only because it is also registered at the failing site. */
+function standsIn({ stateReason }: InstanceRow, failing: string): boolean {
+  return isRegisteredTwice(stateReason) && textArgument(stateReason, 'cluster') === failing;
 }
 
 function emptySupply(key: ServiceKey): Supply {
@@ -153,32 +157,20 @@ function worstFirst(a: ImpactedService, b: ImpactedService): number {
 
 /** Leaves out the services that the registry does not tell about in time. */
 async function callersOf(
-  { engine, consumersOf }: ImpactSources,
+  sources: ImpactSources,
   supplies: readonly Supply[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<Supply, Callers>> {
-  const found = new Map<Supply, Callers>();
-  if (consumersOf === undefined || supplies.length === 0) return found;
-  const running = new Set(
-    engine.services().flatMap((row) => (row.nativeInstances > 0 ? [row.serviceId] : [])),
+  const services = supplies.flatMap(({ key: { domain, project }, serviceIds }) =>
+    Array.from(serviceIds, (serviceId) => ({ domain, project, serviceId })),
   );
-  const isRunning = ({ serviceId }: Consumer): boolean =>
-    serviceId === undefined || running.has(serviceId);
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(callersTimeoutMs)]);
-  const ask = async (supply: Supply): Promise<void> => {
-    const { domain, project } = supply.key;
-    const names = new Set<string>();
-    for (const serviceId of supply.serviceIds) {
-      const consumers = await consumersOf({ domain, project, serviceId }, limited);
-      if (consumers === undefined) return;
-      for (const { name } of consumers.filter(isRunning)) names.add(name);
-    }
-    if (supply.serviceIds.size > 0) found.set(supply, { names: [...names].sort() });
-  };
-  try {
-    for (const batch of inBatches(supplies, concurrentRequests)) await Promise.all(batch.map(ask));
-  } catch (error) {
-    if (signal.aborted || !limited.aborted) throw error;
+  const consumers = await askCallers(sources, services, callersTimeoutMs, signal);
+  const found = new Map<Supply, Callers>();
+  for (const supply of supplies) {
+    const lists = Array.from(supply.serviceIds, (serviceId) => consumers.get(serviceId));
+    if (lists.length === 0 || lists.includes(undefined)) continue;
+    const names = lists.flatMap((list = []) => list.map(({ name }) => name));
+    found.set(supply, { names: [...new Set(names)].sort() });
   }
   return found;
 }

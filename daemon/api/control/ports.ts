@@ -17,6 +17,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { MoveSteps } from './move/ports.ts';
 import type { SiteViews } from './site-views.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
@@ -28,6 +29,8 @@ import type { Logger } from '../../support/logger.ts';
 import type {
   LookupRequest,
   LookupResponse,
+  MoveFacts,
+  MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 
 export interface DaemonIdentity {
@@ -124,6 +127,9 @@ export interface ControlBackend {
   /** How the export of each peer comes here, and the kind of its registry. */
   importLinks(): readonly Pick<LinkStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
   readonly consumersOf: RegistryDriver['consumersOf'];
+  readonly moves: MoveSteps;
+  /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
+  moveFacts(site: string, request: MoveFactsRequest): Promise<MoveFacts>;
   /** Returns the current facts for the self-checks. */
   checkContext(): CheckContext;
   /**

@@ -17,6 +17,7 @@ import type {
   SiteLink as SiteLinkMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
+import type { Move } from '../../model/move.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
 import type { CanaryChange, ExportHealth, LinkState, SiteLink } from '../../model/records.ts';
 import type {
@@ -315,6 +316,7 @@ function healthMessage(health: ExportHealth): HealthMessage {
     unmeasured: [...unmeasured],
     registryVersion: health.registryVersion ?? '',
     held: health.held && { waiting: { ...health.held } },
+    move: health.move,
   };
 }
 
@@ -333,6 +335,16 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(limited ? { limited } : {}),
     ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
     ...(message.held === undefined ? {} : { held: heldOf(message.held.waiting) }),
+    ...(message.move === undefined ? {} : { move: moveIn(message.move) }),
+  };
+}
+
+function moveIn({ from, to, sinceMs, retired }: Move): Move {
+  return {
+    from: shorten(from),
+    to: shorten(to),
+    sinceMs: Number.isFinite(sinceMs) ? sinceMs : undefined,
+    retired: retired && shorten(retired),
   };
 }
 

@@ -22,6 +22,7 @@ export const replicationService = {
   subscribe: { ...ReplicationServiceService.subscribe, ...bytesOnly },
   push: { ...ReplicationServiceService.push, ...bytesOnly },
   lookup: ReplicationServiceService.lookup,
+  getMoveFacts: ReplicationServiceService.getMoveFacts,
   getGossipAddress: ReplicationServiceService.getGossipAddress,
 } as const satisfies ServiceDefinition;
 

@@ -8,9 +8,8 @@ import type { ExportEdges } from './export-edges.ts';
 import type { StreamEnd } from './frames.ts';
 import { openImport, type ImportEdge } from './import-edge.ts';
 import { relayedLimits, type ReplicationLimits } from './limits.ts';
-import type { LookupAnswer, LookupQuery } from './lookup.ts';
 import { detourOf, type Path, type Paths } from './paths.ts';
-import { isReachable, lookupRecords, push, subscribe } from './peer-client.ts';
+import { isReachable, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
 
 export interface ReplicationPeer {
@@ -142,17 +141,16 @@ export function createPeerCalls(options: PeerCallsOptions) {
     }
   };
 
-  const lookup = async (
+  /** Makes a call to one member of a peer after the other, until one answers. */
+  const ask = async <Answer>(
     peer: ReplicationPeer,
-    query: LookupQuery,
-    limit: number,
-    timeoutMs: number,
-  ): Promise<LookupAnswer> => {
+    call: (client: PeerClientOptions) => Promise<Answer>,
+  ): Promise<Answer> => {
     let failure: unknown;
     for (const address of peer.addresses) {
       try {
         return await paths().use(peer.cluster, address, (path) =>
-          lookupRecords(clientOptions(peer, path.address), query, limit, timeoutMs),
+          call(clientOptions(peer, path.address)),
         );
       } catch (error) {
         failure = error;
@@ -161,5 +159,5 @@ export function createPeerCalls(options: PeerCallsOptions) {
     throw new Error(`no member of '${peer.cluster}' answered the look-up`, { cause: failure });
   };
 
-  return { relayOf, pull, bring, changeReplica, lookup };
+  return { relayOf, pull, bring, changeReplica, ask };
 }

@@ -1,8 +1,16 @@
 // The streams that we open. Subscribe pulls a peer's export, and Push sends it ours.
 
 import { Client } from '@grpc/grpc-js';
-import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
-import type { LookupResponse } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type {
+  ChannelCredentials,
+  ChannelOptions,
+  MethodDefinition,
+  ServiceError,
+} from '@grpc/grpc-js';
+import type {
+  MoveFacts,
+  MoveFactsRequest,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportRecord } from '../../model/records.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
@@ -87,7 +95,7 @@ export function lookupRecords(
     let pageToken = '';
     for (;;) {
       const request = { ...query, pageToken, pageSize: limit - records.length };
-      const page = await unaryLookup(client, request, deadline);
+      const page = await unary(client, replicationService.lookup, request, deadline);
       records.push(...page.records.map(lookupRecord));
       if (page.nextPageToken === '' || page.nextPageToken <= pageToken || records.length >= limit) {
         const { total, keptBack } = page;
@@ -98,12 +106,24 @@ export function lookupRecords(
   });
 }
 
-function unaryLookup(
+/** Returns a peer's part of the report of a move. Rejects with the gRPC error. */
+export function askMoveFacts(
+  options: PeerClientOptions,
+  request: MoveFactsRequest,
+  timeoutMs: number,
+): Promise<MoveFacts> {
+  const deadline = Date.now() + timeoutMs;
+  return withClient({ ...options, more: pingOptions }, (client) =>
+    unary(client, replicationService.getMoveFacts, request, deadline),
+  );
+}
+
+function unary<Request, Response>(
   client: Client,
-  request: LookupQuery & { readonly pageToken: string; readonly pageSize: number },
+  { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
+  request: Request,
   deadline: number,
-): Promise<LookupResponse> {
-  const { path, requestSerialize, responseDeserialize } = replicationService.lookup;
+): Promise<Response> {
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(
       path,
@@ -111,9 +131,9 @@ function unaryLookup(
       responseDeserialize,
       request,
       { deadline },
-      (error: ServiceError | null, response?: LookupResponse) => {
+      (error: ServiceError | null, response?: Response) => {
         if (error !== null) reject(error);
-        else if (response === undefined) reject(new Error('a look-up without an answer'));
+        else if (response === undefined) reject(new Error('a call without an answer'));
         else resolve(response);
       },
     );

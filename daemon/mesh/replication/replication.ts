@@ -2,7 +2,11 @@
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
 import { Emitter } from '../../../proto/emitter.ts';
-import type { GossipAddress } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type {
+  GossipAddress,
+  MoveFacts,
+  MoveFactsRequest,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -21,6 +25,7 @@ import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
 import { directPaths, type Paths } from './paths.ts';
 import { createPeerCalls, type Peer, type ReplicationPeer } from './peer-calls.ts';
 import { probeHeaders } from './probe.ts';
+import { askMoveFacts, lookupRecords, type PeerClientOptions } from './peer-client.ts';
 import { PushAcceptor } from './push-acceptor.ts';
 import { limitedEnd, Relay } from './relay.ts';
 import type { Followed } from './relay.ts';
@@ -45,6 +50,7 @@ export interface ReplicationOptions {
   /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: readonly string[];
   readonly lookup: LookupSource;
+  readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
   /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
   /** Adds further services to our port. */
@@ -92,6 +98,8 @@ export interface Replication {
     limit: number,
     timeoutMs: number,
   ): Promise<LookupAnswer>;
+  /** Returns a peer's part of the report of a move. Rejects like `lookup`. */
+  moveFacts(cluster: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
   /** Calls `listener` when a link's state changes. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
@@ -219,6 +227,15 @@ export function createReplication(options: ReplicationOptions): Replication {
     current.pusher?.stop();
   };
 
+  const ask = async <Answer>(
+    name: string,
+    call: (client: PeerClientOptions) => Promise<Answer>,
+  ) => {
+    const known = peers.get(name);
+    if (known === undefined) throw new Error(`'${name}' is no cluster of this pool`);
+    return calls.ask(known.peer, call);
+  };
+
   return {
     async start() {
       const started = await startReplicationServer({
@@ -227,6 +244,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         gate: certificates.gate,
         limits,
         lookup: options.lookup,
+        moveFacts: options.moveFacts,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
         extend: options.extend,
@@ -285,11 +303,10 @@ export function createReplication(options: ReplicationOptions): Replication {
 
     credentials: (host, tls, name) => certificates.client(tls, host, name),
 
-    async lookup(name, query, limit, timeoutMs) {
-      const known = peers.get(name);
-      if (known === undefined) throw new Error(`'${name}' is no cluster of this pool`);
-      return calls.lookup(known.peer, query, limit, timeoutMs);
-    },
+    lookup: (name, query, limit, timeoutMs) =>
+      ask(name, (client) => lookupRecords(client, query, limit, timeoutMs)),
+    moveFacts: (name, request, timeoutMs) =>
+      ask(name, (client) => askMoveFacts(client, request, timeoutMs)),
 
     onChange: changes.on,
 

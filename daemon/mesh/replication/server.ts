@@ -10,6 +10,8 @@ import type {
   GossipAddress,
   LookupRequest,
   LookupResponse,
+  MoveFacts,
+  MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
@@ -40,6 +42,8 @@ export interface ReplicationServerOptions {
   readonly lookup: LookupSource;
   /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
+  /** Answers a site that makes the report of a move. */
+  readonly moveFacts?: ((request: MoveFactsRequest) => Promise<MoveFacts>) | undefined;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;
   /** Adds further services to the port. */
@@ -76,6 +80,13 @@ export async function startReplicationServer(options: ReplicationServerOptions):
       callback({ code: status.INVALID_ARGUMENT, details });
     }
   };
+  const getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts> = (call, callback) => {
+    if (options.moveFacts === undefined) return callback({ code: status.UNIMPLEMENTED });
+    options.moveFacts(call.request).then(
+      (facts) => callback(null, facts),
+      (error: unknown) => callback({ code: status.UNAVAILABLE, details: errorMessage(error) }),
+    );
+  };
   const getGossipAddress: handleUnaryCall<unknown, GossipAddress> = (_call, callback) => {
     if (options.gossipAddress === undefined) callback({ code: status.UNIMPLEMENTED });
     else void options.gossipAddress.then((address) => callback(null, address));
@@ -94,6 +105,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
         decode: decodeExporterFrame,
       })) as UntypedHandleCall,
     lookup: lookup as UntypedHandleCall,
+    getMoveFacts: getMoveFacts as UntypedHandleCall,
     getGossipAddress: getGossipAddress as UntypedHandleCall,
   };
   const serverWith = (pings: ServerOptions): Server => {

@@ -34,7 +34,14 @@ export function answer(
 
 /** Whether consumers here should reach it, as far as is known. */
 export function isReachable(code: string): boolean {
-  return ['here', 'unconfirmed', 'kept-home', 'paused-there', 'refused-there'].includes(code);
+  return [
+    'here',
+    'unconfirmed',
+    'registered-twice',
+    'kept-home',
+    'paused-there',
+    'refused-there',
+  ].includes(code);
 }
 
 /** Returns the command for it; for `…-there`, one to run at the other site. `own` is the name of this one. */

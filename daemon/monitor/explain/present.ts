@@ -1,6 +1,7 @@
 // The answer if matching instances are known: in the registry, or offered by a site.
 
 import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
+import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
@@ -30,6 +31,7 @@ const situations = [
   'leaving',
   'unreadable',
   'down',
+  'registered-twice',
 ] as const;
 
 type Situation = (typeof situations)[number];
@@ -110,6 +112,7 @@ function unreachability(reason: Reason | undefined): Situation | undefined {
 
 function leftOut(reason: Reason | undefined): Situation {
   const key = reason?.key ?? '';
+  if (isRegisteredTwice(reason)) return 'registered-twice';
   if (key === 'reason.excluded' || key === 'reason.reserve') return 'excluded';
   if (key === 'reason.policy-over') return 'expired';
   if (key.startsWith('reason.endpoint-')) return 'conflict';
@@ -189,6 +192,13 @@ function answerFor(
       const by = argument('cluster') || facts.cluster;
       return answer('conflict', { service, site, address: taken, by }, 'ask', taken);
     }
+    case 'registered-twice':
+      return answer(
+        situation,
+        { service, site, address, other: argument('cluster') },
+        'show-instances',
+        name,
+      );
     case 'pending':
       return answer('pending', { service, site, count: facts.waiting }, 'watch');
     case 'leaving':

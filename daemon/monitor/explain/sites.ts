@@ -3,6 +3,7 @@
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 import { routeText } from '../../../proto/site-state.ts';
+import { isRegisteredTwice } from '../../model/move.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
@@ -30,7 +31,7 @@ export function siteLines({ cluster, sites, instances, traces }: WhyFacts): read
     counts.set(originCluster, {
       count: count + 1,
       up: up + Number(isUp),
-      leftOut: leftOut + Number(state === 'left-out'),
+      leftOut: leftOut + Number(state === 'left-out' && !isRegisteredTwice(row.stateReason)),
     });
   }
   const countsOf = (name: string): Counts => counts.get(name) ?? none;

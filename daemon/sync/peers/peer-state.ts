@@ -1,6 +1,7 @@
 // What we know of one peer cluster: its records, the position in its log, whether its registry answers, and how long it
 // has been silent. Replication fills it through `ImportSink`; `sync/plan/desired.ts` and `sync/plan/evidence.ts` read it.
 
+import { isDeepStrictEqual } from 'node:util';
 import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type {
@@ -317,9 +318,10 @@ export class PeerState implements ImportSink {
   }
 
   #setHealth(health: ExportHealth): boolean {
-    const { state, reason } = this.#health;
+    const { state, reason, move } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
+    if (!isDeepStrictEqual(move, health.move)) return true;
     return health.state !== state || (code !== undefined && code !== this.healthCode);
   }
 

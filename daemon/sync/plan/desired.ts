@@ -28,6 +28,7 @@ import { originalOf, type PeerInstance, type PeerService } from '../peers/peer-r
 import type { PeerState } from '../peers/peer-state.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import { Fallbacks } from './fallback.ts';
+import type { Moves } from './moves.ts';
 import { choiceFor, type CompiledRules, type RuleVerdict } from '../rules/rules.ts';
 
 /** A peer's service, and the local service that its instances go to. */
@@ -70,7 +71,8 @@ export interface LeftOut {
   readonly contribution: Contribution;
   readonly source: PeerInstance;
   readonly copyId: string;
-  readonly code: 'import-rule' | 'conflict' | 'expired' | 'unreadable' | 'echo' | 'unreachable';
+  readonly code:
+    'import-rule' | 'conflict' | 'expired' | 'unreadable' | 'echo' | 'unreachable' | 'twin';
   readonly reason: Reason;
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;
@@ -106,6 +108,7 @@ export interface DesiredOptions {
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly view: Pick<LocalView, 'adopted'>;
+  readonly moves: Pick<Moves, 'twinsIn' | 'isLost'>;
 }
 
 /** The desired content of the registry under one set of rules. */
@@ -122,16 +125,18 @@ export class DesiredState {
   readonly #minLeaseSeconds: number;
   readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
   readonly #view: DesiredOptions['view'];
+  readonly #moves: DesiredOptions['moves'];
 
   constructor(
     rules: CompiledRules,
-    { normalise, minLeaseSeconds, whyUnreachable, clock, view }: DesiredOptions,
+    { normalise, minLeaseSeconds, whyUnreachable, clock, view, moves }: DesiredOptions,
   ) {
     this.rules = rules;
     this.#normalise = normalise;
     this.#minLeaseSeconds = minLeaseSeconds;
     this.#whyUnreachable = whyUnreachable;
     this.#view = view;
+    this.#moves = moves;
     this.#fallbacks = new Fallbacks(clock);
   }
 
@@ -203,21 +208,32 @@ export class DesiredState {
   /** Returns what should be in the service `keyText`; `view` is what is there now. */
   desired(keyText: string, view: Pick<LocalView, 'byKey' | 'versionsOf'>): DesiredService {
     const local = view.byKey(keyText);
-    const instances: DesiredInstance[] = [];
-    const leftOut: LeftOut[] = [];
-    const clusters = new Set<string>();
-    for (const contribution of this.contributions(keyText)) {
-      clusters.add(contribution.peer.cluster);
-      const { reserve } = contribution.verdict;
-      const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
-      this.#collect(contribution, enough, instances, leftOut);
-    }
+    const { instances: offered, leftOut, clusters } = this.#offered(keyText, view);
+    const without = (
+      all: readonly DesiredInstance[],
+      code: LeftOut['code'],
+      lost: ReadonlyMap<string, Reason>,
+    ): readonly DesiredInstance[] => {
+      if (lost.size === 0) return all;
+      return all.filter((instance) => {
+        const reason = lost.get(instance.copyId);
+        if (reason !== undefined) leftOut.push({ ...instance, code, reason });
+        return reason === undefined;
+      });
+    };
+    const twins = this.#moves.twinsIn(
+      keyText,
+      offered,
+      (key) => this.#offered(key, view).instances,
+    );
+    const instances = without(offered, 'twin', twins);
     const natives = local?.natives;
     if (clusters.size < 2 && (natives === undefined || natives.size === 0)) {
       return { instances, leftOut };
     }
     const nativeEndpoints = new Set<string>();
     for (const native of natives?.values() ?? []) {
+      if (local !== undefined && this.#moves.isLost(local.service, native)) continue;
       for (const endpoint of endpointKeys(native)) nativeEndpoints.add(endpoint);
     }
     const lost = losingClaims(
@@ -233,13 +249,21 @@ export class DesiredState {
       }),
       nativeEndpoints,
     );
-    if (lost.size === 0) return { instances, leftOut };
-    const winners = instances.filter((instance) => {
-      const reason = lost.get(instance.copyId);
-      if (reason !== undefined) leftOut.push({ ...instance, code: 'conflict', reason });
-      return reason === undefined;
-    });
-    return { instances: winners, leftOut };
+    return { instances: without(instances, 'conflict', lost), leftOut };
+  }
+
+  /** Returns what peers offer for a service under the rules, before instances with the same address are compared. */
+  #offered(keyText: string, view: Pick<LocalView, 'versionsOf'>) {
+    const instances: DesiredInstance[] = [];
+    const leftOut: LeftOut[] = [];
+    const clusters = new Set<string>();
+    for (const contribution of this.contributions(keyText)) {
+      clusters.add(contribution.peer.cluster);
+      const { reserve } = contribution.verdict;
+      const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
+      this.#collect(contribution, enough, instances, leftOut);
+    }
+    return { instances, leftOut, clusters };
   }
 
   /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */

@@ -51,6 +51,7 @@ export class DirtySet {
 
   mark(keyText: string): void {
     this.#dirty.add(keyText);
+    for (const related of this.#state.moves.noteChange(keyText)) this.#dirty.add(related);
     this.#schedule();
   }
   /** Marks a service a little later, after a write of our own. */

@@ -60,6 +60,7 @@ export function removalCause(evidence: RemovalEvidence): RemovalCause {
       case 'unreachable':
       case 'import-rule':
       case 'conflict':
+      case 'twin':
       case 'echo':
         return { kind: 'decision', reason: leftOut.reason };
       default:

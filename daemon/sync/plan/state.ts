@@ -8,6 +8,7 @@ import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts
 import type { Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
+import { Moves } from './moves.ts';
 import { LocalView } from '../local/local-view.ts';
 import { LostCopies } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
@@ -19,7 +20,7 @@ interface SyncStateOptions {
   readonly peers: PeerRegistry;
   readonly rules: Rules;
   readonly limits: GuardLimits;
-  readonly driver: Pick<RegistryDriver, 'normalise'>;
+  readonly driver: Pick<RegistryDriver, 'normalise' | 'kind' | 'lastListedMs'>;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
 }
@@ -29,6 +30,7 @@ export class SyncState {
   readonly view = new LocalView();
   readonly lost = new LostCopies();
   readonly peers: PeerRegistry;
+  readonly moves: Moves;
   /** The registry has been read completely once. */
   viewed = false;
   /** Whether this syncer writes: among replicas, only the leader does. */
@@ -48,6 +50,7 @@ export class SyncState {
     this.#options = options;
     this.cluster = options.cluster;
     this.peers = options.peers;
+    this.moves = new Moves(this, options.driver);
     this.#limits = options.limits;
     this.#conditionSinceMs = options.clock.nowMs();
     this.#desired = this.#desiredUnder(compileRules(options.rules));
@@ -85,6 +88,7 @@ export class SyncState {
     return new DesiredState(rules, {
       clock,
       view: this.view,
+      moves: this.moves,
       whyUnreachable,
       minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),

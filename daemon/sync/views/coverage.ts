@@ -1,5 +1,6 @@
 // Tells another site which services have all their copies here. It names the exceptions, which are usually few.
 
+import { textArgument } from '../../../proto/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { ServicePlan } from '../plan/plan.ts';
@@ -30,20 +31,20 @@ export function coverageFor(state: SyncState, plans: Plans, reader: PeerState): 
     if (peer !== reader && health.limited === true) return [];
     if (!isAnswering || !provesAbsence || isClosed) return [];
     // A site without counts has nothing that differs, which saves a pass over all plans.
-    const gaps = plans.counts.has(cluster) ? gapsOf(plans).get(cluster) : undefined;
+    const gaps = plans.counts.has(cluster) ? gapsOf(plans, state.cluster).get(cluster) : undefined;
     const { leftOut = [], incomplete = [] } = gaps ?? {};
     return leftOut.length + incomplete.length > maxGaps ? [] : [{ cluster, leftOut, incomplete }];
   });
   return { origins };
 }
 
-function gapsOf(plans: Plans): ReadonlyMap<string, Gaps> {
+function gapsOf(plans: Plans, here: string): ReadonlyMap<string, Gaps> {
   const cached = byCounts.get(plans.counts);
   if (cached !== undefined) return cached;
   const found = new Map<string, Gaps>();
   for (const { plan } of plans.all()) {
     let gaps = byPlan.get(plan);
-    if (gaps === undefined) byPlan.set(plan, (gaps = gapsOfPlan(plan)));
+    if (gaps === undefined) byPlan.set(plan, (gaps = gapsOfPlan(plan, here)));
     for (const { site, digest, isLeftOut } of gaps) {
       const ofSite = found.get(site) ?? { leftOut: [], incomplete: [] };
       found.set(site, ofSite);
@@ -56,7 +57,10 @@ function gapsOf(plans: Plans): ReadonlyMap<string, Gaps> {
 
 const noGaps: PlanGaps = [];
 
-function gapsOfPlan({ adds, updates, unchanged, unwanted, desired }: ServicePlan): PlanGaps {
+function gapsOfPlan(
+  { adds, updates, unchanged, unwanted, desired }: ServicePlan,
+  here: string,
+): PlanGaps {
   const marked = unchanged.filter(({ wanted }) => wanted.quarantined);
   const waiting = [...adds, ...[...updates, ...marked].map(({ wanted }) => wanted)];
   if (waiting.length + unwanted.length + desired.leftOut.length === 0) return noGaps;
@@ -68,7 +72,9 @@ function gapsOfPlan({ adds, updates, unchanged, unwanted, desired }: ServicePlan
     else gap.isLeftOut &&= isLeftOut;
   };
   const copied = new Set(desired.instances.map(({ contribution }) => contribution));
-  for (const { contribution, code } of desired.leftOut) {
+  for (const { contribution, code, reason } of desired.leftOut) {
+    // Its twin is a native here, so nothing is lacking. At a third site, the reader must not count two copies.
+    if (code === 'twin' && textArgument(reason, 'cluster') === here) continue;
     const isLeftOut = code === 'import-rule' && !copied.has(contribution);
     note(contribution.peer.cluster, contribution.source.serviceId, isLeftOut);
   }

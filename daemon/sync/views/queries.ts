@@ -31,6 +31,7 @@ import { gatherExplainFacts } from './provenance.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
+import { siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
 import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
 
@@ -77,6 +78,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     presence: () => presenceOf(rows),
     servicesDown: () => countServicesDown(state),
     knownServices: () => knownServices(state),
+    siteServices: (cluster) => siteServices(state, cluster),
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
     explain: async (subject) =>

@@ -86,6 +86,8 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       (sum, { conflicts }) => sum + conflicts,
       0,
     ),
+    move: state.moves.own,
+    moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
     storeTrouble: sources.store.writeError,
   };
@@ -127,6 +129,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     withheld: peer.health.withheld,
     links: peer.health.links,
     registryVersion: peer.health.registryVersion,
+    move: peer.health.move,
     ...sources.differences(peer),
     objective: sources.objectives.status(cluster),
   };

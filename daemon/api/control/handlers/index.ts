@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
 import { heldHandlers } from './held.ts';
+import { moveHandlers } from './move.ts';
 import { poolHandlers } from './pool.ts';
 import { siteHandlers } from './site.ts';
 import { rulesHandlers } from './rules.ts';
@@ -19,6 +20,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...rulesHandlers(backend, serve),
     ...syncHandlers(backend, serve),
     ...heldHandlers(backend.heldSources, serve),
+    ...moveHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),
     ...daemonHandlers(backend, serve),

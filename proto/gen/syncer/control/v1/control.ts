@@ -29,6 +29,18 @@ import {
 } from './held.ts';
 import { Impact, ImpactRequest } from './impact.ts';
 import {
+  CancelMoveRequest,
+  CancelMoveResponse,
+  FinishMoveRequest,
+  FinishMoveResponse,
+  ListMovesRequest,
+  ListMovesResponse,
+  MoveReport,
+  MoveRequest,
+  StartMoveRequest,
+  StartMoveResponse,
+} from './move.ts';
+import {
   CancelReplicasRequest,
   CancelReplicasResponse,
   InviteReplicasRequest,
@@ -16233,6 +16245,66 @@ export const ControlServiceService = {
       Buffer.from(CloseSiteResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CloseSiteResponse => CloseSiteResponse.decode(value),
   },
+  /** The recorded moves from one registry to another, and the sites to choose from. */
+  listMoves: {
+    path: '/syncer.control.v1.ControlService/ListMoves' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListMovesRequest): Buffer =>
+      Buffer.from(ListMovesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListMovesRequest => ListMovesRequest.decode(value),
+    responseSerialize: (value: ListMovesResponse): Buffer =>
+      Buffer.from(ListMovesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListMovesResponse => ListMovesResponse.decode(value),
+  },
+  /** How far a move is, and whether the old registry can be switched off. */
+  getMove: {
+    path: '/syncer.control.v1.ControlService/GetMove' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MoveRequest): Buffer =>
+      Buffer.from(MoveRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MoveRequest => MoveRequest.decode(value),
+    responseSerialize: (value: MoveReport): Buffer =>
+      Buffer.from(MoveReport.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MoveReport => MoveReport.decode(value),
+  },
+  /** Records a move away from this site, and sets up the daemon of the new site if there is none. */
+  startMove: {
+    path: '/syncer.control.v1.ControlService/StartMove' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: StartMoveRequest): Buffer =>
+      Buffer.from(StartMoveRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StartMoveRequest => StartMoveRequest.decode(value),
+    responseSerialize: (value: StartMoveResponse): Buffer =>
+      Buffer.from(StartMoveResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): StartMoveResponse => StartMoveResponse.decode(value),
+  },
+  /** Withdraws the copies from the old registry, and retires the old site. */
+  finishMove: {
+    path: '/syncer.control.v1.ControlService/FinishMove' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FinishMoveRequest): Buffer =>
+      Buffer.from(FinishMoveRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FinishMoveRequest => FinishMoveRequest.decode(value),
+    responseSerialize: (value: FinishMoveResponse): Buffer =>
+      Buffer.from(FinishMoveResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FinishMoveResponse => FinishMoveResponse.decode(value),
+  },
+  /** Goes back to the old registry. */
+  cancelMove: {
+    path: '/syncer.control.v1.ControlService/CancelMove' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CancelMoveRequest): Buffer =>
+      Buffer.from(CancelMoveRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CancelMoveRequest => CancelMoveRequest.decode(value),
+    responseSerialize: (value: CancelMoveResponse): Buffer =>
+      Buffer.from(CancelMoveResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CancelMoveResponse => CancelMoveResponse.decode(value),
+  },
   listMembers: {
     path: '/syncer.control.v1.ControlService/ListMembers' as const,
     requestStream: false as const,
@@ -16682,6 +16754,16 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   stopWaiting: handleUnaryCall<StopWaitingRequest, StopWaitingResponse>;
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
   closeSite: handleUnaryCall<CloseSiteRequest, CloseSiteResponse>;
+  /** The recorded moves from one registry to another, and the sites to choose from. */
+  listMoves: handleUnaryCall<ListMovesRequest, ListMovesResponse>;
+  /** How far a move is, and whether the old registry can be switched off. */
+  getMove: handleUnaryCall<MoveRequest, MoveReport>;
+  /** Records a move away from this site, and sets up the daemon of the new site if there is none. */
+  startMove: handleUnaryCall<StartMoveRequest, StartMoveResponse>;
+  /** Withdraws the copies from the old registry, and retires the old site. */
+  finishMove: handleUnaryCall<FinishMoveRequest, FinishMoveResponse>;
+  /** Goes back to the old registry. */
+  cancelMove: handleUnaryCall<CancelMoveRequest, CancelMoveResponse>;
   listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
   /** Asks every cluster of the pool what it holds of a service (gossip query `syncer-lookup`). */
   query: handleUnaryCall<QueryRequest, QueryResponse>;
@@ -17158,6 +17240,86 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: CloseSiteResponse) => void,
+  ): ClientUnaryCall;
+  /** The recorded moves from one registry to another, and the sites to choose from. */
+  listMoves(
+    request: ListMovesRequest,
+    callback: (error: ServiceError | null, response: ListMovesResponse) => void,
+  ): ClientUnaryCall;
+  listMoves(
+    request: ListMovesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListMovesResponse) => void,
+  ): ClientUnaryCall;
+  listMoves(
+    request: ListMovesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListMovesResponse) => void,
+  ): ClientUnaryCall;
+  /** How far a move is, and whether the old registry can be switched off. */
+  getMove(
+    request: MoveRequest,
+    callback: (error: ServiceError | null, response: MoveReport) => void,
+  ): ClientUnaryCall;
+  getMove(
+    request: MoveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MoveReport) => void,
+  ): ClientUnaryCall;
+  getMove(
+    request: MoveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MoveReport) => void,
+  ): ClientUnaryCall;
+  /** Records a move away from this site, and sets up the daemon of the new site if there is none. */
+  startMove(
+    request: StartMoveRequest,
+    callback: (error: ServiceError | null, response: StartMoveResponse) => void,
+  ): ClientUnaryCall;
+  startMove(
+    request: StartMoveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: StartMoveResponse) => void,
+  ): ClientUnaryCall;
+  startMove(
+    request: StartMoveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: StartMoveResponse) => void,
+  ): ClientUnaryCall;
+  /** Withdraws the copies from the old registry, and retires the old site. */
+  finishMove(
+    request: FinishMoveRequest,
+    callback: (error: ServiceError | null, response: FinishMoveResponse) => void,
+  ): ClientUnaryCall;
+  finishMove(
+    request: FinishMoveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: FinishMoveResponse) => void,
+  ): ClientUnaryCall;
+  finishMove(
+    request: FinishMoveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: FinishMoveResponse) => void,
+  ): ClientUnaryCall;
+  /** Goes back to the old registry. */
+  cancelMove(
+    request: CancelMoveRequest,
+    callback: (error: ServiceError | null, response: CancelMoveResponse) => void,
+  ): ClientUnaryCall;
+  cancelMove(
+    request: CancelMoveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CancelMoveResponse) => void,
+  ): ClientUnaryCall;
+  cancelMove(
+    request: CancelMoveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CancelMoveResponse) => void,
   ): ClientUnaryCall;
   listMembers(
     request: ListMembersRequest,

@@ -288,6 +288,17 @@ export interface Health {
   registryVersion: string;
   /** Removals that wait for a person at the exporter's site. Absent: it does not say. */
   held: HeldReport | undefined;
+  /** The move from one registry to another that is recorded at the exporter's site. */
+  move: Move | undefined;
+}
+
+export interface Move {
+  /** The old site and the new site. */
+  from: string;
+  to: string;
+  sinceMs?: number | undefined;
+  /** Set once it is over: `from` after finishing, and `to` after going back. */
+  retired?: string | undefined;
 }
 
 export interface HeldReport {
@@ -360,6 +371,39 @@ export interface LookupResponse {
   total: number;
   /** The cluster has a service of exactly this name, and a rule keeps it from others. Nothing else is told of it. */
   keptBack: boolean;
+}
+
+export interface MoveFactsRequest {
+  /** The other site of the move. */
+  other: string;
+}
+
+export interface MoveFacts {
+  /** Its registry answers, and its content is trusted. */
+  answering: boolean;
+  /** All instances that applications have registered there, exported or not. */
+  instances: number;
+  /** Places in its registry whose instances the syncer cannot read. */
+  blindSpots: number;
+  /** Instances of the other site that consumers do not find there. Absent: unknown. */
+  missingCopies?: number | undefined;
+  /** How long ago it was proven that its copies equal their originals. */
+  provenAgoMs?: number | undefined;
+  /** told, partly, never, failed, or not-asked if the move is not recorded. See `MoveSide.callers` of the control API. */
+  callers: string;
+  /** Applications, or addresses where the registry has no name. */
+  callerNames: string[];
+  services: MoveServiceFacts[];
+}
+
+/** One service as consumers there see it. It has no name, because rules may keep that from the site that asks. */
+export interface MoveServiceFacts {
+  /** The services of both sites that it consists of: the 52-bit hash of the site, a line feed, and the id there. */
+  origins: number[];
+  /** An index into `caller_names` for each client that asks for it. */
+  callers: number[];
+  /** It is the registry's own server, which has registered itself. */
+  isRegistry: boolean;
 }
 
 /** The content of records. Maps are written sorted by key, so that equal content has equal bytes. */
@@ -2824,6 +2868,7 @@ function createBaseHealth(): Health {
     limited: false,
     registryVersion: '',
     held: undefined,
+    move: undefined,
   };
 }
 
@@ -2855,6 +2900,9 @@ export const Health: MessageFns<Health> = {
     }
     if (message.held !== undefined) {
       HeldReport.encode(message.held, writer.uint32(482).fork()).join();
+    }
+    if (message.move !== undefined) {
+      Move.encode(message.move, writer.uint32(642).fork()).join();
     }
     return writer;
   },
@@ -2944,6 +2992,14 @@ export const Health: MessageFns<Health> = {
             message.held = HeldReport.decode(reader, reader.uint32());
             continue;
           }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.move = Move.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2976,6 +3032,99 @@ export const Health: MessageFns<Health> = {
       object.held !== undefined && object.held !== null
         ? HeldReport.fromPartial(object.held)
         : undefined;
+    message.move =
+      object.move !== undefined && object.move !== null ? Move.fromPartial(object.move) : undefined;
+    return message;
+  },
+};
+
+function createBaseMove(): Move {
+  return { from: '', to: '', sinceMs: undefined, retired: undefined };
+}
+
+export const Move: MessageFns<Move> = {
+  encode(message: Move, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.from !== '') {
+      writer.uint32(10).string(message.from);
+    }
+    if (message.to !== '') {
+      writer.uint32(18).string(message.to);
+    }
+    if (message.sinceMs !== undefined) {
+      writer.uint32(25).double(message.sinceMs);
+    }
+    if (message.retired !== undefined) {
+      writer.uint32(34).string(message.retired);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Move {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMove();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.retired = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Move>): Move {
+    return Move.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Move>): Move {
+    const message = createBaseMove();
+    message.from = object.from ?? '';
+    message.to = object.to ?? '';
+    message.sinceMs = object.sinceMs ?? undefined;
+    message.retired = object.retired ?? undefined;
     return message;
   },
 };
@@ -3774,6 +3923,316 @@ export const LookupResponse: MessageFns<LookupResponse> = {
     message.nextPageToken = object.nextPageToken ?? '';
     message.total = object.total ?? 0;
     message.keptBack = object.keptBack ?? false;
+    return message;
+  },
+};
+
+function createBaseMoveFactsRequest(): MoveFactsRequest {
+  return { other: '' };
+}
+
+export const MoveFactsRequest: MessageFns<MoveFactsRequest> = {
+  encode(message: MoveFactsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.other !== '') {
+      writer.uint32(10).string(message.other);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveFactsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveFactsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.other = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveFactsRequest>): MoveFactsRequest {
+    return MoveFactsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveFactsRequest>): MoveFactsRequest {
+    const message = createBaseMoveFactsRequest();
+    message.other = object.other ?? '';
+    return message;
+  },
+};
+
+function createBaseMoveFacts(): MoveFacts {
+  return {
+    answering: false,
+    instances: 0,
+    blindSpots: 0,
+    missingCopies: undefined,
+    provenAgoMs: undefined,
+    callers: '',
+    callerNames: [],
+    services: [],
+  };
+}
+
+export const MoveFacts: MessageFns<MoveFacts> = {
+  encode(message: MoveFacts, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.answering !== false) {
+      writer.uint32(8).bool(message.answering);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(16).uint32(message.instances);
+    }
+    if (message.blindSpots !== 0) {
+      writer.uint32(24).uint32(message.blindSpots);
+    }
+    if (message.missingCopies !== undefined) {
+      writer.uint32(32).uint32(message.missingCopies);
+    }
+    if (message.provenAgoMs !== undefined) {
+      writer.uint32(41).double(message.provenAgoMs);
+    }
+    if (message.callers !== '') {
+      writer.uint32(50).string(message.callers);
+    }
+    for (const v of message.callerNames) {
+      writer.uint32(58).string(v!);
+    }
+    for (const v of message.services) {
+      MoveServiceFacts.encode(v!, writer.uint32(66).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveFacts {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveFacts();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.answering = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instances = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.blindSpots = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.missingCopies = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.provenAgoMs = reader.double();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.callers = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.callerNames.push(reader.string());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.services.push(MoveServiceFacts.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveFacts>): MoveFacts {
+    return MoveFacts.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveFacts>): MoveFacts {
+    const message = createBaseMoveFacts();
+    message.answering = object.answering ?? false;
+    message.instances = object.instances ?? 0;
+    message.blindSpots = object.blindSpots ?? 0;
+    message.missingCopies = object.missingCopies ?? undefined;
+    message.provenAgoMs = object.provenAgoMs ?? undefined;
+    message.callers = object.callers ?? '';
+    message.callerNames = object.callerNames?.map((e) => e) || [];
+    message.services = object.services?.map((e) => MoveServiceFacts.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMoveServiceFacts(): MoveServiceFacts {
+  return { origins: [], callers: [], isRegistry: false };
+}
+
+export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
+  encode(message: MoveServiceFacts, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.origins.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.origins) {
+        writer.fixed64(v);
+      }
+      writer.join();
+    }
+    if (message.callers.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.callers) {
+        writer.uint32(v);
+      }
+      writer.join();
+    }
+    if (message.isRegistry !== false) {
+      writer.uint32(24).bool(message.isRegistry);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveServiceFacts {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveServiceFacts();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 9) {
+              message.origins.push(longToNumber(reader.fixed64()));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.origins.push(longToNumber(reader.fixed64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 16) {
+              message.callers.push(reader.uint32());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.callers.push(reader.uint32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isRegistry = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveServiceFacts>): MoveServiceFacts {
+    return MoveServiceFacts.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveServiceFacts>): MoveServiceFacts {
+    const message = createBaseMoveServiceFacts();
+    message.origins = object.origins?.map((e) => e) || [];
+    message.callers = object.callers?.map((e) => e) || [];
+    message.isRegistry = object.isRegistry ?? false;
     return message;
   },
 };
@@ -4720,6 +5179,17 @@ export const ReplicationServiceService = {
       Buffer.from(LookupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): LookupResponse => LookupResponse.decode(value),
   },
+  /** What only this site knows about a move between it and another one. */
+  getMoveFacts: {
+    path: '/syncer.replication.v1.ReplicationService/GetMoveFacts' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MoveFactsRequest): Buffer =>
+      Buffer.from(MoveFactsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MoveFactsRequest => MoveFactsRequest.decode(value),
+    responseSerialize: (value: MoveFacts): Buffer => Buffer.from(MoveFacts.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MoveFacts => MoveFacts.decode(value),
+  },
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress: {
     path: '/syncer.replication.v1.ReplicationService/GetGossipAddress' as const,
@@ -4745,6 +5215,8 @@ export interface ReplicationServiceServer extends UntypedServiceImplementation {
   push: handleBidiStreamingCall<ExporterFrame, ImporterFrame>;
   /** One page of what this cluster exports, for queries whose answer does not fit in gossip. */
   lookup: handleUnaryCall<LookupRequest, LookupResponse>;
+  /** What only this site knows about a move between it and another one. */
+  getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts>;
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress: handleUnaryCall<GetGossipAddressRequest, GossipAddress>;
 }
@@ -4782,6 +5254,22 @@ export interface ReplicationServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: LookupResponse) => void,
+  ): ClientUnaryCall;
+  /** What only this site knows about a move between it and another one. */
+  getMoveFacts(
+    request: MoveFactsRequest,
+    callback: (error: ServiceError | null, response: MoveFacts) => void,
+  ): ClientUnaryCall;
+  getMoveFacts(
+    request: MoveFactsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MoveFacts) => void,
+  ): ClientUnaryCall;
+  getMoveFacts(
+    request: MoveFactsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MoveFacts) => void,
   ): ClientUnaryCall;
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress(

@@ -1,0 +1,23 @@
+// Requests about a move from one registry to another.
+
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { listMoves, moveReport } from '../move/report.ts';
+import type { ControlBackend } from '../ports.ts';
+import type { Serve } from '../serve.ts';
+
+export function moveHandlers(backend: ControlBackend, serve: Serve) {
+  const { moves } = backend;
+  const recorded = { from: '', to: '', text: '', states: [], except: [], offset: 0, limit: 1 };
+  const report = () => moveReport(backend, recorded);
+  return {
+    listMoves: serve.unary(() => ({
+      ...listMoves(backend),
+      secondDaemon: moves.secondDaemon(),
+      finished: moves.finished(),
+    })),
+    getMove: serve.unary((request, _signal, _by, inTurn) => moveReport(backend, request, inTurn)),
+    startMove: serve.unary((request, signal, by) => moves.start(request, by, signal)),
+    finishMove: serve.unary((request, signal, by) => moves.finish(request, by, signal, report)),
+    cancelMove: serve.unary((request, signal, by) => moves.cancel(request, by, signal, report)),
+  } satisfies Partial<ControlServiceServer>;
+}

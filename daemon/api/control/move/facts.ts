@@ -1,0 +1,143 @@
+// What only this site knows about a move: who asks its registry, which services its rules have joined, and whether its
+// copies are complete. A report reads this from both sites.
+
+import { hostname } from 'node:os';
+import type {
+  MoveFacts,
+  MoveFactsRequest,
+  MoveServiceFacts,
+} from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import { isBetween, type SiteService } from '../../../model/move.ts';
+import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
+import type { Consumer } from '../../../registry/driver.ts';
+import { isLoopback, readAddress } from '../../../support/address.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { hash52 } from '../../../support/hash.ts';
+import { isOwnAddress } from '../../../support/host-addresses.ts';
+import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
+import type { SyncEngine, SyncStatus } from '../../../sync/types.ts';
+import type { CallerSources } from '../callers.ts';
+import { CallerSurvey, tellsCallers } from './caller-survey.ts';
+
+export interface FactSources extends CallerSources {
+  readonly engine: Pick<SyncEngine, 'status' | 'services' | 'siteServices' | 'differences'>;
+  readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
+}
+
+/** How long a site waits for the facts of another one, which may have to ask its registry about every service. */
+export const factsTimeoutMs = 50_000;
+
+/** Identifies a service of a site in `MoveServiceFacts.origins`. */
+export function originDigest(site: string, serviceId: string): number {
+  return hash52(`${site}\n${serviceId}`);
+}
+
+/**
+ * Returns the function that answers for this site. Another site learns who asks the registry only while the move is
+ * recorded.
+ */
+export function createMoveFacts(
+  sources: FactSources,
+): (request: MoveFactsRequest, asker: 'here' | 'peer') => Promise<MoveFacts> {
+  const { engine, clock } = sources;
+  const survey = new CallerSurvey(sources);
+  return async ({ other }, asker) => {
+    const { cluster, registry, moves = [] } = engine.status();
+    const isAllowed = asker === 'here' || moves.some((move) => isBetween(move, cluster, other));
+    const isTold = tellsCallers(registry.kind);
+    const answer = isTold && isAllowed ? await survey.read() : undefined;
+    const status = engine.status();
+    const { unreadable = [], unreachable = [] } = status.blindSpots ?? {};
+    const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
+    return {
+      answering: status.condition.state === 'answering',
+      instances: status.nativeInstances,
+      blindSpots: unreadable.length + unreachable.length,
+      missingCopies: missingCopies(engine, status, other),
+      provenAgoMs: provenMs === undefined ? undefined : Math.max(0, clock.nowMs() - provenMs),
+      callers: answer?.coverage ?? (isTold ? 'not-asked' : 'never'),
+      ...servicesOf(engine, status, other, answer?.consumers ?? new Map()),
+    };
+  };
+}
+
+function missingCopies(
+  engine: FactSources['engine'],
+  { peers, condition, withdrawn }: SyncStatus,
+  other: string,
+): number | undefined {
+  const peer = peers.find(({ cluster }) => cluster === other);
+  if (peer?.link !== 'connected' || peer.isWhole === false) return undefined;
+  if (condition.state !== 'answering' || peer.originHealth !== 'healthy') return undefined;
+  if (peer.withheld === undefined || peer.excess !== undefined) return undefined;
+  if (withdrawn === true) return peer.instances + peer.withheld;
+  let missing = peer.withheld;
+  // With a conflict, consumers find the same address in another instance.
+  const harmless = ['conflict', 'unreachable', 'held', 'dead-copy'];
+  for (const { kind } of engine.differences(other)) if (!harmless.includes(kind)) missing += 1;
+  return missing;
+}
+
+function servicesOf(
+  engine: FactSources['engine'],
+  { cluster, registry }: SyncStatus,
+  other: string,
+  consumers: ReadonlyMap<string, readonly Consumer[]>,
+): Pick<MoveFacts, 'services' | 'callerNames'> {
+  const naming = namingOf(registry.kind);
+  const isServer = serverTest(registry.address);
+  const byName = new Map<string, MoveServiceFacts>();
+  const byKey = new Map<string, MoveServiceFacts>();
+  const entry = (name: string): MoveServiceFacts => {
+    const found = byName.get(name) ?? { origins: [], callers: [], isRegistry: false };
+    byName.set(name, found);
+    return found;
+  };
+  for (const site of [cluster, other]) {
+    for (const service of engine.siteServices(site)) {
+      const facts = entry(lookupName(service.here, naming));
+      byKey.set(withoutVersion(serviceKeyText(service.here)), facts);
+      facts.origins.push(originDigest(site, service.serviceId));
+      facts.isRegistry ||= site === cluster && registry.kind === 'eureka' && isServer(service);
+    }
+  }
+  const indexes = new Map<string, number>();
+  for (const row of consumers.size === 0 ? [] : engine.services()) {
+    const key = withoutVersion(serviceKeyText(row));
+    const callers = (consumers.get(row.serviceId) ?? []).map(({ name }) => {
+      if (!indexes.has(name)) indexes.set(name, indexes.size);
+      return indexes.get(name) ?? 0;
+    });
+    if (callers.length === 0) continue;
+    // Without an entry so far, it only has copies from other sites.
+    const facts = byKey.get(key) ?? entry(key);
+    // Nacos lists the same clients for each version.
+    const known = new Set(facts.callers);
+    facts.callers.push(...callers.filter((index) => !known.has(index)));
+  }
+  const services = [...byName.values()].filter(
+    ({ origins, callers, isRegistry }) => origins.length > 1 || callers.length > 0 || isRegistry,
+  );
+  return { services, callerNames: [...indexes.keys()] };
+}
+
+/** Returns whether a service has an instance at the address of the registry. Servers of Eureka register by default. */
+function serverTest(registryAddress: string): (service: SiteService) => boolean {
+  const { host, port } = readAddress(registryAddress.toLowerCase());
+  const isServer = (address: string): boolean => {
+    const instance = readAddress(address);
+    if (instance.port !== port) return false;
+    if (instance.host === host) return true;
+    const isAddress = /^[\d.]+$|:/.test(instance.host);
+    const isHere = isAddress
+      ? isOwnAddress(instance.host)
+      : instance.host === hostname().toLowerCase();
+    return isLoopback(host) && isHere;
+  };
+  return (service) => {
+    for (const { addresses, aliases } of service.providers()) {
+      if (addresses.some(isServer) || aliases.some(isServer)) return true;
+    }
+    return false;
+  };
+}

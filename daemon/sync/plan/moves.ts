@@ -1,0 +1,194 @@
+// The moves that are known here. During one, an application may register at both of its registries, and consumers must
+// get it once: this decides which of the two instances gets no copy.
+
+import { isDeepStrictEqual } from 'node:util';
+import { isBetween, type Move, type Provider } from '../../model/move.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import type { Instance, Service } from '../../model/service.ts';
+import { defaultKey } from '../../registry/codec/service-ids.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
+import { mayHaveLostData } from '../local/condition.ts';
+import { originalOf } from '../peers/peer-records.ts';
+import { isConfirmed, type DesiredInstance } from './desired.ts';
+import { lookupName, namingOf, type Naming } from './lookup-names.ts';
+import type { SyncState } from './state.ts';
+import { providerOf, twinsOf } from './twins.ts';
+
+type Driver = Pick<RegistryDriver, 'kind' | 'lastListedMs'>;
+type Candidate = Provider & { readonly wanted: DesiredInstance };
+
+const nothing: ReadonlyMap<string, Reason> = new Map();
+
+export class Moves {
+  /** The move in the settings of this site, even if it is over. */
+  own: Move | undefined;
+  readonly #state: SyncState;
+  readonly #driver: Driver;
+  readonly #naming: Naming;
+  #active: readonly Move[] = [];
+  /** `lookupName` → the keys of its services, and back. Both are empty unless a move is under way. */
+  readonly #keysByName = new Map<string, Set<string>>();
+  readonly #nameByKey = new Map<string, string>();
+
+  constructor(state: SyncState, driver: Driver) {
+    this.#state = state;
+    this.#driver = driver;
+    this.#naming = namingOf(driver.kind);
+  }
+
+  /** The moves that are under way. The one that this site has recorded comes first. */
+  get active(): readonly Move[] {
+    return this.#active;
+  }
+
+  /** Reads the moves again. Returns true if they have changed: then all services must be planned again. */
+  refresh(): boolean {
+    const told = this.own === undefined ? [] : [{ move: this.own, isFresh: true }];
+    for (const { cluster, closed, health, linkState } of this.#state.peers.all.values()) {
+      const { move } = health;
+      // A site speaks only for a move that it is part of.
+      if (move === undefined || ![move.from, move.to].includes(cluster)) continue;
+      if (closed !== 'retired') told.push({ move, isFresh: linkState === 'connected' });
+    }
+    const active: Move[] = [];
+    for (const { move, isFresh } of told) {
+      const isSame = (other: Move): boolean => isBetween(other, move.from, move.to);
+      // A site that has gone could not tell that its move is over.
+      const isOutdated =
+        !isFresh && told.some((other) => other.move.retired !== undefined && isSame(other.move));
+      if (move.retired === undefined && !isOutdated && !active.some(isSame)) active.push(move);
+    }
+    if (isDeepStrictEqual(active, this.#active)) return false;
+    this.#active = active;
+    this.#keysByName.clear();
+    this.#nameByKey.clear();
+    return true;
+  }
+
+  /** Notes that a service has changed. Returns the services whose plans depend on it, which may include itself. */
+  noteChange(keyText: string): Iterable<string> {
+    if (this.#active.length === 0) return [];
+    const before = this.#nameByKey.get(keyText);
+    const name = this.#nameOf(keyText);
+    const former = before === undefined ? undefined : this.#keysByName.get(before);
+    if (name === before) return former ?? [];
+    former?.delete(keyText);
+    this.#nameByKey.delete(keyText);
+    if (before !== undefined && former?.size === 0) this.#keysByName.delete(before);
+    if (name === undefined) return former ?? [];
+    const keys = (this.#keysByName.get(name) ?? new Set<string>()).add(keyText);
+    this.#keysByName.set(name, keys);
+    this.#nameByKey.set(keyText, name);
+    return [...(former ?? []), ...keys];
+  }
+
+  /** Whether natives of this site may be gone already, although the view keeps them until that is proven. */
+  get hasLostNatives(): boolean {
+    return (
+      this.#partnersOf(this.#state.cluster).length > 0 && mayHaveLostData(this.#state.condition)
+    );
+  }
+
+  /**
+   * Whether the registry no longer lists a native. If many applications leave the old registry together, the proof takes
+   * a whole lease, and their copies must not wait for it.
+   */
+  isLost({ domain, project }: Service, { serviceId, instanceId }: Instance): boolean {
+    if (this.#active.length === 0 || !this.hasLostNatives) return false;
+    return this.#driver.lastListedMs?.({ domain, project, serviceId, instanceId }) !== undefined;
+  }
+
+  /**
+   * Returns those of `wanted` that consumers get through their twin, by the id of the copy. `wantedIn` returns the copies
+   * that are offered for another key of the same service.
+   */
+  twinsIn(
+    keyText: string,
+    wanted: readonly DesiredInstance[],
+    wantedIn: (keyText: string) => readonly DesiredInstance[],
+  ): ReadonlyMap<string, Reason> {
+    if (this.#active.length === 0 || wanted.length === 0) return nothing;
+    const { cluster: here } = this.#state;
+    const keys = new Set(this.#keysByName.get(this.#nameByKey.get(keyText) ?? '')).add(keyText);
+    const lost = new Map<string, Reason>();
+    for (const [cluster, ofSite] of Map.groupBy(wanted, clusterOf)) {
+      for (const partner of this.#partnersOf(cluster)) {
+        const losers =
+          partner === here
+            ? this.#twinsOfNatives(ofSite, keys)
+            : this.#weakerTwins(
+                ofSite,
+                [...keys]
+                  .flatMap((key) => (key === keyText ? wanted : wantedIn(key)))
+                  .filter((each) => clusterOf(each) === partner),
+              );
+        const reason = because('registered-twice', { cluster: partner });
+        for (const { wanted: loser } of losers) lost.set(loser.copyId, reason);
+      }
+    }
+    return lost;
+  }
+
+  #twinsOfNatives(wanted: readonly DesiredInstance[], keys: Iterable<string>): Iterable<Candidate> {
+    const natives: Provider[] = [];
+    for (const key of keys) {
+      const local = this.#state.view.byKey(key);
+      if (local === undefined) continue;
+      for (const native of local.natives.values()) {
+        if (!this.isLost(local.service, native)) natives.push(providerOf(native));
+      }
+    }
+    return natives.length === 0 ? [] : twinsOf(wanted.map(candidateOf), natives).keys();
+  }
+
+  /** At a third site, both twins are copies. */
+  #weakerTwins(
+    wanted: readonly DesiredInstance[],
+    others: readonly DesiredInstance[],
+  ): Iterable<Candidate> {
+    if (others.length === 0) return [];
+    return [...twinsOf(wanted.map(candidateOf), others.map(candidateOf))]
+      .filter(([one, twins]) => twins.some((twin) => this.#beats(twin, one)))
+      .map(([one]) => one);
+  }
+
+  /** The first of these that differs decides. Both twins are planned separately, so the order must be total. */
+  #beats(one: Candidate, other: Candidate): boolean {
+    const { view, peers } = this.#state;
+    const ranksOf = ({ wanted, isUp }: Candidate): readonly boolean[] => {
+      const { keyText, service, peer } = wanted.contribution;
+      const isPresent = view.byKey(keyText)?.copies.has(wanted.copyId) === true;
+      return [
+        isPresent || !peers.isPaused(peer.cluster),
+        isConfirmed(wanted),
+        isUp && !wanted.quarantined,
+        // Consumers may ask for the version, which only one of the registries knows.
+        service.version !== defaultKey.version,
+        isPresent,
+      ];
+    };
+    const [ours, theirs] = [ranksOf(one), ranksOf(other)];
+    const at = ours.findIndex((rank, index) => rank !== theirs[index]);
+    return at === -1 ? clusterOf(one.wanted) < clusterOf(other.wanted) : ours[at] === true;
+  }
+
+  #partnersOf(cluster: string): readonly string[] {
+    return this.#active.flatMap(({ from, to }) =>
+      from === cluster ? [to] : to === cluster ? [from] : [],
+    );
+  }
+
+  #nameOf(keyText: string): string | undefined {
+    const [contribution] = this.#state.desired.contributions(keyText);
+    const service = contribution?.service ?? this.#state.view.byKey(keyText)?.service;
+    return service && lookupName(service, this.#naming);
+  }
+}
+
+function clusterOf({ contribution }: DesiredInstance): string {
+  return contribution.peer.cluster;
+}
+
+function candidateOf(wanted: DesiredInstance): Candidate {
+  return { ...providerOf(originalOf(wanted.source), wanted.endpoints), wanted };
+}

@@ -1,0 +1,144 @@
+// During a move, an application that registers at both registries is no conflict, and consumers get it once.
+
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Move } from '../../daemon/model/move.ts';
+import { encodeService } from '../../daemon/model/record-codec.ts';
+import type { Instance, Service } from '../../daemon/model/service.ts';
+import { stampKeys } from '../../daemon/model/stamp.ts';
+import { Application } from './application.ts';
+import { instanceRecord, record, service, setUp } from './one-engine.ts';
+
+/** The engine serves the site `a`. Every instance is the provider at 10.0.0.1:80. */
+async function site() {
+  const { clock, registry, start } = setUp();
+  const engine = await start();
+  onTestFinished(async () => {
+    void engine.stop(0);
+    await clock.advanceAsync(1_000);
+  });
+  let revision = 100;
+  const health = (move?: Move) => ({ state: 'healthy', reason: '', move }) as const;
+  return {
+    engine,
+    clock,
+    async offer(
+      cluster: string,
+      instance: Partial<Instance> = {},
+      key: Partial<Service> = {},
+      move?: Move,
+    ) {
+      const sink = engine.peer(cluster);
+      const position = { epoch: 'e', revision: ++revision };
+      sink.link('connected', '');
+      sink.snapshotBegin(position);
+      const records = [
+        record('s/s', encodeService({ ...service, ...key }), 1),
+        instanceRecord(1, instance),
+      ];
+      sink.upsert(records, clock.nowMs());
+      sink.snapshotEnd(position, health(move));
+      const measured = { clockOffsetMs: 0, roundTripMs: 1, provenEqual: true };
+      sink.heartbeat({ position, health: health(move), ...measured, receivedAtMs: clock.nowMs() });
+      await clock.advanceAsync(3_000);
+    },
+    async register() {
+      const endpoint = 'rest://10.0.0.1:80';
+      const application = new Application({
+        clock,
+        registry,
+        site: 0,
+        service,
+        instanceId: 'own',
+        endpoint,
+      });
+      application.start();
+      await clock.advanceAsync(3_000);
+      return application;
+    },
+    /** The sites whose instances consumers get. */
+    found: (): readonly string[] =>
+      [...registry.services.values()]
+        .flatMap(({ instances }) => [...instances.values()])
+        .map(({ instance }) => instance.properties[stampKeys.originCluster] ?? 'a'),
+    noise: () => ({
+      conflicts: engine.status().conflicts,
+      differences: Array.from(engine.differences(undefined), ({ kind }) => kind),
+    }),
+  };
+}
+
+const quiet = { conflicts: 0, differences: [] };
+const conflict = { conflicts: 1, differences: ['conflict'] };
+
+describe('at a site of the move', () => {
+  it('is a conflict only while no move is recorded', async () => {
+    const { engine, clock, offer, register, noise } = await site();
+    await register();
+    await offer('b');
+    expect(noise()).toEqual(conflict);
+    engine.setMove({ from: 'a', to: 'b' });
+    await clock.advanceAsync(100);
+    expect(noise()).toEqual(quiet);
+    expect(engine.status().peers[0]).toMatchObject({ leftOut: 0, differences: 0 });
+    expect(engine.exportSource.health.move).toEqual({ from: 'a', to: 'b' });
+    engine.setMove({ from: 'a', to: 'b', retired: 'b' });
+    await clock.advanceAsync(100);
+    expect(noise()).toEqual(conflict);
+  });
+
+  it('keeps the conflict with a third site, whatever that site claims about others', async () => {
+    const { offer, register, noise, engine } = await site();
+    await register();
+    await offer('c', {}, {}, { from: 'a', to: 'b' });
+    expect(engine.status().moves).toEqual([]);
+    engine.setMove({ from: 'a', to: 'b' });
+    await offer('c');
+    expect(noise()).toEqual(conflict);
+  });
+
+  it('recognises another version and scheme, and writes the copy as soon as the application leaves', async () => {
+    const { clock, offer, register, noise, found } = await site();
+    await offer(
+      'b',
+      { endpoints: ['http://10.0.0.1:80'] },
+      { version: '0.0.1' },
+      { from: 'a', to: 'b' },
+    );
+    expect(found()).toEqual(['b']);
+    const application = await register();
+    expect([found(), noise()]).toEqual([['a'], quiet]);
+    application.stop();
+    await clock.advanceAsync(1_000);
+    expect([found(), noise()]).toEqual([['b'], quiet]);
+  });
+
+  it('keeps a copy that consumers find under another name', async () => {
+    const { offer, register, found } = await site();
+    await register();
+    await offer('b', {}, { app: 'billing' }, { from: 'a', to: 'b' });
+    expect(found()).toEqual(['a', 'b']);
+  });
+});
+
+describe('at a third site', () => {
+  const move = { from: 'b', to: 'c' };
+
+  it('keeps the copy that is there, until only the other one is up', async () => {
+    const { offer, noise, found } = await site();
+    await offer('c');
+    await offer('b', {}, {}, move);
+    expect([found(), noise()]).toEqual([['c'], quiet]);
+    await offer('c', { status: 'DOWN' });
+    expect([found(), noise()]).toEqual([['b'], quiet]);
+  });
+
+  it('prefers the copy that has a version, and the one whose site confirms it', async () => {
+    const { engine, clock, offer, found } = await site();
+    await offer('c', {}, { version: '0.0.1' });
+    await offer('b', {}, {}, move);
+    expect(found()).toEqual(['b']);
+    engine.peer('b').link('silent', '');
+    await clock.advanceAsync(3_000);
+    expect(found()).toEqual(['c']);
+  });
+});
