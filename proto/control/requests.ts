@@ -141,6 +141,7 @@ export const requests = {
         site: name,
         view: name,
         id: name,
+        compact: z.boolean().optional(),
       }),
     },
   },

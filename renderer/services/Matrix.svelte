@@ -7,6 +7,7 @@
   import type { Range } from '../components/row-pages.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { formatCount } from '../lib/format.ts';
+  import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import Cell from './Cell.svelte';
@@ -66,15 +67,17 @@
 
   const total = $derived(groups.reduce((sum, { count }) => sum + count, 0));
   const last = $derived({ row: total - 1, column: fixedColumns + sites.length - 1 });
-  const focus = $derived(within(wanted, last));
+  // Each cell depends on these, so they must only change when their values do.
+  const focus = $derived.by(keeping(() => within(wanted, last)));
   const widths = $derived(widthsOf(width, sites.length));
-  const range = $derived(rowsInView(top, height, total));
-  const columns = $derived([
-    ...titles.keys(),
-    ...indexesOf(sitesInView(left, width, widths, sites.length), focus.column - fixedColumns).map(
-      (site) => site + fixedColumns,
-    ),
-  ]);
+  const range = $derived.by(keeping(() => rowsInView(top, height, total)));
+  const siteColumns = $derived.by(
+    keeping(() => {
+      const inView = sitesInView(left, width, widths, sites.length);
+      return indexesOf(inView, focus.column - fixedColumns).map((site) => site + fixedColumns);
+    }),
+  );
+  const selected = $derived(router.get('row'));
   const siteAt = (column: number): string => sites[column - fixedColumns] ?? '';
   const tabindexOf = (row: number, column: number): number =>
     focus.row === row && focus.column === column ? 0 : -1;
@@ -138,18 +141,10 @@
   </span>
 {/snippet}
 
-{#snippet content(row: MatrixRow, column: number)}
-  {#if column === 1}
-    <FoundHere {row} />
-  {:else if column === 2}
-    {@const count = row.homes.length}
-    <span class={['small num', count === 1 ? 'medium' : 'quiet']} title={row.homes.join(', ')}>
-      {count === 1 ? t('ui.services.only-one') : formatCount(count, language.locale)}
-    </span>
-  {:else}
-    {@const site = siteAt(column)}
-    <Cell cell={cellAt(row, site)} chosen={opened?.row.id === row.id && opened.site === site} />
-  {/if}
+{#snippet homes(names: readonly string[])}
+  <span class={['small num', names.length === 1 ? 'medium' : 'quiet']} title={names.join(', ')}>
+    {names.length === 1 ? t('ui.services.only-one') : formatCount(names.length, language.locale)}
+  </span>
 {/snippet}
 
 <div
@@ -178,7 +173,7 @@
     onclick={click}
   >
     <div class="head small quiet" role="row" aria-rowindex="1" style:height={`${headHeight}px`}>
-      {#each columns as column (column)}
+      {#each [...titles.keys(), ...siteColumns] as column (column)}
         {@const [title, site] = [titles[column], siteAt(column)]}
         <div
           role="columnheader"
@@ -197,6 +192,9 @@
     </div>
     {#each indexesOf(range, focus.row) as index (index)}
       {@const row = rowAt(index)}
+      <!-- The cells of sites do not depend on `row`: after a new filter, most of them stay as they are. -->
+      {@const cells = row?.cells}
+      {@const chosenSite = opened?.row.id === row?.id ? opened?.site : undefined}
       {@const group = groups.find(({ first }) => first === index)}
       {@const rowIndex = 2 + index + headingsBefore(index, groups)}
       {@const y = headHeight + rowTop(index, groups)}
@@ -219,28 +217,34 @@
         role="row"
         aria-rowindex={rowIndex}
         aria-busy={row === undefined}
-        aria-selected={row?.id === router.get('row')}
+        aria-selected={row?.id === selected}
         data-index={index}
         style:top={`${y}px`}
         style:height={`${rowHeight}px`}
       >
-        {#each columns as column (column)}
-          {#if column === 0}
-            <div role="rowheader" aria-colindex="1" tabindex={tabindexOf(index, 0)}>
-              {#if row !== undefined}{@render name(row)}{/if}
-            </div>
-          {:else}
-            <div
-              role="gridcell"
-              class:site={column >= fixedColumns}
-              aria-colindex={column + 1}
-              aria-haspopup={column >= fixedColumns ? 'dialog' : undefined}
-              tabindex={tabindexOf(index, column)}
-              style:grid-column={column + 1}
-            >
-              {#if row !== undefined}{@render content(row, column)}{/if}
-            </div>
-          {/if}
+        <div role="rowheader" aria-colindex="1" tabindex={tabindexOf(index, 0)}>
+          {#if row !== undefined}{@render name(row)}{/if}
+        </div>
+        <div role="gridcell" aria-colindex="2" tabindex={tabindexOf(index, 1)}>
+          {#if row !== undefined}<FoundHere {row} />{/if}
+        </div>
+        <div role="gridcell" aria-colindex="3" tabindex={tabindexOf(index, 2)}>
+          {#if row !== undefined}{@render homes(row.homes)}{/if}
+        </div>
+        {#each siteColumns as column (column)}
+          {@const site = siteAt(column)}
+          <div
+            role="gridcell"
+            class="site"
+            aria-colindex={column + 1}
+            aria-haspopup="dialog"
+            tabindex={tabindexOf(index, column)}
+            style:grid-column={column + 1}
+          >
+            {#if cells !== undefined}
+              <Cell cell={cellAt({ cells }, site)} chosen={site === chosenSite} />
+            {/if}
+          </div>
         {/each}
       </div>
     {/each}
@@ -286,7 +290,8 @@
     position: absolute;
     inset-inline: 0;
     display: grid;
-    grid-template-columns: var(--columns);
+    /* A fixed height spares measuring each cell. */
+    grid-template: 100% / var(--columns);
     border-bottom: 1px solid var(--line);
     background: var(--surface);
   }
@@ -296,9 +301,14 @@
     align-items: center;
     gap: 6px;
     min-width: 0;
-    overflow: hidden;
     white-space: nowrap;
     outline-offset: -2px;
+  }
+  /* With `hidden`, each of them could be scrolled, and the browser would keep a layer for it. */
+  [role='row'] > div,
+  [role='row'] :global(.truncate),
+  .name {
+    overflow: clip;
   }
   [role='row'] > :first-child {
     position: sticky;
@@ -328,8 +338,8 @@
   /* An app that does not fit wraps out of sight, so that it takes no room from the name. */
   .name {
     flex: 1;
+    min-width: 0;
     height: 1lh;
-    overflow: hidden;
     white-space: normal;
     word-spacing: 2px;
   }

@@ -1,9 +1,11 @@
 <!-- Every service by site, trouble first. The daemon filters, sorts and pages. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { expandCells } from '../../proto/control/compact-matrix.ts';
   import type {
     MatrixRow,
     ServiceMatrix,
+    ServiceMatrixRequest,
   } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import { isInTrouble, siteStates } from '../../proto/site-state.ts';
   import Choice from '../components/Choice.svelte';
@@ -21,6 +23,7 @@
   import { isRegistryRead } from '../lib/counted-here.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
+  import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import SharingDialog from '../rules/SharingDialog.svelte';
@@ -37,7 +40,10 @@
   const legend = ['home', 'copies', 'left-out', 'kept', 'unknown'] as const;
   /** Few, because each row has a cell for every site, and a filter waits for the first page. */
   const pageSize = 30;
+  /** While somebody types, each key brings current rows, and a reload would only delay them. */
+  const typingMs = 300;
 
+  let filteredMs = 0;
   let inView = $state.raw<Range>({ from: 0, end: 0 });
   let sharing = $state.raw<{ row: MatrixRow; change: Sharing }>();
 
@@ -51,14 +57,14 @@
   });
   const filterKey = $derived(JSON.stringify(filter));
   const rows = new RowPages<MatrixRow, ServiceMatrix>(
-    (offset, limit) => daemon.serviceMatrix({ ...filter, offset, limit }),
+    (offset, limit) => load({ ...filter, offset, limit }),
     () => inView,
     pageSize,
   );
   const matrix = $derived(rows.answer);
-  const groups = $derived(groupsOf(matrix?.groups ?? []));
+  const groups = $derived.by(keeping(() => groupsOf(matrix?.groups ?? [])));
   const total = $derived(matrix?.healths.reduce((sum, { count }) => sum + count, 0) ?? 0);
-  const apps = $derived([...new Set(['', ...(matrix?.apps ?? []), filter.app])]);
+  const apps = $derived.by(keeping(() => [...new Set(['', ...(matrix?.apps ?? []), filter.app])]));
 
   const isLost = $derived(daemonState.connection.state === 'lost');
   const states = $derived.by(() => {
@@ -66,21 +72,24 @@
     return new Map(all.map((site) => [site.name, site]));
   });
   /** This site, then those in trouble, so that they are in view. */
-  const sites = $derived.by(() => {
-    const [own, ...others] = matrix?.sites ?? [];
-    const rank = (site: string): number =>
-      Number(!isInTrouble(states.get(site) ?? { tone: 'off' }));
-    return own === undefined
-      ? []
-      : [own, ...others.sort((left, right) => rank(left) - rank(right))];
-  });
+  const sites = $derived.by(
+    keeping(() => {
+      const [own, ...others] = matrix?.sites ?? [];
+      const rank = (site: string): number =>
+        Number(!isInTrouble(states.get(site) ?? { tone: 'off' }));
+      return own === undefined
+        ? []
+        : [own, ...others.sort((left, right) => rank(left) - rank(right))];
+    }),
+  );
+  const healths = $derived(matrix?.healths);
   const verdict = $derived.by(() => {
     if (isLost) return { headline: t('ui.services.unknown'), sentence: '' };
-    if (matrix === undefined) return { headline: t('ui.page.services'), sentence: '' };
+    if (healths === undefined) return { headline: t('ui.page.services'), sentence: '' };
     if (!isRegistryRead()) {
       return { headline: t('ui.services.unknown'), sentence: t('ui.empty.unread') };
     }
-    return verdictOf(matrix.healths, silentForMs, t);
+    return verdictOf(healths, silentForMs, t);
   });
 
   function silentForMs(site: string): number | undefined {
@@ -88,19 +97,30 @@
     return kind === 'silent' && sinceMs !== undefined ? clock.daemonMs - sinceMs : undefined;
   }
 
+  async function load(request: ServiceMatrixRequest): Promise<ServiceMatrix> {
+    return expandCells(await daemon.serviceMatrix({ ...request, compact: true }));
+  }
+
   function allRows(progress: Progress): Promise<readonly MatrixRow[]> {
     const asked = filter;
-    const load = (offset: number, limit: number) =>
-      daemon.serviceMatrix({ ...asked, offset, limit });
-    return loadAllRows(load, ({ id }) => id, progress);
+    const loadPage = (offset: number, limit: number) => load({ ...asked, offset, limit });
+    return loadAllRows(loadPage, ({ id }) => id, progress);
   }
 
   $effect(() => {
     dependOn(filterKey);
+    filteredMs = performance.now();
     untrack(() => void rows.begin());
   });
   $effect(() => {
-    if (daemonState.pulse > 0) untrack(() => void rows.reload());
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const reload = (): void => {
+      const waitMs = filteredMs + typingMs - performance.now();
+      if (waitMs > 0) timer = setTimeout(reload, waitMs);
+      else void rows.reload();
+    };
+    if (daemonState.pulse > 0) untrack(reload);
+    return () => clearTimeout(timer);
   });
   $effect(() => {
     if (rows.missing().length > 0) untrack(() => void rows.fill());

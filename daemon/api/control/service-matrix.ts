@@ -1,6 +1,7 @@
 // The matrix of services by site: filtered, sorted and paged by the daemon. Only the rows of the page get their cells.
 
 import { isDeepStrictEqual } from 'node:util';
+import { compactCells } from '../../../proto/control/compact-matrix.ts';
 import { compareNames } from '../../../proto/site-state.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type {
@@ -33,8 +34,9 @@ interface Row {
   readonly found: Found;
   /** The position of its health in `serviceHealths`. */
   readonly rank: number;
-  /** Name and app in lower case. */
-  readonly searched: readonly [string, string];
+  readonly lowerName: string;
+  readonly lowerApp: string;
+  readonly serviceIds: readonly string[];
 }
 
 /** What does not depend on the request. */
@@ -70,9 +72,7 @@ export function serviceMatrix(
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
   return {
-    rows: takePage(shown, worstFirst, page).rows.map((row) =>
-      viewRow(row, sites, cells, request.id !== ''),
-    ),
+    rows: takePage(shown, worstFirst, page).rows.map((row) => viewRow(row, sites, cells, request)),
     total: shown.length,
     groups: countHealths(shown),
     views: Object.fromEntries(
@@ -87,8 +87,12 @@ export function serviceMatrix(
 
 function overviewOf(presence: Presence): Overview {
   const known = last?.deref();
-  if (known !== undefined && isSame(known.presence, presence)) return known;
-  const all = rowsOf(presence);
+  const changes = known && changesBetween(known.presence, presence);
+  if (known !== undefined && changes?.size === 0) return known;
+  const all =
+    known === undefined || changes === undefined
+      ? Array.from(Map.groupBy(presence.services, idOf), ([id, all]) => rowOf(id, all, presence))
+      : known.all.map((row) => updated(row, changes, presence));
   const overview = {
     presence,
     all,
@@ -101,33 +105,48 @@ function overviewOf(presence: Presence): Overview {
   return overview;
 }
 
-/** A service that has not changed keeps its object. */
-function isSame(
+/** The services that have changed, as they were and as they are. */
+type Changes = ReadonlyMap<ServicePresence, ServicePresence>;
+
+/** Returns `undefined` if sites have changed, or services have come or gone. One that has not changed keeps its object. */
+function changesBetween(
   { services, ...sites }: Presence,
-  { services: now, ...sitesNow }: Presence,
-): boolean {
-  return (
-    services.length === now.length &&
-    services.every((service, at) => service === now[at]) &&
-    isDeepStrictEqual(sites, sitesNow)
-  );
+  { services: servicesNow, ...sitesNow }: Presence,
+): Changes | undefined {
+  if (services.length !== servicesNow.length || !isDeepStrictEqual(sites, sitesNow)) {
+    return undefined;
+  }
+  const changes = new Map<ServicePresence, ServicePresence>();
+  const hasSameRows = services.every((service, at) => {
+    const now = servicesNow[at] ?? service;
+    if (now === service) return true;
+    changes.set(service, now);
+    return idOf(now) === idOf(service);
+  });
+  return hasSameRows ? changes : undefined;
 }
 
-function rowsOf(presence: Presence): readonly Row[] {
-  return Array.from(Map.groupBy(presence.services, idOf), ([id, versions]) => {
-    const [first, second] = versions as [ServicePresence, ...ServicePresence[]];
-    const origins = second === undefined ? first.origins : versions.flatMap((each) => each.origins);
-    const found = foundHere(origins, presence);
-    return {
-      id,
-      key: first.key,
-      versions,
-      origins,
-      found,
-      rank: serviceHealths.indexOf(found.health),
-      searched: [first.key.name.toLowerCase(), first.key.app.toLowerCase()],
-    };
-  });
+function updated(row: Row, changes: Changes, presence: Presence): Row {
+  if (!row.versions.some((version) => changes.has(version))) return row;
+  const versions = row.versions.map((version) => changes.get(version) ?? version);
+  return rowOf(row.id, versions, presence);
+}
+
+function rowOf(id: string, versions: readonly ServicePresence[], presence: Presence): Row {
+  const [first, second] = versions as [ServicePresence, ...ServicePresence[]];
+  const origins = second === undefined ? first.origins : versions.flatMap((each) => each.origins);
+  const found = foundHere(origins, presence);
+  return {
+    id,
+    key: first.key,
+    versions,
+    origins,
+    found,
+    rank: serviceHealths.indexOf(found.health),
+    lowerName: first.key.name.toLowerCase(),
+    lowerApp: first.key.app.toLowerCase(),
+    serviceIds: versions.map(({ serviceId }) => serviceId),
+  };
 }
 
 function idOf(service: ServicePresence): string {
@@ -137,15 +156,14 @@ function idOf(service: ServicePresence): string {
 }
 
 function filterOf(request: ServiceMatrixRequest, cells: ServiceCells): (row: Row) => boolean {
-  const { id, app, site } = request;
-  const text = request.text.toLowerCase();
-  const hasId = ({ versions }: Row, wanted: string): boolean =>
-    versions.some(({ serviceId }) => serviceId === wanted);
-  const hasText = (field: string): boolean => field.includes(text);
+  const { id, app, site, text } = request;
+  const lower = text.toLowerCase();
   return (row) =>
-    (id === '' || row.id === id || hasId(row, id)) &&
+    (id === '' || row.id === id || row.serviceIds.includes(id)) &&
     (app === '' || row.key.app === app) &&
-    (text === '' || row.searched.some(hasText) || hasId(row, request.text)) &&
+    (row.lowerName.includes(lower) ||
+      row.lowerApp.includes(lower) ||
+      row.serviceIds.includes(text)) &&
     (site === '' || cells.homesOf(row.origins).includes(site));
 }
 
@@ -181,14 +199,10 @@ function viewRow(
   { id, key, versions, origins, found }: Row,
   sites: readonly string[],
   cells: ServiceCells,
-  withSources: boolean,
+  request: ServiceMatrixRequest,
 ): MatrixRow {
   const { domain, project, environment, app, name } = key;
-  const known = sites.flatMap((site): [string, MatrixCell][] => {
-    const cell = cells.cellOf(site, origins);
-    if (withSources) return [[site, cell]];
-    return cell.kind === 'unknown' ? [] : [[site, { ...cell, sources: [] }]];
-  });
+  const bySite = sites.map((site) => [site, cells.cellOf(site, origins)] as const);
   return {
     id,
     domain,
@@ -204,6 +218,19 @@ function viewRow(
     up: found.up,
     kept: found.kept,
     homes: cells.homesOf(origins).toSorted(compareStrings),
-    cells: Object.fromEntries(known),
+    ...viewCells(bySite, request),
   };
+}
+
+function viewCells(
+  bySite: readonly (readonly [string, MatrixCell])[],
+  { id, compact = false }: ServiceMatrixRequest,
+): Pick<MatrixRow, 'cells' | 'usual'> {
+  if (id !== '') return { cells: Object.fromEntries(bySite) };
+  const brief = bySite.map(([site, cell]): [string, MatrixCell] => [
+    site,
+    { ...cell, sources: [] },
+  ]);
+  if (compact) return compactCells(brief);
+  return { cells: Object.fromEntries(brief.filter(([, { kind }]) => kind !== 'unknown')) };
 }

@@ -25,6 +25,8 @@ export interface ServiceMatrixRequest {
   view: string;
   /** Only the row with this id, or with this id of a service in the registry here. Then its cells have `sources`. */
   id: string;
+  /** Sends the most frequent cell of each row once, as `usual`. Has no effect together with `id`. */
+  compact?: boolean | undefined;
 }
 
 export interface ServiceMatrix {
@@ -82,6 +84,8 @@ export interface MatrixRow {
   homes: string[];
   /** By site. Nothing is known of a site that is absent. */
   cells: { [key: string]: MatrixCell };
+  /** Only in a `compact` answer: the cell of each site of the answer that is absent from `cells`. */
+  usual?: MatrixCell | undefined;
 }
 
 export interface MatrixRow_CellsEntry {
@@ -146,6 +150,9 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     }
     if (message.id !== '') {
       writer.uint32(58).string(message.id);
+    }
+    if (message.compact !== undefined) {
+      writer.uint32(64).bool(message.compact);
     }
     return writer;
   },
@@ -217,6 +224,14 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
             }
 
             message.id = reader.string();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.compact = reader.bool();
             continue;
           }
         }
@@ -626,6 +641,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     globalThis.Object.entries(message.cells).forEach(([key, value]: [string, MatrixCell]) => {
       MatrixRow_CellsEntry.encode({ key: key as any, value }, writer.uint32(106).fork()).join();
     });
+    if (message.usual !== undefined) {
+      MatrixCell.encode(message.usual, writer.uint32(114).fork()).join();
+    }
     return writer;
   },
 
@@ -747,6 +765,14 @@ export const MatrixRow: MessageFns<MatrixRow> = {
             if (entry13.value !== undefined) {
               message.cells[entry13.key] = entry13.value;
             }
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.usual = MatrixCell.decode(reader, reader.uint32());
             continue;
           }
         }
