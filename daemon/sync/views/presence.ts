@@ -14,13 +14,13 @@ type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable'>;
 type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] };
 
 interface Cached {
+  readonly local: LocalService | undefined;
   readonly revision: number;
-  /** Weak, because an outdated plan holds on to all its instances. */
-  readonly plan: WeakRef<ServicePlan> | undefined;
   readonly rules: CompiledRules;
   readonly presence: ServicePresence;
 }
 
+/** By the plan of a service if it has one, so that nothing here keeps an outdated plan with all its instances. */
 const cache = new WeakMap<LocalService | ServicePlan, Cached>();
 
 export function presenceOf(sources: Sources): Presence {
@@ -31,19 +31,19 @@ export function presenceOf(sources: Sources): Presence {
     const isPlanned = view.byKey(of.keyText) === local;
     const plan = isPlanned ? plans.of(of.keyText)?.plan : undefined;
     const revision = local?.revision ?? 0;
-    let cached = cache.get(of);
-    if (cached?.revision !== revision || cached.plan?.deref() !== plan || cached.rules !== rules) {
+    let cached = cache.get(plan ?? of);
+    if (cached?.revision !== revision || cached.local !== local || cached.rules !== rules) {
       const origins = countOrigins(sources, local, plan);
       const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
-      cache.set(of, (cached = { revision, plan: plan && new WeakRef(plan), rules, presence }));
+      cache.set(plan ?? of, (cached = { local, revision, rules, presence }));
     }
     services.push(cached.presence);
   };
   for (const local of view.services()) add(local, local.service, local);
   for (const { plan } of plans.all()) {
+    if (view.byKey(plan.keyText) !== undefined) continue;
     const first = plan.desired.instances[0] ?? plan.desired.leftOut[0];
-    if (first === undefined || view.byKey(plan.keyText) !== undefined) continue;
-    add(plan, first.contribution.service);
+    if (first !== undefined) add(plan, first.contribution.service);
   }
   const peers = [...state.peers.all.values()].filter(
     ({ closed, cluster }) => closed !== 'retired' || view.copiesOf(cluster) > 0,
