@@ -17,6 +17,7 @@ import { ClosedPool } from '../trust/closed-pool.ts';
 import { createPool } from '../trust/enrolment.ts';
 import { createGate } from '../trust/gate.ts';
 import { joinPool } from '../trust/join.ts';
+import { LinkDialer } from './link-dialer.ts';
 import { Links } from './links.ts';
 import { RouteTable, type Neighbour } from './routes.ts';
 import { Tunnels } from './tunnels.ts';
@@ -167,6 +168,21 @@ it('believes nothing that a relay has changed about a member', async () => {
   await south.links.pool.leave();
   await expect.poll(() => hub.statusOf('south'), patiently).toBe('left');
   await expect.poll(() => north.statusOf('south'), patiently).toBe('failed');
+});
+
+it('checks its links again only if its stored addresses have changed', async () => {
+  const { links, closedPool } = await start('alone');
+  const check = vi.spyOn(LinkDialer.prototype, 'check');
+  onTestFinished(() => check.mockRestore());
+  const checksOfRejoin = async (): Promise<number> => {
+    check.mockClear();
+    await links.rejoin();
+    await new Promise(setImmediate);
+    return check.mock.calls.length;
+  };
+  await expect.poll(checksOfRejoin, patiently).toBe(0);
+  closedPool.reached({ site: 'unknown', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
+  expect([await checksOfRejoin(), await checksOfRejoin()]).toEqual([1, 0]);
 });
 
 it('shows an edge that has left as left', async () => {

@@ -12,6 +12,7 @@ import type { BlockingPool, GossipPool, PoolMember } from '../gossip/pool.ts';
 import { readTags, rpcAddressOf } from '../membership/tags.ts';
 import type { Paths } from '../replication/paths.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
+import type { Neighbour } from '../trust/pool-file.ts';
 import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
 import { addressesToJoin, hasOlderSyncer, hostsToBlock } from './gossip-scope.ts';
@@ -48,6 +49,8 @@ export interface LinksOptions {
 
 /** The longest pause between attempts at a member: without any relay, with one, and with one while we dial out. */
 const maxWaitMs = { alone: 3_000, linked: 30_000, edge: 600_000 } as const;
+/** How often everything is checked without an event, in case a change had none. */
+const recheckMs = 60_000;
 
 export class Links {
   /** Leaving or closing it ends the links, too. */
@@ -65,6 +68,8 @@ export class Links {
   /** Addresses at which a version without links has answered. */
   readonly #older = new Set<string>();
   #blocked: readonly string[] = [];
+  /** When the last check ran, and with which stored addresses. */
+  #checked: { readonly atMs: number; readonly neighbours: readonly Neighbour[] } | undefined;
   #needsProxy = false;
   #isDecided = false;
   #isScheduled = false;
@@ -163,9 +168,19 @@ export class Links {
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
   async rejoin(): Promise<void> {
     const { closedPool, gossip } = this.#options;
-    this.#schedule();
+    if (this.#isCheckDue()) this.#schedule();
     const addresses = closedPool.expulsion === undefined ? addressesToJoin(this.#situation()) : [];
     if (addresses.length > 0) await gossip.join(addresses).catch(() => undefined);
+  }
+
+  /** No event tells of new stored addresses, or of a second route that makes a link unnecessary. */
+  #isCheckDue(): boolean {
+    const { closedPool, clock } = this.#options;
+    return (
+      this.#checked?.neighbours !== closedPool.neighbours ||
+      spareLinkOf(this.#network) !== undefined ||
+      clock.monotonicMs() - this.#checked.atMs >= recheckMs
+    );
   }
 
   /** Many changes of one turn are handled together. */
@@ -175,6 +190,8 @@ export class Links {
     setImmediate(() => {
       this.#isScheduled = false;
       if (this.#isStopped) return;
+      const { closedPool, clock } = this.#options;
+      this.#checked = { atMs: clock.monotonicMs(), neighbours: closedPool.neighbours };
       this.#judge();
       spareLinkOf(this.#network)?.link.close('it is no longer needed');
       this.#dialer.check();
@@ -205,6 +222,7 @@ export class Links {
       closedPool.dialsOut = dialsOut;
       this.#paths.moved();
       this.#linked.report(self.node);
+      this.#schedule();
       void this.rejoin();
     }
     if (foreign.length > 0) this.#decide();
@@ -214,6 +232,7 @@ export class Links {
   #decide(): void {
     if (this.#isDecided || this.#isStopped) return;
     this.#isDecided = true;
+    this.#schedule();
     void this.rejoin();
   }
 
@@ -266,7 +285,7 @@ export class Links {
       }
       throw error;
     }
-    this.#older.delete(target.address);
+    if (this.#older.delete(target.address)) this.#schedule();
     this.#needsProxy = link.proxy !== undefined;
     if (target.address !== link.peer.rpc) this.#remember(link.peer, target.address);
   }
