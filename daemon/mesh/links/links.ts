@@ -8,15 +8,14 @@ import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import type { BlockingPool, GossipPool, PoolMember } from '../gossip/pool.ts';
+import type { BlockingPool, GossipPool } from '../gossip/pool.ts';
 import { readTags, rpcAddressOf } from '../membership/tags.ts';
 import type { Paths } from '../replication/paths.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
-import { addressesToJoin, hasOlderSyncer, hostsToBlock } from './gossip-scope.ts';
-import type { GossipSituation } from './gossip-scope.ts';
+import { GossipScope, seesOlderSyncer } from './gossip-scope.ts';
 import { acceptLink, answersDirectly, dialLink, OlderVersionError } from './handshake.ts';
 import type { Target } from './handshake.ts';
 import { introduceRelays } from './introductions.ts';
@@ -65,13 +64,10 @@ export class Links {
   readonly #stopSharing: () => void;
   readonly #introduced: () => readonly Target[];
   readonly #stopFollowing: () => void;
-  /** Addresses at which a version without links has answered. */
-  readonly #older = new Set<string>();
-  #blocked: readonly string[] = [];
+  readonly #scope: GossipScope;
   /** When the last check ran, and with which stored addresses. */
   #checked: { readonly atMs: number; readonly neighbours: readonly Neighbour[] } | undefined;
   #needsProxy = false;
-  #isDecided = false;
   #isScheduled = false;
   #isStopped = false;
 
@@ -91,6 +87,7 @@ export class Links {
       clock,
       logger,
     }));
+    this.#scope = new GossipScope({ closedPool, gossip, network });
     const answers = (target: Target, signal: AbortSignal): Promise<boolean> =>
       answersDirectly(closedPool, target, signal);
     this.paths = this.#paths = new TunnelPaths({
@@ -167,10 +164,8 @@ export class Links {
 
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
   async rejoin(): Promise<void> {
-    const { closedPool, gossip } = this.#options;
     if (this.#isCheckDue()) this.#schedule();
-    const addresses = closedPool.expulsion === undefined ? addressesToJoin(this.#situation()) : [];
-    if (addresses.length > 0) await gossip.join(addresses).catch(() => undefined);
+    await this.#scope.join();
   }
 
   /** No event tells of new stored addresses, or of a second route that makes a link unnecessary. */
@@ -196,11 +191,7 @@ export class Links {
       spareLinkOf(this.#network)?.link.close('it is no longer needed');
       this.#dialer.check();
       if (this.#dialer.hasTriedAll) this.#decide();
-      const blocked = hostsToBlock(this.#situation());
-      if (isDeepStrictEqual(blocked, this.#blocked)) return;
-      this.#blocked = blocked;
-      // A worker that is restarted just now begins with this list.
-      this.#options.gossip.block(blocked).catch(() => undefined);
+      this.#scope.blockOthers();
     });
   }
 
@@ -223,17 +214,17 @@ export class Links {
       this.#paths.moved();
       this.#linked.report(self.node);
       this.#schedule();
-      void this.rejoin();
+      void this.#scope.join();
     }
     if (foreign.length > 0) this.#decide();
   }
 
   /** Gossip is joined once a member has said that it can dial us, or none can be asked. */
   #decide(): void {
-    if (this.#isDecided || this.#isStopped) return;
-    this.#isDecided = true;
+    if (this.#scope.isDecided || this.#isStopped) return;
+    this.#scope.isDecided = true;
     this.#schedule();
-    void this.rejoin();
+    void this.#scope.join();
   }
 
   #describe(self: Member): Member {
@@ -250,7 +241,7 @@ export class Links {
       tags: own.tags,
       rpc: rpcAddressOf(own, tags),
       relays: mayRelay && !self.dialsOut,
-      seesOlder: hasOlderSyncer(this.#gossiped()),
+      seesOlder: seesOlderSyncer(gossip),
     };
   }
 
@@ -279,13 +270,13 @@ export class Links {
       link = await dialLink(network, closedPool, target, { signal, preferProxy });
     } catch (error) {
       if (error instanceof OlderVersionError) {
-        this.#older.add(target.address);
+        this.#scope.older.add(target.address);
         this.#paths.foundOlder(target);
         this.#decide();
       }
       throw error;
     }
-    if (this.#older.delete(target.address)) this.#schedule();
+    if (this.#scope.older.delete(target.address)) this.#schedule();
     this.#needsProxy = link.proxy !== undefined;
     if (target.address !== link.peer.rpc) this.#remember(link.peer, target.address);
   }
@@ -299,28 +290,6 @@ export class Links {
     const { self, links } = this.#network;
     if (!links.some(({ peer, isOpen }) => isOpen && peer.relays)) return maxWaitMs.alone;
     return self.dialsOut ? maxWaitMs.edge : maxWaitMs.linked;
-  }
-
-  #situation(): GossipSituation {
-    const { site, neighbours, roster } = this.#options.closedPool;
-    const { self, routes } = this.#network;
-    const members = [self, ...[...routes.best.values()].map(({ member }) => member)];
-    const hasOlder =
-      members.some(({ seesOlder }) => seesOlder) ||
-      neighbours.some(({ rpc }) => this.#older.has(rpc));
-    // Gossip would spread a replica's false suspicions through another replica that takes part.
-    const keepsApart = members.every((member) => member.site !== site || member.dialsOut);
-    let scope: GossipSituation['scope'] = 'pool';
-    if (roster.isClosed && !hasOlder) {
-      if (keepsApart) scope = 'site';
-      else if (self.dialsOut || !this.#isDecided) scope = 'undecided';
-    }
-    return { site, gossiped: this.#gossiped(), neighbours, scope };
-  }
-
-  #gossiped(): readonly PoolMember[] {
-    const { gossip } = this.#options;
-    return gossip.members().filter(({ name }) => name !== gossip.node);
   }
 
   #stop(hasLeft: boolean): void {
