@@ -188,7 +188,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
   const view = (): Pool => ({
     standing: pool === undefined ? place.mode : pool.roster.isClosed ? 'closed' : 'closing',
-    sites: pool?.roster.sites.map(({ name }) => name) ?? [],
+    sites: [...(pool?.roster.siteNames ?? [])],
     waiting: pool === undefined || pool.roster.isClosed ? [] : waitingNames(),
     expelledBy: pool?.expulsion?.by ?? '',
     expelled: [...(pool?.roster.expelledSites ?? [])],
@@ -242,9 +242,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (place.mode === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
-      const otherSites = pool?.roster.sites
-        .map(({ name }) => name)
-        .filter((name) => name !== self.site);
+      const otherSites = pool?.roster.siteNames.filter((name) => name !== self.site);
       // It may have been expelled a moment ago.
       await exchange?.broadcast();
       // Otherwise it was expelled or renamed, or an earlier join was interrupted.

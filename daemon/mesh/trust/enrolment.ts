@@ -78,5 +78,5 @@ export function enterPool(
     neighbours: [...neighbours],
   };
   beginPool(dataDir, content, key);
-  return roster.sites.map(({ name }) => name);
+  return roster.siteNames;
 }
