@@ -110,11 +110,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       .flatMap(neighboursOf);
   /** The private addresses of sites that dial out are not stored: a start would wait for them. */
   const storeNeighbours = (): void => {
-    const edges = others().filter((member) => {
+    const { edges = [], dialled = [] } = Object.groupBy(others(), (member) => {
       const tags = readTags(member);
-      return tags?.dialsOut === true && tags.cluster !== self.site;
+      return tags?.dialsOut === true && tags.cluster !== self.site ? 'edges' : 'dialled';
     });
-    const dialled = others().filter((member) => !edges.includes(member));
     const edgeSites = edges.flatMap(neighboursOf).map(({ site }) => site);
     pool?.see(dialled.flatMap(neighboursOf), own()[0], edgeSites);
   };
@@ -140,9 +139,9 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   const check = async (): Promise<void> => {
     if (pool === undefined || exchange === undefined) return;
     storeNeighbours();
+    const expelled = new Set(pool.roster.expelledSites);
     for (const { name, status, tags } of others()) {
-      const isExpelled = pool.roster.expelledSites.includes(readTags({ tags })?.cluster ?? '');
-      if (status === 'failed' && isExpelled)
+      if (status === 'failed' && expelled.has(readTags({ tags })?.cluster ?? ''))
         void gossip.forceLeave(name, true).catch(() => undefined);
     }
     await parts.links?.rejoin();
