@@ -12,9 +12,12 @@ it('applies an expulsion that became known while gossip was starting', async () 
   const setup = await setupWith({ 'cluster-name': 'a' }, 'pool.json');
   const pool = setup.pool!;
   const key = makeSiteKey();
-  const secret = Buffer.from(readCode(pool.invite(['10.0.0.1:2'], 60_000).code).secret);
+  const secret = Buffer.from(readCode(pool.inviter.invite(['10.0.0.1:2'], 60_000).code).secret);
   const consent = key.sign(consentText('b'));
-  pool.admit({ secret, site: 'b', node: 'b', root: key.root, replica: false, consent }, '10.0.0.2');
+  pool.inviter.admit(
+    { secret, site: 'b', node: 'b', root: key.root, replica: false, consent },
+    '10.0.0.2',
+  );
   pool.expel('b', true);
 
   let keys = setup.gossip.keys;

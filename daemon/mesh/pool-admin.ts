@@ -192,7 +192,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     expelledBy: pool?.expulsion?.by ?? '',
     expelled: [...(pool?.roster.expelledSites ?? [])],
     certificateEndsMs: pool?.certificate.endMs,
-    used: pool && { invitations: [...pool.usedInvitations] },
+    used: pool && { invitations: [...pool.inviter.usedInvitations] },
   });
 
   if (pool !== undefined && ring !== undefined) {
@@ -234,7 +234,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const invited = (known ?? found(true)).invite(reachable, forMs, kind === 'replica');
+      const invited = (known ?? found(true)).inviter.invite(reachable, forMs, kind === 'replica');
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code }, asReplica) {
@@ -286,7 +286,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         const isTheirs = now.roster.rootsOf(site).length > 0 || invited.has(site);
         if (site !== self.site && isTheirs) return [];
         invited.add(site);
-        return [{ site, node, code: now.invite(reachable, defaultValidityMs).code }];
+        return [{ site, node, code: now.inviter.invite(reachable, defaultValidityMs).code }];
       });
       const standing = now.roster.isClosed ? 'closed' : 'closing';
       const pool = { ...view(), standing, waiting: left.map(({ name }) => name) };

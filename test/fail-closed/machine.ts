@@ -108,7 +108,7 @@ export class Machine {
   }
 
   invite(): string {
-    return this.pool.invite([this.address.rpc], hourMs).code;
+    return this.pool.inviter.invite([this.address.rpc], hourMs).code;
   }
 
   async join(code: string, isReplica = false): Promise<this> {

@@ -77,7 +77,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       : undefined;
 
   function withdraw(which: 'open' | 'all'): void {
-    closedPool?.withdrawReplicaInvitations(which);
+    closedPool?.inviter.withdrawReplicaInvitations(which);
   }
 
   const obstacle = (): string => {
@@ -99,7 +99,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   const setup = async (): Promise<ReplicaSetup> => {
     const facts = {
       machines: machinesOf(parts),
-      openInvitations: closedPool?.replicaInvitations.open ?? [],
+      openInvitations: closedPool?.inviter.replicaInvitations.open ?? [],
       checks: [],
       failure: modeSwitch.failure,
       obstacle: obstacle(),
@@ -211,7 +211,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       if (isSwitching) throw new SyncerError('replicas.switched');
       if (!isSingle) {
         const isStuck = isStranded();
-        const isOpen = (closedPool?.replicaInvitations.open.length ?? 0) > 0;
+        const isOpen = (closedPool?.inviter.replicaInvitations.open.length ?? 0) > 0;
         if (!isStuck && !isOpen) throw new SyncerError('replicas.switched');
         withdraw('open');
         if (isStuck) await modeSwitch.goBack();

@@ -28,7 +28,8 @@ export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts):
   const members = syncers().filter(({ name }) => name !== gossip.node);
   const present = members.filter((one) => one.status !== 'left').map(({ name }) => name);
   // After the switch, `syncer cluster forget` decides who is gone.
-  const invited = config.mode === 'single' ? (closedPool?.replicaInvitations.used ?? []) : [];
+  const invited =
+    config.mode === 'single' ? (closedPool?.inviter.replicaInvitations.used ?? []) : [];
   const names = new Set([...present, ...invited]);
   return [...names].sort().map((node) => {
     const member = members.find(({ name }) => name === node);

@@ -82,7 +82,7 @@ async function start(
   return {
     links,
     closedPool,
-    invite: () => closedPool.invite([rpcAddress], 60_000).code,
+    invite: () => closedPool.inviter.invite([rpcAddress], 60_000).code,
     statusOf: (node: string) => links.pool.members().find(({ name }) => name === node)?.status,
     async ask(node: string) {
       const { responses } = await links.pool.query('who', Buffer.of(), {

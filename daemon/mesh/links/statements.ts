@@ -26,7 +26,7 @@ export function shareStatements(network: Network, pool: ClosedPool): () => void 
     if (knowledge.digest === '') return;
     const isQuestion = knowledge.keys.length === 0;
     if (isQuestion && knowledge.digest !== pool.digest) send(from, pool.knowledge);
-    else pool.caughtUp();
+    else pool.inviter.caughtUp();
   });
   return pool.onChange(({ added }) => {
     const news = {

@@ -21,7 +21,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   const key = { number: 9, key: Buffer.alloc(32, 1).toString('base64') };
   pool.learn({ statements: [], keys: [key] });
   expect(changes).toBe(1);
-  expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
+  expect(() => pool.inviter.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
 
   unblock();
   pool.retryWrites();

@@ -1,22 +1,15 @@
-// This syncer as a member of a closed pool: its key and certificate, the other members, and its statements to them. No
-// networking here: that is in `gate.ts` and `exchange.ts`.
+// This syncer as a member of a closed pool: its key and certificate, the other members, and its statements to them.
+// Invitations are in `inviter.ts`, networking is in `gate.ts` and `exchange.ts`.
 
 import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { Emitter } from '../../../proto/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { UsedInvitation } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type {
-  JoinRequest,
-  JoinResponse,
-  Knowledge,
-  PreviewResponse,
-  SiteSettings,
-} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
-import { writeCode } from './code.ts';
-import { hashOf, Invitations, shortId } from './invitations.ts';
+import { Invitations } from './invitations.ts';
+import { Inviter } from './inviter.ts';
 import type { LinkService } from './link-service.ts';
 import { updatedNeighbours, withReached } from './neighbours.ts';
 import {
@@ -29,20 +22,9 @@ import {
 } from './pool-file.ts';
 import { newestOf, rotated } from './pool-keys.ts';
 import type { Roster } from './roster.ts';
-import {
-  clockToleranceMs,
-  hasSigned,
-  pemOf,
-  readRoot,
-  type IssuedCertificate,
-  type RootId,
-  type SiteKey,
-} from './site-key.ts';
+import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
 import {
-  admission,
-  consentText,
-  maxNameLength,
   readStatement,
   signStatement,
   type Admission,
@@ -53,8 +35,6 @@ import {
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
-/** Leaves room for a number within the longest name that gossip accepts. */
-const maxNodeNameLength = 120;
 
 export interface PoolChange {
   /** What was just learned. */
@@ -63,16 +43,10 @@ export interface PoolChange {
   readonly isOurs: boolean;
 }
 
-export interface Invited {
-  readonly code: string;
-  /** As in `usedInvitations`. */
-  readonly id: string;
-  readonly expiresMs: number;
-}
-
 export class ClosedPool {
   readonly site: string;
   readonly roster: Roster;
+  readonly inviter: Inviter;
   /** The statements that were not yet stored when this syncer started. */
   readonly sinceStart: Statement[] = [];
   /** Missing until the daemon has started. */
@@ -85,8 +59,6 @@ export class ClosedPool {
   readonly #invitations: Invitations;
   readonly #changes = new Emitter<[PoolChange]>();
   readonly #located = Promise.withResolvers<undefined>();
-  /** Stored invitations that may have been used since, if the data directory is from a backup. */
-  readonly #unconfirmed: Set<string>;
   /** Expulsions that the disk refused at first, with the sites that each had invited. */
   readonly #unreported = new Map<string, readonly string[]>();
   #file: StoredFile | undefined;
@@ -106,12 +78,30 @@ export class ClosedPool {
     this.#key = key;
     this.#clock = clock;
     this.#invitations = new Invitations(content.invitations, clock);
-    const hasOtherMembers = roster.sites.flatMap(({ members }) => members).length > 1;
-    this.#unconfirmed = new Set(hasOtherMembers ? content.invitations.map((one) => one.hash) : []);
     this.#keys = content.keys;
     this.#neighbours = content.neighbours;
     this.#dialsOut = content.dialsOut === true;
     this.#certificate = key.issue(clock.nowMs());
+    this.inviter = new Inviter(
+      {
+        site: this.site,
+        roster,
+        key,
+        invitations: this.#invitations,
+        siteService: () => this.siteService,
+        welcome: () => ({
+          knowledge: this.knowledge,
+          founder: roster.founder,
+          site: this.site,
+          neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
+        }),
+        write: (changes) => this.#file?.write(this.#text(changes)),
+        save: () => this.#save(),
+        retryWrites: () => this.retryWrites(),
+        adopt: (statement) => this.#sign(statement),
+      },
+      clock,
+    );
   }
 
   /** Returns the name in the pool of the syncer with this configured name. */
@@ -213,111 +203,6 @@ export class ClosedPool {
     const isOurs = (one: Statement | undefined): boolean =>
       one?.kind === 'admit' && one.by === this.root;
     this.learn({ statements: texts.filter((text) => isOurs(readStatement(text))), keys: [] });
-  }
-
-  /** Records that we know everything that another member knows. */
-  caughtUp(): void {
-    this.#unconfirmed.clear();
-  }
-
-  /** Throws `invite.no-address` or `store.unwritable`. */
-  invite(addresses: readonly string[], forMs: number, isForReplica = false): Invited {
-    if (addresses.length === 0) throw new SyncerError('invite.no-address');
-    const expiresMs = this.#clock.nowMs() + forMs;
-    const { secret, kept } = this.#invitations.make(expiresMs, isForReplica);
-    this.#file?.write(this.#text({ invitations: [...kept] }));
-    this.#invitations.kept = kept;
-    this.retryWrites();
-    const code = writeCode({ addresses, root: this.root, secret });
-    return { code, id: shortId(hashOf(secret)), expiresMs };
-  }
-
-  /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
-  preview(secret: Uint8Array, address: string): PreviewResponse {
-    const { endsMs, isForReplica = false } = this.#invitations.find(secret, '', address);
-    return { site: this.site, validMs: endsMs - this.#clock.nowMs(), replica: isForReplica };
-  }
-
-  /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
-  get usedInvitations(): readonly UsedInvitation[] {
-    return this.#invitations.used(this.roster);
-  }
-
-  /** The ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
-  get replicaInvitations(): { readonly open: string[]; readonly used: readonly string[] } {
-    return this.#invitations.forReplicas(this.roster);
-  }
-
-  /** Forgets invitations for replicas, so that their codes no longer work. That takes effect even if the disk refuses. */
-  withdrawReplicaInvitations(which: 'open' | 'all'): void {
-    this.#invitations.withdrawForReplicas(which);
-    this.#save();
-  }
-
-  /** Admits a syncer that presents the secret of an invitation. Throws `invite.…`. */
-  admit(request: JoinRequest, address: string): JoinResponse {
-    const nowMs = this.#clock.nowMs();
-    const { site, node, replica } = request;
-    const root = readRoot(request.root);
-    const isNamed = [site, node].every((name) => name !== '' && name.length <= maxNameLength);
-    if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
-      throw new SyncerError('invite.unknown');
-    }
-    const invitation = this.#invitations.find(request.secret, root.id, address);
-    if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
-    requireSimilarClock(request.nowMs ?? nowMs, nowMs);
-    const isForReplica = invitation.isForReplica === true;
-    // A member would get the settings without using up the invitation.
-    if (
-      isForReplica &&
-      invitation.usedBy === undefined &&
-      this.roster.siteOf(root.id) !== undefined
-    ) {
-      throw new SyncerError('invite.name-taken', { site });
-    }
-    const siteSettings = isForReplica ? this.#settingsFor(request) : undefined;
-    // Cloned machines have the same name.
-    const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
-    const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
-    const statement = admission(this.#key, {
-      site,
-      node: free,
-      root: root.bytes,
-      atMs: nowMs,
-      consent: request.consent,
-      invitation: invitation.hash,
-    });
-    if (this.roster.siteOf(root.id) === undefined) {
-      if (site === this.site && !replica) throw new SyncerError('invite.own-name', { site });
-      if (site !== this.site && this.roster.rootsOf(site).length > 0) {
-        throw new SyncerError('invite.name-taken', { site });
-      }
-      if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
-      const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
-      const statements = [...this.roster.texts, statement.signed];
-      try {
-        this.#file?.write(this.#text({ invitations, statements }));
-      } catch (error) {
-        // The caller is not authenticated, so it learns no path.
-        throw new SyncerError('invite.not-stored', {}, error);
-      }
-      this.#sign(statement);
-    }
-    return {
-      knowledge: this.knowledge,
-      founder: this.roster.founder,
-      site: this.site,
-      neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
-      siteSettings,
-    };
-  }
-
-  /** The joiner signs the name of its site, so it first has to learn that name from this error. */
-  #settingsFor({ site, takesSettings }: JoinRequest): SiteSettings {
-    if (this.siteService === undefined) throw new SyncerError('invite.unconfirmed');
-    if (takesSettings === true && site === this.site) return this.siteService.settings();
-    const etcd = this.siteService.needsEtcd ? 'own' : 'existing';
-    throw new SyncerError('invite.for-replica', { site: this.site, etcd });
   }
 
   /**
@@ -446,21 +331,6 @@ export class ClosedPool {
       ...changes,
     });
   }
-}
-
-/** Otherwise the invitation would be used up by a site whose certificates nobody accepts. */
-function requireSimilarClock(joinerMs: number, ownMs: number): void {
-  if (Math.abs(joinerMs - ownMs) <= clockToleranceMs) return;
-  // It is worded for the site that joins.
-  const [here = '', there = ''] = [joinerMs, ownMs].map((ms) => new Date(ms).toJSON());
-  throw new SyncerError('invite.clocks-apart', { here, there });
-}
-
-/** Returns `wanted`, followed by a number if it is taken. */
-function freeName(wanted: string, taken: readonly string[]): string {
-  const short = wanted.slice(0, maxNodeNameLength);
-  const others = taken.map((_, at) => `${short}-${at + 2}`);
-  return [short, ...others].find((name) => !taken.includes(name)) ?? short;
 }
 
 function idOf({ admits }: Admission): readonly RootId[] {

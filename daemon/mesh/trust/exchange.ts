@@ -70,7 +70,7 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
     statements: answers.flatMap(({ statements }) => statements),
     keys: answers.flatMap(({ keys }) => keys),
   });
-  pool.caughtUp();
+  pool.inviter.caughtUp();
 }
 
 /** Asks for new statements. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
@@ -100,7 +100,7 @@ export function startExchange(
         });
       const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
-      pool.caughtUp();
+      pool.inviter.caughtUp();
       // It does not know yet what only we know. The credentials are made anew, in case it was just expelled.
       if (answer.digest !== pool.digest) await call(pool.knowledge);
       return true;

@@ -46,7 +46,7 @@ beforeEach(async () => {
 
 const invitationFor = (...hosts: string[]) =>
   readCode(
-    pool.invite(
+    pool.inviter.invite(
       hosts.map((host) => `${host}:${port}`),
       60_000,
     ).code,

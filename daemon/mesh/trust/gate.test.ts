@@ -73,7 +73,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const invite = (forMs = day): string => pool.invite([address], forMs).code;
+const invite = (forMs = day): string => pool.inviter.invite([address], forMs).code;
 
 /** Joins with a code, and returns the data directory of the new member. */
 async function enter(
@@ -107,13 +107,13 @@ it('a code admits one site, once, under its own name, and before it expires', as
 });
 
 it('a preview names the inviter without using the code, and the inviter knows who has used it', async () => {
-  const { code, id } = pool.invite([address], day);
+  const { code, id } = pool.inviter.invite([address], day);
   const preview = await previewInvitation(code, Date.now());
   expect(preview).toMatchObject({ address, site: 'beijing', replica: false });
   expect(preview.validMs).toBeGreaterThan(day / 2);
-  expect(pool.usedInvitations.filter((one) => one.id === id)).toEqual([]);
+  expect(pool.inviter.usedInvitations.filter((one) => one.id === id)).toEqual([]);
   await enter(code, 'harbin');
-  expect(pool.usedInvitations.filter((one) => one.id === id)).toMatchObject([
+  expect(pool.inviter.usedInvitations.filter((one) => one.id === id)).toMatchObject([
     { site: 'harbin', node: 'harbin-1' },
   ]);
   expect(await failing(previewInvitation(code, Date.now()))).toBe('invite.used');
@@ -181,7 +181,7 @@ it('gives the settings of the site only to a machine that uses up an invitation 
   const settings = { settings: [{ key: 'guard.count', valueJson: '7' }], registryIdentity: 'id' };
   const dismiss = vi.fn(() => Promise.resolve({}));
   pool.siteService = { settings: () => settings, needsEtcd: true, standby: { dismiss } as never };
-  const forReplica = (): string => pool.invite([address], day, true).code;
+  const forReplica = (): string => pool.inviter.invite([address], day, true).code;
   const [code, unused] = [forReplica(), forReplica()];
   await expect(enter(code, 'xian')).rejects.toMatchObject({
     code: 'invite.for-replica',
@@ -194,11 +194,11 @@ it('gives the settings of the site only to a machine that uses up an invitation 
   await expect(joinPool(code, place, Date.now())).rejects.toThrow('disk full');
   await joinPool(code, place, Date.now());
   expect(adopt).toHaveBeenLastCalledWith(settings, '127.0.0.1');
-  expect(pool.replicaInvitations).toEqual({ open: [expect.any(String)], used: ['bj-3'] });
+  expect(pool.inviter.replicaInvitations).toEqual({ open: [expect.any(String)], used: ['bj-3'] });
 
   const elsewhere = () => ({ ...place, dataDir: mkdtempSync(join(directory, 'replica-')) });
   await expect(joinPool(code, elsewhere(), Date.now())).rejects.toThrow(/already used/);
-  pool.withdrawReplicaInvitations('open');
+  pool.inviter.withdrawReplicaInvitations('open');
   const withdrawn = joinPool(unused, elsewhere(), Date.now());
   await expect(withdrawn).rejects.toMatchObject({ code: 'invite.unknown' });
   await joinPool(invite(), elsewhere(), Date.now());
@@ -276,7 +276,7 @@ it('checks no more codes after ten wrong ones from one address', () => {
   const codes: string[] = [];
   for (let tries = 0; tries < 12; tries += 1) {
     try {
-      pool.admit(request, '10.0.0.9');
+      pool.inviter.admit(request, '10.0.0.9');
     } catch (error) {
       codes.push((error as SyncerError).code);
     }

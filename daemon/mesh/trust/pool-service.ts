@@ -42,7 +42,7 @@ export function serveOutsiders(server: Server, { pool, callers, logger }: PoolSe
       const { site } = call.request;
       // The port opens before gossip has started, and without its address the new site would never find us.
       pool.located
-        .then(() => pool.admit(call.request, hostOf(call.getPeer())))
+        .then(() => pool.inviter.admit(call.request, hostOf(call.getPeer())))
         .then(
           (answer) => {
             logger.info({ site }, `${site} has joined the pool`);
@@ -53,7 +53,7 @@ export function serveOutsiders(server: Server, { pool, callers, logger }: PoolSe
     }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
     preview: ((call, callback) => {
       try {
-        callback(null, pool.preview(call.request.secret, hostOf(call.getPeer())));
+        callback(null, pool.inviter.preview(call.request.secret, hostOf(call.getPeer())));
       } catch (error) {
         callback(toServiceError(error));
       }
@@ -125,7 +125,7 @@ export function serveMembers(server: Server, { pool, callers, tokens }: PoolServ
       pool.learn(request);
       const { digest } = pool;
       const isSame = request.digest === digest;
-      if (isSame) pool.caughtUp();
+      if (isSame) pool.inviter.caughtUp();
       callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
     }) satisfies handleUnaryCall<Knowledge, Knowledge>,
     query: ((call, callback) => {

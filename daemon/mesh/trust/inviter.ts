@@ -1,0 +1,182 @@
+// Invites syncers to a closed pool, and admits those that bring an invitation.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import type { UsedInvitation } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  JoinRequest,
+  JoinResponse,
+  PreviewResponse,
+  SiteSettings,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Clock } from '../../support/clock.ts';
+import { writeCode } from './code.ts';
+import { hashOf, shortId, type Invitations } from './invitations.ts';
+import type { PoolContent } from './pool-file.ts';
+import type { Roster } from './roster.ts';
+import { clockToleranceMs, hasSigned, readRoot, type SiteKey } from './site-key.ts';
+import type { SiteService } from './site-service.ts';
+import { admission, consentText, maxNameLength, type Statement } from './statement.ts';
+
+/** Leaves room for a number within the longest name that gossip accepts. */
+const maxNodeNameLength = 120;
+
+export interface Invited {
+  readonly code: string;
+  /** As in `usedInvitations`. */
+  readonly id: string;
+  readonly expiresMs: number;
+}
+
+/** What an inviter needs of its `ClosedPool`. */
+export interface InvitingPool {
+  readonly site: string;
+  readonly roster: Roster;
+  readonly key: SiteKey;
+  readonly invitations: Invitations;
+  siteService(): SiteService | undefined;
+  /** What a syncer that was admitted is told of the pool. */
+  welcome(): Omit<JoinResponse, 'siteSettings'>;
+  /** Stores changes before they take effect. Throws `store.unwritable`. */
+  write(changes: Partial<PoolContent>): void;
+  /** Stores what is in effect already, now or as soon as the disk allows. */
+  save(): void;
+  retryWrites(): void;
+  /** Puts a statement of ours into effect. */
+  adopt(statement: Statement): void;
+}
+
+export class Inviter {
+  readonly #pool: InvitingPool;
+  readonly #site: string;
+  readonly #roster: Roster;
+  readonly #invitations: Invitations;
+  readonly #clock: Clock;
+  /** Stored invitations that may have been used since, if the data directory is from a backup. */
+  readonly #unconfirmed: Set<string>;
+
+  constructor(pool: InvitingPool, clock: Clock) {
+    const { site, roster, invitations } = pool;
+    this.#pool = pool;
+    this.#site = site;
+    this.#roster = roster;
+    this.#invitations = invitations;
+    this.#clock = clock;
+    const hasOtherMembers = roster.sites.flatMap(({ members }) => members).length > 1;
+    this.#unconfirmed = new Set(hasOtherMembers ? invitations.kept.map((one) => one.hash) : []);
+  }
+
+  /** Records that we know everything that another member knows. */
+  caughtUp(): void {
+    this.#unconfirmed.clear();
+  }
+
+  /** Throws `invite.no-address` or `store.unwritable`. */
+  invite(addresses: readonly string[], forMs: number, isForReplica = false): Invited {
+    if (addresses.length === 0) throw new SyncerError('invite.no-address');
+    const expiresMs = this.#clock.nowMs() + forMs;
+    const { secret, kept } = this.#invitations.make(expiresMs, isForReplica);
+    this.#pool.write({ invitations: [...kept] });
+    this.#invitations.kept = kept;
+    this.#pool.retryWrites();
+    const code = writeCode({ addresses, root: this.#pool.key.id, secret });
+    return { code, id: shortId(hashOf(secret)), expiresMs };
+  }
+
+  /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
+  preview(secret: Uint8Array, address: string): PreviewResponse {
+    const { endsMs, isForReplica = false } = this.#invitations.find(secret, '', address);
+    return { site: this.#site, validMs: endsMs - this.#clock.nowMs(), replica: isForReplica };
+  }
+
+  /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
+  get usedInvitations(): readonly UsedInvitation[] {
+    return this.#invitations.used(this.#roster);
+  }
+
+  /** The ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
+  get replicaInvitations(): { readonly open: string[]; readonly used: readonly string[] } {
+    return this.#invitations.forReplicas(this.#roster);
+  }
+
+  /** Forgets invitations for replicas, so that their codes no longer work. That takes effect even if the disk refuses. */
+  withdrawReplicaInvitations(which: 'open' | 'all'): void {
+    this.#invitations.withdrawForReplicas(which);
+    this.#pool.save();
+  }
+
+  /** Admits a syncer that presents the secret of an invitation. Throws `invite.…`. */
+  admit(request: JoinRequest, address: string): JoinResponse {
+    const nowMs = this.#clock.nowMs();
+    const { site, node, replica } = request;
+    const root = readRoot(request.root);
+    const isNamed = [site, node].every((name) => name !== '' && name.length <= maxNameLength);
+    if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
+      throw new SyncerError('invite.unknown');
+    }
+    const invitation = this.#invitations.find(request.secret, root.id, address);
+    if (this.#roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
+    requireSimilarClock(request.nowMs ?? nowMs, nowMs);
+    const isForReplica = invitation.isForReplica === true;
+    // A member would get the settings without using up the invitation.
+    if (
+      isForReplica &&
+      invitation.usedBy === undefined &&
+      this.#roster.siteOf(root.id) !== undefined
+    ) {
+      throw new SyncerError('invite.name-taken', { site });
+    }
+    const siteSettings = isForReplica ? this.#settingsFor(request) : undefined;
+    // Cloned machines have the same name.
+    const names = this.#roster.sites.flatMap(({ members }) => members.map((one) => one.node));
+    const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
+    const statement = admission(this.#pool.key, {
+      site,
+      node: free,
+      root: root.bytes,
+      atMs: nowMs,
+      consent: request.consent,
+      invitation: invitation.hash,
+    });
+    if (this.#roster.siteOf(root.id) === undefined) {
+      if (site === this.#site && !replica) throw new SyncerError('invite.own-name', { site });
+      if (site !== this.#site && this.#roster.rootsOf(site).length > 0) {
+        throw new SyncerError('invite.name-taken', { site });
+      }
+      if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
+      const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
+      const statements = [...this.#roster.texts, statement.signed];
+      try {
+        this.#pool.write({ invitations, statements });
+      } catch (error) {
+        // The caller is not authenticated, so it learns no path.
+        throw new SyncerError('invite.not-stored', {}, error);
+      }
+      this.#pool.adopt(statement);
+    }
+    return { ...this.#pool.welcome(), siteSettings };
+  }
+
+  /** The joiner signs the name of its site, so it first has to learn that name from this error. */
+  #settingsFor({ site, takesSettings }: JoinRequest): SiteSettings {
+    const service = this.#pool.siteService();
+    if (service === undefined) throw new SyncerError('invite.unconfirmed');
+    if (takesSettings === true && site === this.#site) return service.settings();
+    const etcd = service.needsEtcd ? 'own' : 'existing';
+    throw new SyncerError('invite.for-replica', { site: this.#site, etcd });
+  }
+}
+
+/** Otherwise the invitation would be used up by a site whose certificates nobody accepts. */
+function requireSimilarClock(joinerMs: number, ownMs: number): void {
+  if (Math.abs(joinerMs - ownMs) <= clockToleranceMs) return;
+  // It is worded for the site that joins.
+  const [here = '', there = ''] = [joinerMs, ownMs].map((ms) => new Date(ms).toJSON());
+  throw new SyncerError('invite.clocks-apart', { here, there });
+}
+
+/** Returns `wanted`, followed by a number if it is taken. */
+function freeName(wanted: string, taken: readonly string[]): string {
+  const short = wanted.slice(0, maxNodeNameLength);
+  const others = taken.map((_, at) => `${short}-${at + 2}`);
+  return [short, ...others].find((name) => !taken.includes(name)) ?? short;
+}
