@@ -9,7 +9,8 @@ import { createFailover } from './failover.ts';
 import { createHttpPools } from './pools.ts';
 import type { RegistryError } from '../result.ts';
 
-const limitMs = 10_000;
+/** Longer than a test may take, so that no test passes by waiting for the timeout of a call. */
+const limitMs = 3_600_000;
 /** A program that listens and takes no more than one or two connections that it did not look at yet. */
 const listener = `const server = require('http').createServer((_, answer) => answer.end());
 server.listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => console.log(server.address().port));`;
@@ -67,8 +68,9 @@ describe('two addresses of one registry', () => {
       answered: () => undefined,
     });
     return async (use: 'read' | 'write', only?: string) => {
-      const sinceMs = performance.now();
+      const sentTo: string[] = [];
       const send = async (address: string, silence?: AbortSignal) => {
+        sentTo.push(address);
         const method = use === 'read' ? 'GET' : 'PUT';
         const request = { method, path: '/', headers: {}, body: undefined } as const;
         try {
@@ -81,7 +83,7 @@ describe('two addresses of one registry', () => {
         }
       };
       const answer = await failover.ask(use, send, only);
-      return { answer, tookMs: performance.now() - sinceMs };
+      return { answer, sentTo };
     };
   };
 
@@ -93,7 +95,7 @@ describe('two addresses of one registry', () => {
       const call = callsTo([dead, alive]);
       const [read, write] = await Promise.all([call('read'), call('write')]);
       expect(read.answer).toEqual({ kind: 'ok', from: alive });
-      expect(read.tookMs).toBeLessThan(4000);
+      expect(read.sentTo).toEqual([dead, alive]);
       expect(write.answer).toMatchObject({ failure: { code: 'unreachable', sent: true } });
       expect((await call('write')).answer).toEqual({ kind: 'ok', from: alive });
       expect(events.filter((event) => event === `from ${dead} to ${alive}`)).toHaveLength(1);
@@ -106,9 +108,9 @@ describe('two addresses of one registry', () => {
     async () => {
       const [dead, alive] = [await frozen(), await serve((_request, response) => response.end())];
       await fill(dead);
-      const { answer, tookMs } = await callsTo([dead, alive])('write');
+      const { answer, sentTo } = await callsTo([dead, alive])('write');
       expect(answer).toEqual({ kind: 'ok', from: alive });
-      expect(tookMs).toBeLessThan(4000);
+      expect(sentTo).toEqual([dead, alive]);
     },
   );
 
@@ -120,10 +122,10 @@ describe('two addresses of one registry', () => {
       const call = callsTo([alive, dead]);
       const first = await call('read', dead);
       expect(first.answer).toMatchObject({ kind: 'failed', failure: { code: 'unreachable' } });
-      expect(first.tookMs).toBeLessThan(4000);
+      expect(first.sentTo).toEqual([dead]);
       const next = await call('read', dead);
       expect(next.answer).toEqual(first.answer);
-      expect(next.tookMs).toBeLessThan(400);
+      expect(next.sentTo).toEqual([]);
       expect(await call('read', alive)).toMatchObject({ answer: { kind: 'ok', from: alive } });
       expect(events).toEqual([]);
     },
