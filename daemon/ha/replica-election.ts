@@ -34,6 +34,8 @@ export interface ReplicaElection {
   readonly leadership: Leadership;
   readonly standalone: StandaloneWatch;
   readonly registryHealth: RegistryHealth;
+  /** Resolves when this replica has ended its writes for a single syncer that the pool shows. */
+  giveWay(): Promise<unknown>;
   /** Begins to campaign. */
   start(): void;
 }
@@ -112,6 +114,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
   );
 
   let logged = '';
+  let handedOver: Promise<unknown> = Promise.resolve();
   const poolChanged = (): void => {
     const single = standalone.node ?? '';
     standalone.check();
@@ -124,7 +127,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
       );
       logged = single;
     }
-    if (single !== '' && leadership.leads) void leadership.handOver();
+    if (single !== '' && leadership.leads) handedOver = leadership.handOver();
     peers.follow(leadership.leader?.node);
     leadership.reconsider();
   };
@@ -133,6 +136,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
     leadership,
     standalone,
     registryHealth,
+    giveWay: () => (leadership.leads ? leadership.handOver() : handedOver),
     start() {
       deps.membership.onChange(poolChanged);
       deps.replication.onChange(() => {

@@ -27,6 +27,7 @@ import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
 import { followRetireEvents } from './replica-retire-events.ts';
 import { shareRules } from './site-rules.ts';
 import { followStandaloneOverrides } from './standalone-overrides.ts';
+import { answerStartingSingle } from './standalone-start.ts';
 
 export interface ReplicaOptions extends ReplicaIdentity {
   readonly dataDir: string;
@@ -248,6 +249,11 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       // A leader that no other site talks to would stop the whole site.
       if (context.isIsolated) return undefined;
       peers = new ReplicaPeers(options, context);
+      answerStartingSingle(pool, store, async (name) => {
+        if (peers?.standalone !== name) return false;
+        await election?.giveWay();
+        return true;
+      });
       join(context, peers).catch(failed);
       return operations(context);
     },
