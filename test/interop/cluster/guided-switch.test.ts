@@ -372,7 +372,8 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     await run(first, 'pause', 'shanghai');
 
     expect((await run(first, 'cluster', 'switch', '--wait', '2m')).code).toBe(0);
-    const { leader = '' } = await settled(site, true);
+    // The pool has added the site to the names of machines that it had admitted before.
+    const leader = (await settled(site, true)).leader!.replace(`-${site.cluster}`, '');
     expect((await run(leader, 'status')).out).toMatch(/paused/i);
     await run(leader, 'resume', 'shanghai');
     await applications.instance(await applications.service({ serviceName: 'later' }));
