@@ -104,7 +104,7 @@ function fenceUntil(opened: AbortSignal): Fence {
     async begin(signal) {
       const isLate = !opened.aborted;
       if (isLate && !signal.aborted) await once(AbortSignal.any([opened, signal]), 'abort');
-      return opened.aborted ? { signal, isLate, end: () => undefined } : undefined;
+      return opened.aborted ? { epoch: 0, signal, isLate, end: () => undefined } : undefined;
     },
     mayRenew: () => true,
   };

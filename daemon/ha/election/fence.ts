@@ -6,12 +6,9 @@ import { readInstanceStamp } from '../../model/stamp.ts';
 import type { RegistryDriver, WriteResult } from '../../registry/driver.ts';
 import type { WritePermit } from './permits.ts';
 
-/** A single syncer has no terms, and so its permits have no epoch. */
-type Permit = Omit<WritePermit, 'epoch'> & { readonly epoch?: number };
-
 export interface Fence {
   /** Waits until a write may begin. Returns `undefined` if this replica no longer leads, or `signal` aborts first. */
-  begin(signal: AbortSignal): Promise<Permit | undefined>;
+  begin(signal: AbortSignal): Promise<WritePermit | undefined>;
   mayRenew(): boolean;
 }
 
@@ -21,7 +18,7 @@ const fenced: WriteResult<never> = {
 };
 
 /** Returns a permit only if it is given at once: the reason for a background write may not outlast a wait. */
-async function permitNow(fence: Fence, signal: AbortSignal): Promise<Permit | undefined> {
+async function permitNow(fence: Fence, signal: AbortSignal): Promise<WritePermit | undefined> {
   const waiting = new AbortController();
   const timer = setImmediate(() => waiting.abort());
   const permit = await fence.begin(AbortSignal.any([signal, waiting.signal]));
@@ -38,7 +35,7 @@ export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDrive
   });
   const guarded = async <T>(
     signal: AbortSignal,
-    write: (permit: Permit) => Promise<WriteResult<T>>,
+    write: (permit: WritePermit) => Promise<WriteResult<T>>,
   ): Promise<WriteResult<T>> => {
     const permit = await fence.begin(signal);
     if (permit === undefined) return fenced;
@@ -54,7 +51,7 @@ export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDrive
   /** A delayed removal is refused, because the instance may have returned. The caller plans it again. */
   const removing = (
     signal: AbortSignal,
-    remove: (permit: Permit) => Promise<WriteResult<void>>,
+    remove: (permit: WritePermit) => Promise<WriteResult<void>>,
   ): Promise<WriteResult<void>> =>
     guarded(signal, async (permit) => (permit.isLate ? fenced : remove(permit)));
   return {
@@ -70,8 +67,8 @@ export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDrive
       removing(caller, ({ signal }) => driver.removeService(ref, signal)),
     putInstance: (key, copy, caller) =>
       guarded(caller, async ({ signal, epoch }) =>
-        // A copy with an older epoch was planned in an earlier term.
-        epoch === undefined || readInstanceStamp(copy.properties)?.epoch === epoch
+        // A copy with an older epoch was planned in an earlier term. A single syncer has no terms, and permits with 0.
+        epoch === 0 || readInstanceStamp(copy.properties)?.epoch === epoch
           ? driver.putInstance(key, copy, signal)
           : fenced,
       ),
