@@ -3,6 +3,8 @@
 import { afterEach, expect, it } from 'vitest';
 import { listServices } from '../../daemon/api/control/service-list.ts';
 import { serviceMatrix } from '../../daemon/api/control/service-matrix.ts';
+import { expandCells } from '../../proto/control/compact-matrix.ts';
+import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { maxGaps, type ImportReport } from '../../daemon/model/import-report.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
@@ -90,6 +92,10 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
       }));
       const request = { offset: 0, limit: 0, text: '', app: '', site: '', view, id: '' };
       const { rows } = serviceMatrix(engines.a.presence(), reports, request);
+      const unknown = { kind: 'unknown', instances: 0, up: 0, sources: [] };
+      const compact = serviceMatrix(engines.a.presence(), reports, { ...request, compact: true });
+      const cellsOf = ({ cells }: MatrixRow) => names.map((site) => cells[site] ?? unknown);
+      expect(expandCells(compact).rows.map(cellsOf)).toEqual(rows.map(cellsOf));
       const down = rows.filter(({ health }) => health === 'down').length;
       if (view === '') expect(engines.a.servicesDown() ?? 0).toBe(down);
       return rows.map(({ name, health, cells }) => {

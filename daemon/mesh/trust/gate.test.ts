@@ -128,7 +128,7 @@ it('cloned machines get different names', async () => {
 });
 
 it('sends nothing to another pool at the address, and reports a wrong clock', async () => {
-  const { code } = new ClosedPool(newPool('x'), systemClock).invite([address], day);
+  const { code } = new ClosedPool(newPool('x'), systemClock).inviter.invite([address], day);
   expect(await failing(enter(code, 'xian'))).toBe('invite.other-site');
   aheadMs = 30 * day;
   // News makes the gate use the renewed certificate, which has the wrong time.

@@ -82,7 +82,7 @@ export interface MatrixRow {
   kept: number;
   /** The sites at which it is registered. */
   homes: string[];
-  /** By site. Nothing is known of a site that is absent. */
+  /** By site. Without `usual`, nothing is known of a site that is absent. */
   cells: { [key: string]: MatrixCell };
   /** Only in a `compact` answer: the cell of each site of the answer that is absent from `cells`. */
   usual?: MatrixCell | undefined;
@@ -125,7 +125,7 @@ export interface MatrixSource {
 }
 
 function createBaseServiceMatrixRequest(): ServiceMatrixRequest {
-  return { offset: 0, limit: 0, text: '', app: '', site: '', view: '', id: '' };
+  return { offset: 0, limit: 0, text: '', app: '', site: '', view: '', id: '', compact: undefined };
 }
 
 export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
@@ -258,6 +258,7 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     message.site = object.site ?? '';
     message.view = object.view ?? '';
     message.id = object.id ?? '';
+    message.compact = object.compact ?? undefined;
     return message;
   },
 };
@@ -597,6 +598,7 @@ function createBaseMatrixRow(): MatrixRow {
     kept: 0,
     homes: [],
     cells: {},
+    usual: undefined,
   };
 }
 
@@ -812,6 +814,10 @@ export const MatrixRow: MessageFns<MatrixRow> = {
       }
       return acc;
     }, {});
+    message.usual =
+      object.usual !== undefined && object.usual !== null
+        ? MatrixCell.fromPartial(object.usual)
+        : undefined;
     return message;
   },
 };
