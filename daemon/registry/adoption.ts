@@ -120,7 +120,9 @@ class Adoption {
 
   /** Returns what the observer is told about an instance, if anything. */
   #reported(instance: Instance, isOpen: boolean): Instance | undefined {
-    const copy = this.#copies.get(instance) ?? (isOpen ? this.#prove(instance) : undefined);
+    const copy =
+      this.#copies.get(instance) ??
+      (isOpen && !isAdopted(instance) ? this.#prove(instance) : undefined);
     if (copy === undefined) return instance;
     if (isAdopted(instance)) copy.state = 'stamped';
     if (isAdopted(instance) || copy.state === 'native') return instance;

@@ -57,3 +57,26 @@ it('gets a longer lease for an announced absence', async () => {
   void engine.stop(0);
   await clock.advanceAsync(1_000);
 });
+
+it.each([
+  { exported: 10, left: 10, what: 'removes those that were replaced' },
+  { exported: 2, left: 6, what: 'holds a mass loss' },
+])('moves copies out of a service that the Go syncer had named, and $what', async (given) => {
+  const { clock, registry, start, snapshot, beat, copies } = setUp();
+  const serviceId = registry.putService({ ...service, serviceId: 'former', app: 'default' });
+  for (let index = 0; index < 6; index++) {
+    const found = { ...decodeInstance(instanceRecord(index).payload), serviceId, healthCheck };
+    const originInstance = found.instanceId;
+    const origin = { originCluster: 'b', originService: 's', originInstance, epoch: 0 };
+    registry.register(serviceId, stampAdopted({ ...found, instanceId: `go-${index}` }, origin));
+  }
+  const engine = await start();
+  snapshot(engine, given.exported, 'e', 'b', 4);
+  for (let second = 0; second < 10; second++) {
+    beat(engine);
+    await clock.advanceAsync(1_000);
+  }
+  expect(copies()).toBe(given.left);
+  void engine.stop(0);
+  await clock.advanceAsync(1_000);
+});

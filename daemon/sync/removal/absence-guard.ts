@@ -39,6 +39,11 @@ export class AbsenceGuard {
   readonly #losses: MassLosses;
   /** By cluster: since when too many copies have been missing. */
   readonly #massSince = new Map<string, number>();
+  /**
+   * By cluster and `keyText`: the service to which adopted copies have moved. The Go syncer had its own names for
+   * services, and what is missing under such a name is replaced by the instances under ours.
+   */
+  readonly #movedTo = new Map<string, string>();
   #timer: Timer | undefined;
 
   constructor(options: AbsenceGuardOptions) {
@@ -52,7 +57,7 @@ export class AbsenceGuard {
 
   /** Notes from a new plan how many instances of its service each cluster exports. */
   planned(
-    { keyText, desired, unwanted }: ServicePlan,
+    { keyText, desired, unwanted, adds }: ServicePlan,
     before: ServicePlan | undefined,
     local: LocalService | undefined,
   ): void {
@@ -70,6 +75,16 @@ export class AbsenceGuard {
     for (const { contribution } of desired.instances) of(contribution.peer.cluster).named += 1;
     for (const { contribution } of desired.leftOut) of(contribution.peer.cluster).named += 1;
     for (const { stamp } of local?.copies.values() ?? []) of(stamp.originCluster).copies += 1;
+    for (const { adopted, contribution } of adds) {
+      const former = adopted && this.#options.state.view.byId(adopted.serviceId);
+      if (former === undefined) continue;
+      const { cluster } = contribution.peer;
+      if (this.#movedTo.has(`${cluster}\n${former.keyText}`)) continue;
+      this.#movedTo.set(`${cluster}\n${former.keyText}`, keyText);
+      for (const { stamp } of former.copies.values()) {
+        if (stamp.originCluster === cluster) of(cluster).copies += 1;
+      }
+    }
     // Also if a service has nothing more from a cluster.
     for (const cluster of this.#losses.clustersOf(keyText)) of(cluster);
     for (const [cluster, { named, copies, departed }] of counts) {
@@ -119,7 +134,8 @@ export class AbsenceGuard {
       return false;
     });
     const absent = missingCopies.map(({ keyText, unwanted }) => {
-      return { keyText, copyId: unwanted.copy.instance.instanceId };
+      const counted = this.#movedTo.get(`${cluster}\n${keyText}`) ?? keyText;
+      return { keyText: counted, copyId: unwanted.copy.instance.instanceId };
     });
     const losses = this.#losses.of(cluster, absent, limits.windowSeconds * 1000);
     const toWait = judgeAbsences({
@@ -133,7 +149,7 @@ export class AbsenceGuard {
       // earlier losses.
       const isAsked = this.#options.held.get(unwanted.copy.instance.instanceId) !== undefined;
       const waits = toWait !== undefined || isAsked;
-      if (each === undefined || (waits && !losses.isReplaced(keyText))) return true;
+      if (each === undefined || (waits && !losses.isReplaced(each.keyText))) return true;
       this.#losses.noteRemoval(cluster, each);
       this.#allowRemoval({ keyText, unwanted });
       return false;

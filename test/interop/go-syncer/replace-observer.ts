@@ -29,6 +29,7 @@ export class Observer {
   /** How long a change of this site may take to reach the other one. */
   readonly #delayMsOf: (origin: Site) => number;
   #isRunning = false;
+  #isApart = false;
   #loops: Promise<unknown> = Promise.resolve();
 
   constructor(sites: readonly [Site, Site], delayMsOf: (origin: Site) => number) {
@@ -53,6 +54,18 @@ export class Observer {
   async stop(): Promise<void> {
     this.#isRunning = false;
     await this.#loops;
+  }
+
+  /** No change can cross while a syncer is being replaced, so that time does not count as a delay. */
+  async whileApart<T>(work: () => Promise<T>): Promise<T> {
+    const fromMs = performance.now();
+    this.#isApart = true;
+    const result = await work();
+    for (const instance of this.#instances) {
+      if (instance.dueMs > fromMs) instance.dueMs += performance.now() - fromMs;
+    }
+    this.#isApart = false;
+    return result;
   }
 
   /** Returns what each registry lacks or has too much of, now. */
@@ -122,7 +135,7 @@ export class Observer {
   }
 
   #judge(instance: Registered, count: number, askedMs: number): void {
-    const isDue = askedMs > instance.dueMs;
+    const isDue = !this.#isApart && askedMs > instance.dueMs;
     if (count > 1) this.#fault('double', instance);
     if (count > 0) {
       if (instance.copy === 'gone' && !instance.isAlive) this.#fault('returned', instance);

@@ -14,9 +14,9 @@ import { eurekaMissing } from '../servers/servers.ts';
 import { Observer } from './replace-observer.ts';
 import { startSite, type Site } from './replace-sites.ts';
 
-/** A Go syncer reads its registry every 30 s. The rest is for a replacement in between, on a busy machine. */
-const goDelayMs = 60_000;
-const ownDelayMs = 30_000;
+/** A Go syncer reads its registry every 30 s. The rest is for a busy machine. */
+const goDelayMs = 45_000;
+const ownDelayMs = 20_000;
 
 const cases = [
   { version: '1.4', plugins: ['servicecenter', 'servicecenter'] },
@@ -80,21 +80,25 @@ for (const { version, plugins } of cases) {
       const southGo = await startGo('south', south, northGo);
       await converged();
 
-      const replace = async (site: Site, go: GoSyncer, signal: NodeJS.Signals) => {
-        observer.step = `replacing ${go.cluster}`;
-        await go.stop(signal);
-        const ours = stack.adopt(startInPlaceOf(go), (started) => started.stop());
-        await expect.poll(() => ours.output, { timeout: 60_000 }).toContain('ready');
-        replaced.add(site);
-        return ours;
-      };
+      const replace = (site: Site, go: GoSyncer, signal: NodeJS.Signals) =>
+        observer.whileApart(async () => {
+          observer.step = `replacing ${go.cluster}`;
+          await go.stop(signal);
+          const ours = stack.adopt(startInPlaceOf(go), (started) => started.stop());
+          await expect
+            .poll(() => ours.output, { timeout: 120_000 })
+            .toMatch(/import from \w+: connected/);
+          replaced.add(site);
+          return ours;
+        });
       observer.start();
       stack.defer(() => observer.stop());
       await wait(10_000);
-      const northOurs = await replace(north, northGo, 'SIGTERM');
-      await wait(40_000);
+      // Version 1.3 leaves the pool on SIGTERM, and then nobody looks for a member without a join address.
+      const northOurs = await replace(north, northGo, version === '1.3' ? 'SIGKILL' : 'SIGTERM');
+      await wait(goDelayMs + 5_000);
       const southOurs = await replace(south, southGo, 'SIGKILL');
-      await wait(ownDelayMs + 5_000);
+      await wait(goDelayMs + 5_000);
       await observer.stop();
       const logs = `north:\n${northOurs.output}\nsouth:\n${southOurs.output}`;
       expect([...observer.faults], logs).toEqual([]);
