@@ -90,7 +90,7 @@ export async function openStores(context: StartContext, site: Site) {
 
 async function createCoordinator(
   { config, clock, random, loggerOf, requestExit }: StartContext,
-  { cluster, node, registry, security }: Site,
+  { cluster, node, registry, security, goSyncer }: Site,
   sqlite: Store,
   modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
@@ -107,6 +107,7 @@ async function createCoordinator(
     etcdBinary: config.cluster.etcdBinary,
     listenHost: config.gossip.bind.host,
     closedPool: security.pool,
+    goRevision: goSyncer?.revision,
     refused: (reason) =>
       void modeSwitch
         .abandon('etcd', reason)

@@ -13,6 +13,8 @@ export interface ClusterFacts {
   readonly leader: string | undefined;
   /** A running syncer in single mode, which the replicas wait for. */
   readonly single: string | undefined;
+  /** Go syncers of this site that still run. */
+  readonly goSyncers?: readonly string[] | undefined;
   /** `undefined` if it answers. */
   readonly etcd: EtcdProblem | undefined;
   /** A key of the election with a value that no syncer wrote. */
@@ -38,6 +40,8 @@ export type NoLeaderReason =
   | { readonly type: 'registry'; readonly replicas: number; readonly all: boolean }
   /** The key `detail` of the election holds a value that no syncer wrote. */
   | { readonly type: 'foreign'; readonly detail: string }
+  /** The Go syncers `detail` of this site still run. */
+  | { readonly type: 'go'; readonly detail: string }
   /** Nothing known prevents an election, so it should end soon. */
   | { readonly type: 'electing' };
 
@@ -71,6 +75,8 @@ export function faultToleranceOf(facts: {
 export function diagnoseCluster(facts: ClusterFacts): ClusterProblem | undefined {
   const { leader, single, etcd, foreign, isRegistryReachable, reachableFromOthers, others } = facts;
   if (single !== undefined) return { code: 'waits-for-single', single };
+  const detail = facts.goSyncers?.join(', ') ?? '';
+  if (detail !== '') return { code: 'no-leader', reason: { type: 'go', detail } };
   if (etcd !== undefined) {
     return leader === undefined
       ? { code: 'no-leader', reason: etcd }

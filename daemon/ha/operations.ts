@@ -98,6 +98,8 @@ export interface OperationsOptions {
   readonly mapping: () => MappingState;
   /** The syncer in single mode that runs beside the replicas. */
   readonly single: () => string | undefined;
+  /** Go syncers of this site that still run. */
+  readonly goSyncers?: () => readonly string[];
   /** Whether the registry answers this replica, and the others according to their last answers. */
   readonly reach: () => { readonly own: boolean; readonly others: ReadonlyMap<string, boolean> };
   readonly clock: Clock;
@@ -138,6 +140,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
     const trouble = diagnoseCluster({
       leader: leader?.node,
       single: options.single(),
+      goSyncers: options.goSyncers?.(),
       etcd: etcdProblem(etcd),
       foreign: options.leadership()?.foreign,
       isRegistryReachable: options.reach().own,

@@ -11,6 +11,7 @@ import { Leadership } from './election/leadership.ts';
 import { isServed, watchRegistryHealth, type RegistryHealth } from './election/registry-health.ts';
 import { createConfirmation } from './failure-detector/confirmation.ts';
 import { watchLiveness, type LivenessWatch } from './failure-detector/liveness.ts';
+import type { GoMembers } from './go-members.ts';
 import { isStandalone, type ReplicaPeers } from './replica-peers.ts';
 import { watchStandalone, type StandaloneWatch } from './standalone.ts';
 
@@ -21,6 +22,7 @@ interface ElectionDependencies extends Pick<
   readonly node: string;
   readonly etcd: EtcdClient;
   readonly peers: ReplicaPeers;
+  readonly goMembers: GoMembers | undefined;
   /** Whether this replica has read the state that the replicas share. */
   readonly isCurrent: () => boolean;
   /** Resolves when etcd has what the next leader needs. */
@@ -71,6 +73,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
       engine.viewed &&
       isReachable(engine.condition) &&
       standalone.node === undefined &&
+      deps.goMembers?.mayLead() !== false &&
       deps.isCurrent(),
     newestEpoch: () => engine.newestEpoch,
     flushed: deps.flushed,

@@ -21,6 +21,7 @@ import { existingEncryption } from './etcd-member/encryption.ts';
 import { createEtcdEndpoints } from './etcd-member/endpoints.ts';
 import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts';
 import { prepareManagedEtcd } from './etcd-member/managed-etcd.ts';
+import { GoMembers } from './go-members.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
 import { createElection, isReachable, type ReplicaElection } from './replica-election.ts';
 import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
@@ -37,6 +38,8 @@ export interface ReplicaOptions extends ReplicaIdentity {
   /** The program of the managed member. */
   readonly etcdBinary: string;
   readonly listenHost: string;
+  /** Of the mapping of the Go syncer that this replica replaces, if any. */
+  readonly goRevision?: number | undefined;
   /** Its keys encrypt the managed member. Missing if the pool is open. */
   readonly closedPool?: SitePool | undefined;
   readonly clock: Clock;
@@ -58,6 +61,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const roleChanges = new Emitter();
   // These come to exist in this order, as the replica joins its cluster.
   let peers: ReplicaPeers | undefined;
+  let goMembers: GoMembers | undefined;
   let connection: { readonly etcd: EtcdClient; readonly maintenance: Maintenance } | undefined;
   let registration: Registration | undefined;
   let election: ReplicaElection | undefined;
@@ -158,6 +162,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         node,
         etcd,
         peers: others,
+        goMembers,
         clock,
         logger,
         isCurrent: () => overrides.isCurrent,
@@ -196,6 +201,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       encryption: () => managed?.encryption ?? existingEncryption(options.etcd),
       mapping: () => store.mapping,
       single,
+      goSyncers: () => goMembers?.running ?? [],
       reach: () => ({
         own: isReachable(engine.condition),
         others: election?.registryHealth.others ?? new Map(),
@@ -248,6 +254,14 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       }
       // A leader that no other site talks to would stop the whole site.
       if (context.isIsolated) return undefined;
+      const hasBeenLed = (): boolean => engine.newestEpoch > 0 || outcome.epoch > 0;
+      const changed = (): void => {
+        const leadership = election?.leadership;
+        leadership?.reconsider();
+        if (leadership?.leads === true && goMembers?.mayLead() === false)
+          void leadership.handOver();
+      };
+      goMembers = new GoMembers({ ...options, pool, hasBeenLed, changed }, signal);
       peers = new ReplicaPeers(options, context);
       answerStartingSingle(pool, store, async (name) => {
         if (peers?.standalone !== name) return false;

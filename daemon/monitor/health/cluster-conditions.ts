@@ -85,6 +85,7 @@ function valuesOf(reason: NoLeaderReason): Readonly<Record<string, TextValue>> {
     case 'forming':
     case 'quorum':
     case 'away':
+    case 'go':
     case 'foreign': {
       const { type: _, ...values } = reason;
       return { ...none, ...values };
