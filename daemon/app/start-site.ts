@@ -11,6 +11,7 @@ import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
+import { awaitingReplicas } from '../ha/standalone-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
@@ -94,7 +95,9 @@ async function createCoordinator(
   sqlite: Store,
   modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
-  if (config.mode === 'single') return createStandalone(sqlite);
+  if (config.mode === 'single') {
+    return awaitingReplicas(createStandalone(sqlite), { clock, logger: loggerOf('cluster') });
+  }
   // Loaded only for a cluster: the client for etcd is large.
   const { createReplica } = await import('../ha/replica.ts');
   return createReplica(sqlite, {
