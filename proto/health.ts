@@ -83,6 +83,8 @@ export const healthTable = {
   'leases-late': 'error',
   'copies-contested': 'warning',
   'own-copies': 'warning',
+  'other-tool': 'info',
+  'self-replication': 'info',
   'service-conflicts': 'info',
   'unreachable-copies': 'info',
   'private-copies': 'info',

@@ -83,7 +83,7 @@ export { createLeaseTable, type LeaseTable } from '../registry/writer/lease-tabl
 export { createKeyedLock, type KeyedLock } from '../support/keyed-lock.ts';
 export { eachLimited } from '../registry/each-limited.ts';
 export { inBatches } from '../support/batches.ts';
-export { isOfNacosSync, markForNacosSync } from '../registry/codec/nacos-sync.ts';
+export { isOfNacosSync, markForNacosSync } from '../registry/codec/other-tools.ts';
 export { refusalToRemove, refusalToReplace } from '../registry/writer/ownership.ts';
 export {
   conflict,

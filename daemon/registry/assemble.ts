@@ -5,6 +5,7 @@ import type { Service } from '../model/service.ts';
 import type { Consumer, DriverEnvironment, InstanceRef, RegistryDriver } from './driver.ts';
 import { Informer } from './informer/informer.ts';
 import type { Cached, InformerContext, Source } from './informer/source.ts';
+import { ToolFilter, type Tools, type ToolSettings } from './informer/tool-filter.ts';
 import type { Sink, Traits } from './writer/sink.ts';
 import { createWriter, type WriterCache, type WriterContext } from './writer/writer.ts';
 
@@ -13,9 +14,9 @@ export { RecentWrites } from './informer/recent-writes.ts';
 export { snapshotPage, type Snapshot } from './informer/snapshot-feed.ts';
 export type * from './informer/source.ts';
 export type * from './writer/sink.ts';
-export type { WriterContext };
+export type { Tools, WriterContext };
 
-export interface AssemblySettings {
+export interface AssemblySettings extends ToolSettings {
   /** What `status` calls the registry. */
   readonly kind: string;
   /** The shortest time between two reads without a hint. */
@@ -29,12 +30,14 @@ export interface DriverContext<Raw, Data = undefined> {
   /** Also the `events` of the HTTP client. */
   readonly informer: InformerContext<Data>;
   readonly writer: WriterContext<Raw>;
+  /** Recognises the copies of other sync tools. */
+  readonly tools: Tools;
   /** Whether the cache is current, and shows that this instance does not exist. For `Sink.peek`. */
   readonly lacks: (ref: InstanceRef) => boolean;
 }
 
 export interface DriverParts<Raw, Data = undefined> extends Partial<
-  Pick<RegistryDriver, 'normalise' | 'losses' | 'blindSpots'>
+  Pick<RegistryDriver, 'normalise' | 'losses' | 'blindSpots' | 'replication'>
 > {
   readonly source: Source<Data>;
   readonly sink: Sink<Raw>;
@@ -57,16 +60,19 @@ export type AssembledDriver = Omit<
  */
 export function assembleDriver<Raw, Data = undefined>(
   environment: DriverEnvironment & { readonly background?: BackgroundWrites },
-  { kind, pollMinMs, ownersWaitMs }: AssemblySettings,
+  settings: AssemblySettings,
   createParts: (context: DriverContext<Raw, Data>) => DriverParts<Raw, Data>,
 ): AssembledDriver {
   const { clock, random, logger, background = BackgroundWrites.forbidden() } = environment;
+  const { kind, pollMinMs, ownersWaitMs } = settings;
+  const tools = new ToolFilter(settings);
   let parts!: DriverParts<Raw, Data>;
   const informer = new Informer<Data>(
-    { clock, random, logger, pollMinMs, ownersWaitMs },
+    { clock, random, logger, pollMinMs, ownersWaitMs, tools },
     (context) => {
       parts = createParts({
         informer: context,
+        tools,
         writer: {
           lock: (ref, work) => writer.lock(ref, work),
           rewrite: (ref) => writer.rewrite(ref),
@@ -93,6 +99,8 @@ export function assembleDriver<Raw, Data = undefined>(
     ...(normalise && { normalise }),
     ...(losses && { losses }),
     blindSpots,
+    toolCopies: tools.copies,
+    replication: parts.replication,
     async consumersOf(ref, signal) {
       const service = informer.context.cacheOf(ref).service(ref.serviceId);
       return service && (await parts.consumersOf?.(service, signal));

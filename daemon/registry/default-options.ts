@@ -51,3 +51,26 @@ export const auditMs = {
     'zh-CN': '两次检查服务器状态的间隔',
   },
 } as const satisfies DriverOption;
+
+/** For the kinds that other sync tools write to. */
+export const toolOptions = {
+  exportCopiesOf: {
+    type: 'list',
+    words: ['polaris-sync', 'consul-k8s'],
+    default: [],
+    about: {
+      en: 'Tools whose copies are exported like applications (polaris-sync, consul-k8s). Name one only if no other site exports the originals',
+      'zh-CN':
+        '其副本按应用实例导出的工具（polaris-sync、consul-k8s）；仅当没有其他站点导出原实例时才设置',
+    },
+  },
+  overlapTools: {
+    type: 'boolean',
+    default: false,
+    about: {
+      en: 'Write a copy although another sync tool provides its address. Set it shortly before you stop that tool, so that consumers have no gap',
+      'zh-CN':
+        '即使其他同步工具已提供同一地址，也写入同步实例；请在停止该工具前设置，以免消费者出现空档',
+    },
+  },
+} as const satisfies Record<string, DriverOption>;

@@ -7,6 +7,7 @@ import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { BackgroundWrites } from './background-writes.ts';
+import type { SelfReplication, ToolCopies } from './other-writers.ts';
 
 /** The dependencies of a driver. */
 export interface DriverEnvironment {
@@ -296,6 +297,10 @@ export interface RegistryDriver {
    * it: milliseconds since 1970, `-Infinity` if that is unknown. Returns `undefined` for any other instance.
    */
   readonly lastListedMs?: ((ref: InstanceRef) => number | undefined) | undefined;
+  /** Built-in drivers only. What other sync tools have written. It is in no `RegistryChange`. */
+  readonly toolCopies?: ToolCopies | undefined;
+  /** Built-in drivers only, for kinds that can replicate by themselves. Returns `undefined` while this registry does not. */
+  readonly replication?: (() => SelfReplication | undefined) | undefined;
   /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
   readonly consumersOf?:
     | ((ref: ServiceRef, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)

@@ -16,7 +16,7 @@ export interface DriverOption {
   readonly secret?: boolean | undefined;
   /** The text is the path of a file. */
   readonly file?: boolean | undefined;
-  /** The allowed values of a text. */
+  /** The allowed values of a text, or of the items of a list. */
   readonly words?: readonly string[] | undefined;
   readonly minimum?: number | undefined;
   readonly maximum?: number | undefined;

@@ -23,8 +23,11 @@ export interface SelfReplication {
 
 /** The copies of other tools, as they were last read. No proof is needed for their removal: nothing is deleted for it. */
 export class ToolCopies {
-  /** Whether our copies are written although another tool provides their address. */
-  readonly overlap: boolean;
+  /**
+   * Whether our copies are written although another tool provides their address. `never`: the tool's copy is an alias for
+   * the whole service, and has the name that ours needs.
+   */
+  readonly overlap: 'yes' | 'no' | 'never';
   /** Returns the name under which consumers find the copies of a service. */
   readonly placeOf: (service: ServiceKey & Partial<Pick<Service, 'properties'>>) => string;
   readonly #changes = new Emitter<[places: ReadonlySet<string>]>();
@@ -33,7 +36,7 @@ export class ToolCopies {
   readonly #counts = new Map<string, number>();
   #changed = new Set<string>();
 
-  constructor(overlap: boolean, placeOf: ToolCopies['placeOf']) {
+  constructor(overlap: ToolCopies['overlap'], placeOf: ToolCopies['placeOf']) {
     this.overlap = overlap;
     this.placeOf = placeOf;
   }

@@ -47,14 +47,15 @@ function shapeOf(option: DriverOption): z.ZodType {
   return option.required === true ? type : type.exactOptional();
 }
 
-function typeOf({ type, words, minimum, maximum }: DriverOption): z.ZodType {
+function typeOf(option: DriverOption): z.ZodType {
+  const { type, words, minimum, maximum } = option;
   switch (type) {
     case 'text':
       return words === undefined || words.length === 0 ? z.string() : z.enum(words);
     case 'boolean':
       return z.boolean();
     case 'list':
-      return z.array(z.string());
+      return z.array(typeOf({ ...option, type: 'text' }));
     case 'number':
     case 'whole-number':
       return (type === 'number' ? z.number() : z.int())

@@ -13,6 +13,7 @@ import type { DirtySet } from './plan/dirty-set.ts';
 import { removalCauseOf } from './plan/evidence.ts';
 import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/plans.ts';
+import { ReplicationWait } from './plan/replication-wait.ts';
 import type { SyncState } from './plan/state.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
@@ -35,12 +36,14 @@ export class Reconciler {
   readonly refused: RefusedEndpoints;
   readonly #options: ReconcilerOptions;
   readonly #absences: AbsenceGuard;
+  readonly #replicationWait: ReplicationWait;
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
     const { state, dirty, held, queue, writer, clock, prober } = options;
     const recheck = (): void => dirty.markMissing();
     this.refused = new RefusedEndpoints({ view: state.view, prober, clock, recheck });
+    this.#replicationWait = new ReplicationWait(state, clock);
     this.#absences = new AbsenceGuard({
       state,
       held,
@@ -83,9 +86,11 @@ export class Reconciler {
       wantedJobs.add(job.key);
       this.#enqueue(job);
     };
-    if (plan.create !== undefined)
-      enqueue(writer.services.make(plan.create, plan.adds.every(isFromSnapshot)));
-    for (const wanted of plan.adds) enqueue(writer.put(wanted, true, plan.update));
+    const adds = this.#replicationWait.due(plan);
+    if (adds.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
+    if (plan.create !== undefined && adds.length > 0)
+      enqueue(writer.services.make(plan.create, adds.every(isFromSnapshot)));
+    for (const wanted of adds) enqueue(writer.put(wanted, true, plan.update));
     for (const { wanted } of plan.updates) enqueue(writer.put(wanted, false));
     if (local !== undefined && plan.release) enqueue(writer.services.release(local));
     else if (plan.update !== undefined) enqueue(writer.services.update(plan.update));

@@ -5,6 +5,7 @@ import { encodeInstance, encodeService } from '../../daemon/model/record-codec.t
 import type { ExportRecord } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
+import type { RegistryDriver } from '../../daemon/registry/driver.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
 import { hash52 } from '../../daemon/support/hash.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -77,8 +78,11 @@ export function setUp(
   own: Clock = clock,
 ) {
   const registry = new ModelRegistry(clock);
+  /** Added to every driver that is started from now on. */
+  const driverExtras: Partial<RegistryDriver> = {};
   const start = async (writer = 1, kept = disk, ruled = rules, election?: Election) => {
     const driver = new ModelDriver({ registry, clock: own, writer, windowMs: 500 });
+    Object.assign(driver, driverExtras);
     const engine = createSyncEngine({
       cluster: 'a',
       driver,
@@ -119,5 +123,5 @@ export function setUp(
   };
   const copies = (): number =>
     [...registry.services.values()].reduce((sum, { instances }) => sum + instances.size, 0);
-  return { clock, registry, start, snapshot, beat, copies };
+  return { clock, registry, driverExtras, start, snapshot, beat, copies };
 }

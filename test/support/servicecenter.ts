@@ -21,6 +21,10 @@ export const serviceCenterBinary:
 
 /** Everything that a test can change about the server. */
 export interface ServiceCenterSettings {
+  /** Another binary than that of SERVICECENTER_BIN. */
+  readonly binary?: string | undefined;
+  /** Further files in `conf`, by name. */
+  readonly files?: Readonly<Record<string, string>>;
   /** Additional or different keys of `conf/app.conf` (`enable_cache: 0`). 2.x knows some of them. */
   readonly conf?: Readonly<Record<string, string | number>>;
   /** Accepts only TLS connections with a client certificate from the same authority. */
@@ -67,11 +71,15 @@ const quiet = { stdio: 'ignore' } as const;
 export async function startServiceCenter(
   settings: ServiceCenterSettings = {},
 ): Promise<RealServiceCenter> {
-  if ('missing' in serviceCenterBinary) throw new Error(serviceCenterBinary.missing);
-  const { path: binary, is2x } = serviceCenterBinary;
+  const program = settings.binary === undefined ? serviceCenterBinary : binaryAt(settings.binary);
+  if ('missing' in program) throw new Error(program.missing);
+  const { path: binary, is2x } = program;
   const home = await mkdtemp(join(tmpdir(), 'servicecenter-'));
   const [httpPort, peerPort] = [await freePort(), await freePort()];
   await mkdir(join(home, 'conf'));
+  for (const [name, text] of Object.entries(settings.files ?? {})) {
+    await writeFile(join(home, 'conf', name), text);
+  }
   const { tls } = settings;
   const tlsConf = tls === undefined ? {} : { ssl_mode: 1, ssl_verify_client: 1 };
   const withLogin = settings.rootPassword !== undefined;
@@ -187,6 +195,10 @@ function binaryFromEnvironment(): typeof serviceCenterBinary {
       missing: missingProgram('servicecenter', 'set SERVICECENTER_BIN to a release binary'),
     };
   }
+  return binaryAt(path);
+}
+
+function binaryAt(path: string): typeof serviceCenterBinary {
   // Only 2.x contains this library, its etcd client.
   return { path, is2x: readFileSync(path).includes('little-cui/etcdadpt') };
 }

@@ -160,6 +160,27 @@ export function instanceWritingContract(makeFixture: () => Promise<RegistryFixtu
       expect((await read(newer))?.hostName).toBe('new');
     });
 
+    it.each([
+      ['polaris-sync', { __sync__: 'north' }],
+      ['consul-k8s', { 'external-source': 'kubernetes', 'external-k8s-ns': 'shop' }],
+    ] as const)(
+      'leaves an instance of %s alone, and tells a copy with its marks from it',
+      async (_tool, marks) => {
+        const theirs = sampleInstance({ properties: marks });
+        const { instanceId } = await fixture.native.registerInstance(ref, theirs);
+        const copy = copyOf({ properties: marks });
+        value(await put(copy));
+        const seen = await observed.until(() => observed.instance(at(copy)));
+        expect(observed.driver.normalise(seen)).toEqual(observed.driver.normalise(copy));
+        // A driver that does not list such instances finds nothing to remove, which is no failure.
+        await observed.driver.removeInstance(at({ instanceId }), 'south', never);
+        value(await observed.driver.removeInstance(at(copy), 'south', never));
+        await observed.until(() => observed.removal(at(copy)));
+        const ids = await fixture.native.instanceIds(ref);
+        expect(ids.filter((id) => id === instanceId)).toHaveLength(1);
+      },
+    );
+
     it('compares whole ids, where one begins with the other', async () => {
       const long = copyOf({ instanceId: 'prefix-10' });
       value(await put(long));

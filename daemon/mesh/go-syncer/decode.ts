@@ -14,7 +14,7 @@ import { instanceRecordKey, serviceRecordKey, type ExportRecord } from '../../mo
 import type { Instance, Schema, Service } from '../../model/service.ts';
 import { readInstanceStamp, withoutStamp } from '../../model/stamp.ts';
 import { contentKeys } from '../../registry/codec/metadata-keys.ts';
-import { isOfNacosSync } from '../../registry/codec/nacos-sync.ts';
+import { toolOf } from '../../registry/codec/other-tools.ts';
 import { serviceFrom } from '../../registry/codec/service-content.ts';
 import * as eureka from '../../registry/drivers/eureka/codec.ts';
 import { decodeSingle } from '../../registry/drivers/eureka/wire.ts';
@@ -90,7 +90,7 @@ function crosses({ service, instance }: Omit<Native, 'id'>): boolean {
 
 function eurekaNative(object: Buffer): Omit<Native, 'id'> | undefined {
   const raw = decodeSingle({ instance: JSON.parse(object.toString()) as unknown });
-  if (isOfNacosSync(raw.metadata)) return undefined;
+  if (toolOf(raw.metadata) !== undefined) return undefined;
   const identity = eureka.identityIn(raw);
   const instance = eureka.decodeInstance(raw, identity);
   const content = raw.metadata[contentKeys.service];

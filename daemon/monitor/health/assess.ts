@@ -27,7 +27,13 @@ import {
 import type { Routes } from './routes.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
-import { backlogConditions, unreadableConditions, type ReportedLink } from './sync-conditions.ts';
+import {
+  backlogConditions,
+  selfReplication,
+  toolConditions,
+  unreadableConditions,
+  type ReportedLink,
+} from './sync-conditions.ts';
 
 /** The input of the assessment. */
 export interface HealthInput {
@@ -68,6 +74,7 @@ const leasesInTimeShare = 0.99;
 /** Returns all conditions, the worst first, then the oldest. */
 export function assess(input: HealthInput): readonly Condition[] {
   const refusedName = ownNameRefused(input);
+  const replication = selfReplication(input.sync.registry);
   // The others do not answer a site that they have expelled, or whose name they refuse. That is not a problem of their own.
   const peers =
     (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
@@ -91,10 +98,16 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
     ...unreadableConditions(input.sync.registry),
-    ...poolConditions(input),
+    ...toolConditions(input.sync.registry),
+    ...(replication === undefined ? [] : [replication]),
+    // The two ends of a replication have the same instances, so they look like one registry.
+    ...poolConditions(input).filter(({ code }) => code !== 'same-registry' || !replication),
     ...(refusedName === undefined ? refusedPeerNames(input) : [refusedName]),
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
-    ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),
+    ...syncConditions(
+      input.sync,
+      (input.view?.doubles ?? []).length > 0 || replication !== undefined,
+    ),
     ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),

@@ -1,7 +1,8 @@
-// Conditions of a registry that answers, but not well enough: it is too slow, here or at another site, or one of its
-// services cannot be read.
+// Conditions of a registry that answers, but not well enough: it is too slow, here or at another site, one of its
+// services cannot be read, or something else copies instances into it.
 
 import type { ImportReport } from '../../model/import-report.ts';
+import { otherTools } from '../../registry/codec/other-tools.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
@@ -43,4 +44,23 @@ export function unreadableConditions({ findings }: SyncStatus['registry']): read
   const services = findings['unreadable-services'];
   if (services === undefined) return [];
   return [condition('services-unreadable', { subject: '', values: { services } })];
+}
+
+/** Returns the condition of a registry that replicates by itself. */
+export function selfReplication({ findings }: SyncStatus['registry']): Condition | undefined {
+  const peers = findings['replicates-to'];
+  return peers === undefined
+    ? undefined
+    : condition('self-replication', { subject: '', values: { peers } });
+}
+
+/** Returns a condition for each other sync tool that has copies in the registry. */
+export function toolConditions({ findings }: SyncStatus['registry']): readonly Condition[] {
+  return otherTools.flatMap((tool) => {
+    const count = Number(findings[`of-${tool}`] ?? 0);
+    const overlap = findings['overlaps-tools'] ?? 'no';
+    return count > 0
+      ? [condition('other-tool', { subject: tool, values: { count, overlap } })]
+      : [];
+  });
 }

@@ -29,6 +29,7 @@ import type {
   Source,
 } from './source.ts';
 import { Store, type Partition } from './store.ts';
+import type { ToolFilter } from './tool-filter.ts';
 import { settleMs } from './trust.ts';
 
 export interface InformerOptions extends DriverEnvironment {
@@ -36,6 +37,7 @@ export interface InformerOptions extends DriverEnvironment {
   readonly pollMinMs: number;
   /** How long owners get to come back to a registry that was empty. */
   readonly ownersWaitMs: number;
+  readonly tools?: ToolFilter;
 }
 
 type Coverage = NonNullable<Extract<ListResult, { ok: true }>['coverage']>;
@@ -46,6 +48,7 @@ export class Informer<Data = undefined> {
   readonly #clock: Clock;
   readonly #store: Store<Data>;
   readonly #schedule: Schedule;
+  readonly #tools: ToolFilter | undefined;
   readonly #lag = new ReplicationLag();
   /** Counts how often another server may have taken over. */
   #interruptions = 0;
@@ -63,6 +66,7 @@ export class Informer<Data = undefined> {
     const { clock, random, logger, pollMinMs, ownersWaitMs } = options;
     const cache = new Cache<Data>();
     this.#clock = clock;
+    this.#tools = options.tools;
     this.#schedule = createSchedule({
       clock,
       random,
@@ -126,8 +130,9 @@ export class Informer<Data = undefined> {
     const store = this.#store;
     const beganMs = this.#clock.monotonicMs();
     const interruptions = this.#interruptions;
+    const apply = (page: Page<Data>): void => this.#apply(page, beganMs);
     const output: PageOutput<Data> = {
-      emit: (page) => this.#apply(page, beganMs),
+      emit: (page) => (this.#tools === undefined ? apply(page) : this.#tools.sift(page, apply)),
       flush: () => this.#flush(),
     };
     const result = await this.source.list(read, output);
@@ -291,6 +296,7 @@ export class Informer<Data = undefined> {
     // The doubt comes first. Otherwise, replacements of the held instances would look like additional ones.
     if (store.reporter.answering && store.isHolding) store.reportCondition(this.source.status());
     if (store.reportChanges()) this.#servicesChanged = true;
+    this.#tools?.copies.report();
   }
 
   #groupOf(ref: ServiceRef, key?: ServiceKey): Group {

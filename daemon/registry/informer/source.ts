@@ -158,6 +158,10 @@ export interface Entry<Data = undefined> {
   /** A number that changes with the content, if the source knows one more cheaply. Default: `hashOf(instance)`. */
   readonly hash?: number;
   readonly data?: Data;
+  /** Another sync tool has written it, so it stays out of the cache (tool-filter.ts). It needs a `serviceKey`. */
+  readonly tool?: string | undefined;
+  /** With `tool`: where consumers find it, if that does not follow from `serviceKey`. */
+  readonly place?: string | undefined;
 }
 
 /** Instances in none of the lists are undecided, and are looked up again after the next read. */

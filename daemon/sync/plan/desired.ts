@@ -72,7 +72,14 @@ export interface LeftOut {
   readonly source: PeerInstance;
   readonly copyId: string;
   readonly code:
-    'import-rule' | 'conflict' | 'expired' | 'unreadable' | 'echo' | 'unreachable' | 'twin';
+    | 'import-rule'
+    | 'conflict'
+    | 'other-tool'
+    | 'expired'
+    | 'unreadable'
+    | 'echo'
+    | 'unreachable'
+    | 'twin';
   readonly reason: Reason;
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;

@@ -78,6 +78,24 @@ export class DirtySet {
   markMissing(): void {
     this.#markEach(this.#plans.keysWithMissingCopies());
   }
+  /** Marks the services whose consumers look in one of these places (`ToolCopies.placeOf`). */
+  markPlaces(places: ReadonlySet<string>): void {
+    const { desired, driver } = this.#state;
+    for (const keyText of desired.keys()) {
+      for (const { service } of desired.contributions(keyText)) {
+        if (places.has(driver.toolCopies?.placeOf(service) ?? '')) this.mark(keyText);
+      }
+    }
+  }
+  /** Marks the services in which an instance of a peer gets no copy because another one has its address. */
+  markYielding(): void {
+    for (const { plan } of this.#plans.all()) {
+      const { leftOut } = plan.desired;
+      if (leftOut.some(({ code }) => code === 'conflict' || code === 'other-tool')) {
+        this.mark(plan.keyText);
+      }
+    }
+  }
   markAll(): void {
     const { view, desired, lost } = this.#state;
     for (const { keyText } of view.services()) this.mark(keyText);

@@ -61,6 +61,7 @@ export function removalCause(evidence: RemovalEvidence): RemovalCause {
       case 'import-rule':
       case 'conflict':
       case 'twin':
+      case 'other-tool':
       case 'echo':
         return { kind: 'decision', reason: leftOut.reason };
       default:

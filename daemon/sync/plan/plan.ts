@@ -1,5 +1,6 @@
 // The plan for one service: the difference between what should be there and what is there. It has no side effects.
 
+import { because } from '../../model/reason.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { serviceContentHash } from '../rules/copy.ts';
@@ -7,6 +8,7 @@ import { contentOwner } from './conflicts.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
 import { removalCauseOf } from './evidence.ts';
 import type { RemovalCause } from './guard.ts';
+import { desiredBesideOthers } from './other-writers.ts';
 import type { SyncState } from './state.ts';
 
 /** A copy that exists and is unwanted, and why. */
@@ -56,7 +58,7 @@ export function planOf(
   desiredState = state.desired,
 ): ServicePlan {
   const local = state.view.byKey(keyText);
-  const desired = desiredState.desired(keyText, state.view);
+  const desired = desiredBesideOthers(state, keyText, desiredState);
   const leftOut = new Map(desired.leftOut.map((each) => [each.copyId, each]));
   const maker = local?.madeBy === undefined ? undefined : state.peers.all.get(local.madeBy);
   return planService({
@@ -66,6 +68,7 @@ export function planOf(
     contributions: [...desiredState.contributions(keyText)].filter(isWanted),
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
+      echoCause(state, copy) ??
       removalCauseOf(copy, service, {
         state,
         desired,
@@ -73,6 +76,12 @@ export function planOf(
         leftOut: leftOut.get(copy.instance.instanceId),
       }),
   });
+}
+
+/** A registry's own replication brings back the copies that another site has of our instances. They are doubles here. */
+function echoCause({ cluster, driver }: SyncState, { stamp }: LocalCopy): RemovalCause | undefined {
+  const isEcho = stamp.originCluster === cluster && driver.replication?.() !== undefined;
+  return isEcho ? { kind: 'decision', reason: because('replicated-back') } : undefined;
 }
 
 /** Whether neither a rule nor the absence policy excludes this contribution. */

@@ -20,7 +20,10 @@ interface SyncStateOptions {
   readonly peers: PeerRegistry;
   readonly rules: Rules;
   readonly limits: GuardLimits;
-  readonly driver: Pick<RegistryDriver, 'normalise' | 'kind' | 'lastListedMs'>;
+  readonly driver: Pick<
+    RegistryDriver,
+    'normalise' | 'kind' | 'lastListedMs' | 'toolCopies' | 'replication'
+  >;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
 }
@@ -67,6 +70,9 @@ export class SyncState {
     return this.view.removeInstance(ref.serviceId, ref.instanceId);
   }
 
+  get driver(): SyncStateOptions['driver'] {
+    return this.#options.driver;
+  }
   get rules(): CompiledRules {
     return this.#desired.rules;
   }

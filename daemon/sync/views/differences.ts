@@ -91,6 +91,7 @@ function kindOf({ code }: LeftOut): DifferenceKind | undefined {
       return code;
     case 'expired':
     case 'echo':
+    case 'other-tool':
     case 'twin':
       return undefined;
   }

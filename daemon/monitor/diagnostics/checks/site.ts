@@ -1,6 +1,7 @@
 // Checks that no other site uses our name or our registry, and that this one is not locked out of its pool.
 
 import { nameConflict, sameRegistry } from '../../health/pool-conditions.ts';
+import { selfReplication } from '../../health/sync-conditions.ts';
 import { waitingFacts } from '../../../mesh/waiting-facts.ts';
 import { fail, ok, skipped, type Check } from '../check.ts';
 
@@ -17,12 +18,16 @@ export const site: Check = {
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { cluster } = running.sync;
     const { conflicts, doubles = [] } = running.pool ?? { conflicts: [] };
+    const replication = selfReplication(running.sync.registry);
     const [found] = [
       ...conflicts.map(nameConflict),
       ...doubles
-        .filter(({ beside }) => beside === cluster)
+        .filter(({ beside }) => beside === cluster && replication === undefined)
         .map((double) => sameRegistry(double, cluster)),
     ];
+    if (found === undefined && replication !== undefined) {
+      return { status: 'warn', text: replication.text, remedy: replication.remedy };
+    }
     if (found === undefined) return ok('doctor.text.site', { cluster });
     return { status: 'fail', text: found.text, remedy: found.remedy };
   },

@@ -2,7 +2,7 @@
 
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
-import type { Entry } from '../../assemble.ts';
+import type { Entry, Tools } from '../../assemble.ts';
 import {
   dataCenterFrom,
   dataCenterText,
@@ -14,7 +14,7 @@ import {
   outdated,
   statuses,
 } from '../../codec/instance-fields.ts';
-import { isTaggedByNacosSync, tagsForNacosSync } from '../../codec/nacos-sync.ts';
+import { tagsForNacosSync } from '../../codec/other-tools.ts';
 import { modelVersion } from '../../codec/metadata-keys.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
 import { endpointsOf, noAddress, addressIn, addressOf } from './endpoints.ts';
@@ -49,13 +49,15 @@ const routeTag = 'urlprefix-';
 export const checkIdOf = (entryId: string): string => `syncer:${entryId}`;
 
 /**
- * Decodes the instances of one name, except for those of nacos-sync. Of two with the same ids, a native takes precedence
+ * Decodes the instances of one name. Of two with the same ids, a native takes precedence
  * over a copy, and otherwise the first in the order of nodes, so that every read returns the same one.
  */
-export function decodeEntries(instances: readonly ConsulInstance[]): Iterable<Entry<EntryData>> {
+export function decodeEntries(
+  instances: readonly ConsulInstance[],
+  tools: Pick<Tools, 'of'>,
+): Iterable<Entry<EntryData>> {
   const entries = new Map<string, Entry<EntryData> & { readonly data: EntryData }>();
   for (const from of instances) {
-    if (isOfNacosSync(from)) continue;
     const instance = decodeInstance(from);
     const key = instanceKey(instance);
     const data = { node: from.node, id: from.id, stamp: stampIn(from) };
@@ -69,6 +71,7 @@ export function decodeEntries(instances: readonly ConsulInstance[]): Iterable<En
       serviceContent: serviceContentIn(from),
       version: from.modifyIndex,
       data,
+      tool: toolIn(from, tools),
     });
   }
   return entries.values();
@@ -79,9 +82,9 @@ function takesPrecedence(one: EntryData, other: EntryData): boolean {
   return (one.stamp !== undefined) === isOtherCopy ? one.node < other.node : isOtherCopy;
 }
 
-/** Our copies may have the tags of nacos-sync from their application. */
-export function isOfNacosSync(from: ConsulInstance): boolean {
-  return isTaggedByNacosSync(from.tags) && stampIn(from) === undefined;
+/** Returns the other sync tool that wrote an instance, if one did. */
+export function toolIn(from: ConsulInstance, tools: Pick<Tools, 'of'>): string | undefined {
+  return tools.of(from.meta, () => stampIn(from) !== undefined, from.tags);
 }
 
 export function serviceContentIn({ meta }: ConsulInstance): string | undefined {

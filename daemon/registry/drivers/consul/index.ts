@@ -32,10 +32,10 @@ export const driver = defineDriver({
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = consulSettings({ ...options, ...environment.registry });
   const { clock, random, logger } = environment;
-  const { pollMinMs, ownersWaitMs, fullReadMs } = settings;
-  const assembly = { kind: consul.kind, pollMinMs, ownersWaitMs };
+  const { fullReadMs } = settings;
+  const assembly = { ...settings, kind: consul.kind };
 
-  return assembleDriver<ExistingEntry, EntryData>(environment, assembly, ({ informer }) => {
+  return assembleDriver<ExistingEntry, EntryData>(environment, assembly, ({ informer, tools }) => {
     const client = createClient(settings, () => clock.monotonicMs(), {
       interrupted(detail) {
         logger.debug({ detail }, 'a connection to the registry was interrupted');
@@ -52,6 +52,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       client,
       serverCheck,
       informer,
+      tools,
       fullReadMs,
       clock,
       random,
@@ -59,7 +60,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     });
     return {
       source,
-      sink: createSink({ api, transactions, node, informer }),
+      sink: createSink({ api, transactions, node, informer, tools }),
       traits: { writesPerCall: writesPerTransaction, ignoresCase: true },
       normalise: normaliseInstance,
       losses: createLosses(fieldRows, {

@@ -2,16 +2,15 @@
 
 import type { CacheView } from '../../assemble.ts';
 import { summarise } from './catalog-summary.ts';
-import { isOfNacosSync, stampIn } from './codec.ts';
+import { stampIn } from './codec.ts';
 import type { ConsulInstance } from './wire.ts';
 
 interface Listing {
   /** `X-Consul-Index` of the answer. */
   readonly index: number;
   readonly summary: string;
+  /** The copies of other tools count too, because ours wait for their removal. */
   readonly hasNatives: boolean;
-  /** The number of instances that nacos-sync has written. */
-  readonly ofNacosSync: number;
 }
 
 export class Listings {
@@ -22,21 +21,15 @@ export class Listings {
     this.#cache = cache;
   }
 
-  get ofNacosSync(): number {
-    return [...this.#byName.values()].reduce((sum, { ofNacosSync }) => sum + ofNacosSync, 0);
-  }
-
   get(name: string): Listing | undefined {
     return this.#byName.get(name);
   }
 
   record(name: string, index: number, instances: readonly ConsulInstance[]): void {
-    const own = instances.filter((each) => !isOfNacosSync(each));
     this.#byName.set(name, {
       index,
       summary: summarise(instances),
-      hasNatives: own.some((each) => stampIn(each) === undefined),
-      ofNacosSync: instances.length - own.length,
+      hasNatives: instances.some((each) => stampIn(each) === undefined),
     });
     this.#dropIfEmpty(name);
   }

@@ -6,6 +6,7 @@
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { contentKeys as sharedKeys, identityKeys } from '../../codec/metadata-keys.ts';
+import { isMarkForPolarisSync } from '../../codec/other-tools.ts';
 
 export const contentKeys = {
   ...sharedKeys,
@@ -58,7 +59,9 @@ export function valueIn(metadata: StringMap, key: string): string | undefined {
 
 /** Returns the application's own properties from metadata that `pairsOf` created. */
 export function propertiesIn(metadata: StringMap): StringMap {
-  const plain = Object.entries(metadata).filter(([key]) => !isOurs(key));
+  const plain = Object.entries(metadata).filter(
+    ([key, value]) => !isOurs(key) && !isMarkForPolarisSync(key, value),
+  );
   return Object.fromEntries([
     ...plain,
     ...Object.entries(mapIn(valueIn(metadata, contentKeys.more))),

@@ -1,6 +1,12 @@
 // The options of the driver for Consul.
 
-import { auditMs, fullReadMs, ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
+import {
+  auditMs,
+  fullReadMs,
+  ownersWaitMs,
+  requestTimeoutMs,
+  toolOptions,
+} from '../../default-options.ts';
 import { urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
@@ -41,6 +47,7 @@ export const consul = {
     fullReadMs,
     auditMs,
     ownersWaitMs,
+    ...toolOptions,
   },
 } as const satisfies KindDescription;
 

@@ -1,15 +1,17 @@
 // Writes copies to our node. Each write names the index of the entry that it replaces, so Consul rejects it if somebody
 // else wrote first. That makes it safe to write on what the cache shows, without a read.
 
-import type { Instance, Service } from '../../../model/service.ts';
+import type { Instance, Service, StringMap } from '../../../model/service.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import {
   hashOf,
   type ImpliedServices,
   type InformerContext,
   type Sink,
+  type Tools,
   type Written,
 } from '../../assemble.ts';
+import { markedForPolarisSync } from '../../codec/other-tools.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { done, failedAs, notOurs, tooLarge, type Failed } from '../../write-failure.ts';
 import { printable, quoted, type ConsulApi } from './api.ts';
@@ -21,6 +23,7 @@ import {
   normaliseInstance,
   serviceContentIn,
   stampIn,
+  toolIn,
   type EntryData,
 } from './codec.ts';
 import { maxPairs } from './metadata.ts';
@@ -57,6 +60,7 @@ export interface SinkOptions {
   readonly transactions: Transactions;
   readonly node: OwnNode;
   readonly informer: InformerContext<EntryData>;
+  readonly tools: Tools;
 }
 
 export function createSink({
@@ -64,6 +68,7 @@ export function createSink({
   transactions,
   node,
   informer,
+  tools,
 }: SinkOptions): Sink<ExistingEntry> {
   const submit = async (
     operations: readonly EncodedOperation[],
@@ -76,7 +81,7 @@ export function createSink({
   };
 
   return {
-    services: createServices(api),
+    services: createServices(api, tools),
     leases: { isOwner: (signal) => node.isOwner(signal) },
     failedBy: consulFailure,
     decode: ({ instance }) => instance,
@@ -118,7 +123,12 @@ export function createSink({
         existing.serviceContent === content &&
         existing.hash === hashOf(normaliseInstance(copy));
       if (isSame) return 'unchanged';
-      const operations = putOperations(api, node.name, copy, content, existing?.modifyIndex ?? 0);
+      const operations = putOperations(
+        { api, node, tools },
+        copy,
+        content,
+        existing?.modifyIndex ?? 0,
+      );
       if ('failure' in operations) return operations;
       return submit(operations, `register ${copy.instanceId}`, signal);
     },
@@ -148,7 +158,7 @@ export function createSink({
 }
 
 /** A service consists of the instances with one name and the same key in their metadata. */
-function createServices(api: ConsulApi): ImpliedServices<ExistingEntry> {
+function createServices(api: ConsulApi, tools: Tools): ImpliedServices<ExistingEntry> {
   /** During an import, a single list of names shows which of many services do not exist yet. */
   const sharedNames = createSharedRead(() => api.consistentNames());
   return {
@@ -166,7 +176,9 @@ function createServices(api: ConsulApi): ImpliedServices<ExistingEntry> {
       const answer = await api.service(name, { consistent: true, signal });
       if (!answer.ok) return answer;
       const members = answer.value.value.filter(
-        ({ meta }) => serviceIdOf(identityOf(name, meta)) === serviceId,
+        (each) =>
+          serviceIdOf(identityOf(name, each.meta)) === serviceId &&
+          toolIn(each, tools) === undefined,
       );
       return { ok: true, value: members.map(existingOf) };
     },
@@ -190,8 +202,7 @@ function existingOf(from: ConsulInstance): Required<ExistingEntry> {
 
 /** `modifyIndex` is the index of the entry that the copy replaces, or 0 for a new one. */
 function putOperations(
-  { encode }: Pick<ConsulApi, 'encode'>,
-  node: string,
+  { api: { encode }, node: { name: node }, tools }: Pick<SinkOptions, 'api' | 'node' | 'tools'>,
   copy: Instance,
   serviceContent: string | undefined,
   modifyIndex: number,
@@ -204,10 +215,17 @@ function putOperations(
       `instance ${instanceId} takes ${meta.count} pairs of metadata, Consul has ${maxPairs}`,
     );
   }
-  const service = { ...entry, meta: meta.pairs };
-  const put = encode({ kind: 'put-service', node, modifyIndex, service });
+  const putWith = (pairs: StringMap): EncodedOperation =>
+    encode({ kind: 'put-service', node, modifyIndex, service: { ...entry, meta: pairs } });
   // The limit must not depend on the digits of the index.
-  const bytes = Buffer.byteLength(put) - String(modifyIndex).length + 1;
+  const bytesOf = (put: EncodedOperation): number =>
+    Buffer.byteLength(put) - String(modifyIndex).length + 1;
+  const marked = tools.exports('polaris-sync')
+    ? meta.pairs
+    : markedForPolarisSync(meta.pairs, (pairs) => Object.keys(pairs).length <= maxPairs);
+  let put = putWith(marked);
+  if (bytesOf(put) > maxRegistrationBytes) put = putWith(meta.pairs);
+  const bytes = bytesOf(put);
   if (bytes > maxRegistrationBytes) {
     return tooLarge(
       `instance ${instanceId} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every consumer`,

@@ -12,6 +12,7 @@ import type {
   Read,
   Source,
   SourceStatus,
+  Tools,
 } from '../../assemble.ts';
 import { nameCollisions } from '../../codec/name-collisions.ts';
 import type { DriverEnvironment } from '../../driver.ts';
@@ -43,6 +44,7 @@ export interface ConsulSourceOptions extends DriverEnvironment {
   readonly client: Pick<Client, 'address'>;
   readonly serverCheck: ServerCheck;
   readonly informer: InformerContext<EntryData>;
+  readonly tools: Tools;
   readonly fullReadMs: number;
 }
 
@@ -175,7 +177,7 @@ export class ConsulSource implements Source<EntryData> {
       feed: this.#isWatching() ? 'blocking queries' : 'rounds',
       'changes-found-by': this.#detector.method,
       'index-resets': String(this.#indexResets),
-      'of-nacos-sync': String(this.#listings.ofNacosSync),
+      ...this.#options.tools.findings,
       'names-alike': nameCollisions(this.#listings.names()),
     };
     return { version, identity, findings };
@@ -243,7 +245,7 @@ export class ConsulSource implements Source<EntryData> {
         this.#indexWentBack(`the index of ${name} went from ${lastIndex} to ${index}`);
       }
       const instances = value.filter(isPlain);
-      const entries = decodeEntries(instances);
+      const entries = decodeEntries(instances, this.#options.tools);
       // Nothing expires in Consul. While it is the same Consul, whatever is missing was deregistered.
       output.emit({
         group: name,

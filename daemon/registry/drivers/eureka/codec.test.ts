@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { Service } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
+import { isOfNacosSync } from '../../codec/other-tools.ts';
 import { contentTextOf, serviceFrom as serviceOfKey } from '../../codec/service-content.ts';
 import { decodeInstance, encodeInstance, normaliseInstance } from './codec.ts';
 import { instanceRows, serviceRows } from './field-table.ts';

@@ -19,7 +19,7 @@ import {
   listIn,
   outdated,
 } from '../../codec/instance-fields.ts';
-import { markForNacosSync } from '../../codec/nacos-sync.ts';
+import { markForNacosSync } from '../../codec/other-tools.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
 import { endpointsOf, noAddress, addressOf, sameAddress, type Address } from './endpoints.ts';
 import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-keys.ts';

@@ -1,28 +1,21 @@
 // The statuses of all that a server lists, kept up to date from its deltas. If the server's hash differs from theirs,
 // a change was missed.
 
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { hashOf, keyOf, type DeltaEntry, type EurekaInstance, type EurekaStatus } from './wire.ts';
 
 interface Delta {
   readonly present: readonly EurekaInstance[];
-  /** Includes the natives that nacos-sync has overwritten. */
   readonly deleted: readonly { readonly key: string; readonly deregistered: boolean }[];
 }
 
 export class Cursor {
   readonly #statuses = new Map<string, EurekaStatus>();
   readonly #counts = new Map<EurekaStatus, number>();
-  readonly #ofNacosSync = new Set<string>();
   /** When the instances had registered that the last delta showed as removed. */
   #removed: ReadonlyMap<string, number> = new Map();
 
   get size(): number {
     return this.#statuses.size;
-  }
-  /** The number of instances that nacos-sync has written. */
-  get ofNacosSync(): number {
-    return this.#ofNacosSync.size;
   }
   get hash(): string {
     return hashOf(this.#counts);
@@ -31,7 +24,6 @@ export class Cursor {
   reset(instances: readonly EurekaInstance[]): void {
     this.#statuses.clear();
     this.#counts.clear();
-    this.#ofNacosSync.clear();
     for (const instance of instances) this.#set(keyOf(instance), instance);
   }
 
@@ -41,10 +33,7 @@ export class Cursor {
       .filter(({ action }) => action !== 'DELETED')
       .map((each) => each.instance);
     for (const instance of present) this.#set(keyOf(instance), instance);
-    const deleted = present
-      .map(keyOf)
-      .filter((key) => this.#ofNacosSync.has(key))
-      .map((key) => ({ key, deregistered: false }));
+    const deleted: Delta['deleted'][number][] = [];
     for (const { action, instance } of entries) {
       if (action !== 'DELETED') continue;
       this.#delete(keyOf(instance));
@@ -71,18 +60,15 @@ export class Cursor {
     });
   }
 
-  #set(key: string, { status, metadata }: EurekaInstance): void {
+  #set(key: string, { status }: EurekaInstance): void {
     this.#count(this.#statuses.get(key), -1);
     this.#count(status, 1);
     this.#statuses.set(key, status);
-    if (isOfNacosSync(metadata)) this.#ofNacosSync.add(key);
-    else this.#ofNacosSync.delete(key);
   }
 
   #delete(key: string): void {
     this.#count(this.#statuses.get(key), -1);
     this.#statuses.delete(key);
-    this.#ofNacosSync.delete(key);
   }
 
   #count(status: EurekaStatus | undefined, step: 1 | -1): void {

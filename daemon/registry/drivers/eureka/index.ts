@@ -32,12 +32,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const settings = eurekaSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
   const assembly = { ...settings, kind: eureka.kind };
-  return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer }) => {
+  return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer, tools }) => {
     const client = createClient(settings, informer);
     const api = createApi(client, settings);
     const monitor = createServerMonitor(api, settings, clock, logger);
     return {
-      source: createSource({ api, settings, informer, monitor, clock, logger }),
+      source: createSource({ api, settings, informer, tools, monitor, clock, logger }),
       sink: createSink({ api, informer, monitor, clock }),
       traits: {
         // A server that gets too few renewals no longer evicts anything, so long leases would keep dead natives listed.

@@ -1,7 +1,6 @@
 // The confirmation read: asks every server that answers for each missing instance, past its response cache.
 
 import type { Cached, Entry, Source } from '../../assemble.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { askAllBackends } from '../../http/load-balancer.ts';
 import type { RegistryError, Result } from '../../result.ts';
@@ -35,8 +34,11 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
     const answer = isUseless ? await api.application(app, { address }) : single;
     if (!answer.ok) return answer;
     const found = [answer.value ?? []].flat().find((each) => each.id === id);
-    // If nacos-sync has overwritten a native, the native is gone.
-    return { ok: true, value: found && (isOfNacosSync(found.metadata) ? undefined : found) };
+    // If another tool has overwritten a native, the native is gone.
+    return {
+      ok: true,
+      value: found && (options.entryOf(found).tool === undefined ? found : undefined),
+    };
   };
 
   const isElsewhere = async (missing: Missing): Promise<boolean> => {

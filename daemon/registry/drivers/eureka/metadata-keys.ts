@@ -3,7 +3,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { contentKeys, identityKeys } from '../../codec/metadata-keys.ts';
-import { nacosSyncKeys } from '../../codec/nacos-sync.ts';
+import { nacosSyncKeys } from '../../codec/other-tools.ts';
 
 /**
  * Prefix of a property whose key the driver or the server uses itself, or that is no name in XML. A

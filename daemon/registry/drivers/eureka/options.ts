@@ -7,6 +7,7 @@ import {
   ownersWaitMs,
   requestTimeoutMs,
   writeConnections,
+  toolOptions,
 } from '../../default-options.ts';
 import { serverAt, urlOf, type ServerAddress } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
@@ -43,6 +44,7 @@ export const eureka = {
         'zh-CN': '每个同步实例在此时间内续约一次',
       },
     },
+    ...toolOptions,
   },
 } as const satisfies KindDescription;
 

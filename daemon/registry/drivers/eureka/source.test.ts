@@ -4,6 +4,7 @@ import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { RegistryChange } from '../../driver.ts';
 import { Informer } from '../../informer/informer.ts';
+import { ToolFilter } from '../../informer/tool-filter.ts';
 import type { EurekaApi } from './api.ts';
 import { Cursor } from './cursor.ts';
 import { eurekaSettings } from './options.ts';
@@ -48,7 +49,16 @@ async function started() {
   const monitor = createServerMonitor(api, settings, clock, logger);
   const informer = new Informer<App>(
     { ...settings, clock, logger, random: seededRandom(1) },
-    (context) => createSource({ api, settings, informer: context, monitor, clock, logger }),
+    (context) =>
+      createSource({
+        api,
+        settings,
+        informer: context,
+        tools: new ToolFilter({}),
+        monitor,
+        clock,
+        logger,
+      }),
   );
   const changes: RegistryChange[] = [];
   informer.start({ changed: (change) => changes.push(change), condition: () => undefined });

@@ -2,6 +2,7 @@
 // instance, because the hash that comes with a delta is made of their counts.
 
 import { leaseSecondsOf } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
 import type {
   Entry,
   InformerContext,
@@ -10,9 +11,10 @@ import type {
   Read,
   Source,
   Step,
+  Tools,
 } from '../../assemble.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
+import { isOfNacosSync } from '../../codec/other-tools.ts';
 import { nameCollisions } from '../../codec/name-collisions.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import { badAnswer } from '../../result.ts';
@@ -39,11 +41,12 @@ export interface SourceOptions extends Pick<DriverEnvironment, 'clock' | 'logger
   readonly api: EurekaApi;
   readonly settings: EurekaSettings;
   readonly informer: InformerContext<App>;
+  readonly tools: Tools;
   readonly monitor: ServerMonitor;
 }
 
 export function createSource(options: SourceOptions): Source<App> {
-  const { api, settings, informer, monitor, clock, logger } = options;
+  const { api, settings, informer, tools, monitor, clock, logger } = options;
   const { cache } = informer;
   const region = createOwnRegion(api, settings.auditMs, clock, logger);
   const cursor = new Cursor();
@@ -63,7 +66,7 @@ export function createSource(options: SourceOptions): Source<App> {
       return { ok: false, error: badAnswer(detail) };
     }
     cursor.reset(instances);
-    output.emit({ entries: entriesOf(instances), complete: true });
+    output.emit({ entries: entriesOf(instances, tools), complete: true });
     const renamed = informer.synced ? [] : instances.flatMap((each) => formerRefOf(each) ?? []);
     const remoteInCache = remote.flatMap((each) => cache.get(keyOf(each)) ?? []);
     output.emit({
@@ -84,7 +87,7 @@ export function createSource(options: SourceOptions): Source<App> {
       return readAll(output);
     }
     const { present, deleted } = cursor.advance(delta.value.entries);
-    output.emit({ entries: entriesOf(present), deleted });
+    output.emit({ entries: entriesOf(present, tools), deleted });
     if (cursor.hash === delta.value.hash) return { ok: true };
     repairs += 1;
     read.requestAll(repairLimit);
@@ -106,7 +109,7 @@ export function createSource(options: SourceOptions): Source<App> {
     lookUp: createLookUp({
       api,
       isLoadBalanced: () => settings.addresses.length === 1 && monitor.mayHavePeers,
-      entryOf,
+      entryOf: (raw) => entryOf(raw, tools),
     }),
     afterRead: () => monitor.afterRead(cache, cursor.size),
     pacing: () => ({
@@ -119,7 +122,7 @@ export function createSource(options: SourceOptions): Source<App> {
       const findings = {
         ...monitor.findings,
         'full-reads-by-hash': String(repairs),
-        'of-nacos-sync': String(cursor.ofNacosSync),
+        ...tools.findings,
         'names-alike': nameCollisions([...cache.services()].map(({ key }) => key.name)),
       };
       return { version: 'unknown', findings };
@@ -128,14 +131,16 @@ export function createSource(options: SourceOptions): Source<App> {
   };
 }
 
-/** What nacos-sync has written is neither native nor ours, and stays out of the cache. */
-function* entriesOf(instances: readonly EurekaInstance[]): Generator<Entry<App>> {
-  for (const each of instances) if (!isOfNacosSync(each.metadata)) yield entryOf(each);
+function* entriesOf(instances: readonly EurekaInstance[], tools: Tools): Generator<Entry<App>> {
+  for (const each of instances) yield entryOf(each, tools);
 }
 
-function entryOf(raw: EurekaInstance): Entry<App> {
+function entryOf(raw: EurekaInstance, tools: Tools): Entry<App> {
   const identity = identityIn(raw);
   const instance = decodeInstance(raw, identity);
+  // nacos-sync may copy a stamp. Our copies never have its marks.
+  const isOurs = (): boolean =>
+    !isOfNacosSync(raw.metadata) && readInstanceStamp(instance.properties) !== undefined;
   return {
     instance,
     key: keyOf(raw),
@@ -145,5 +150,6 @@ function entryOf(raw: EurekaInstance): Entry<App> {
     serviceContent: raw.metadata[contentKeys.service],
     version: raw.lastDirty,
     data: raw.app,
+    tool: tools.of(raw.metadata, isOurs),
   };
 }

@@ -59,6 +59,7 @@ export class ClusterWatches {
       })),
     );
     this.view = new View({
+      interpret: settings.interpret,
       isExported: (service) =>
         settings.isExported(service, () => exports().has(objectKey(service.metadata))),
       addressContext: {

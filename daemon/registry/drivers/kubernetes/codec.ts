@@ -6,11 +6,13 @@ import { instanceShape } from '../../codec/instance-shape.ts';
 import { hash } from 'node:crypto';
 import type { Instance, Service } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
+import type { Entry } from '../../assemble.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import type { InstanceRef } from '../../driver.ts';
 import {
   importLabel,
   manager,
+  objectKey,
   owner,
   prefix,
   serviceLabel,
@@ -204,6 +206,28 @@ export function takesCopies(service: ServiceObject): boolean {
   );
 }
 
+/** Returns whether consul-k8s has created a Service, as an alias for the name in Consul's DNS. */
+export function isConsulAlias({ metadata, spec }: ServiceObject): boolean {
+  return spec.type === 'ExternalName' && metadata.labels.consul === 'true';
+}
+
+/** Returns such an alias as the copy of another tool. It has no address of its own. */
+export function consulAliasEntry({ metadata }: ServiceObject): Entry<never> {
+  const identity = identityOf(metadata, {});
+  const instance: Instance = {
+    serviceId: serviceIdOf(identity),
+    instanceId: metadata.name,
+    endpoints: [],
+    hostName: metadata.name,
+    status: 'UP',
+    properties: {},
+    healthCheck: undefined,
+    dataCenterInfo: undefined,
+    version: identity.key.version,
+  };
+  return { instance, serviceKey: identity.key, place: objectKey(metadata), tool: 'consul-k8s' };
+}
+
 /**
  * Returns the service that the Service of an application represents. If it has no annotation
  * `content`, its labels become properties.
@@ -211,7 +235,8 @@ export function takesCopies(service: ServiceObject): boolean {
 export function nativeService(object: ServiceObject): Service {
   const identity = identityOf(object.metadata, object.metadata.annotations);
   const { content } = object.metadata.annotations;
-  const service = serviceFrom(identity.key, serviceIdOf(identity), content, undefined);
+  const described = serviceFrom(identity.key, serviceIdOf(identity), content, undefined);
+  const service = { ...described, tags: { ...object.consul?.tags, ...described.tags } };
   if (content !== undefined) return service;
   // Keys with a slash belong to tools, and other registries reject them.
   const labels = Object.entries(object.metadata.labels).filter(([key]) => !key.includes('/'));

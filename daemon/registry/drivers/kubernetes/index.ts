@@ -1,6 +1,6 @@
 // The driver for Kubernetes.
 
-import type { Instance } from '../../../model/service.ts';
+import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { assembleDriver } from '../../assemble.ts';
 import {
   defineDriver,
@@ -16,10 +16,11 @@ import { createLogins } from './login.ts';
 import { ManagedServices } from './managed-services.ts';
 import { kubernetes } from './options.ts';
 import { createOwnerLease } from './owner-lease.ts';
+import { preferredPlace } from './placement.ts';
 import { settingsFrom, type KubernetesOptions } from './settings.ts';
 import { createSink, type Registration } from './sink.ts';
 import { KubernetesSource } from './source.ts';
-import type { SliceObject } from './wire.ts';
+import { objectKey, type SliceObject } from './wire.ts';
 
 /** A ship's wheel, as in the logo of Kubernetes. */
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48"><path fill="#326ce5" d="M24 3l17 8 4 18-12 15H15L3 29l4-18z"/><circle cx="24" cy="25" r="9" fill="none" stroke="#fff" stroke-width="3"/><path stroke="#fff" stroke-width="3" stroke-linecap="round" d="M24 10v30M11 17.5l26 15M11 32.500l26-15"/></svg>`;
@@ -53,31 +54,42 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     requestTimeoutMs,
   );
   const watches = new ClusterWatches(client, settings, environment);
-  const assembly = { kind: kubernetes.kind, pollMinMs: everyMs, ownersWaitMs };
+  const assembly = {
+    kind: kubernetes.kind,
+    pollMinMs: everyMs,
+    ownersWaitMs,
+    areAliases: true,
+    placeOf: (key: ServiceKey) =>
+      objectKey(watches.view.placeOf(key) ?? preferredPlace(key, settings)),
+  };
 
-  return assembleDriver<Registration, Instance>(environment, assembly, ({ informer, writer }) => {
-    const rewrite = async (slice: SliceObject): Promise<void> => {
-      const ref = settings.isOwn(slice) ? copyRefOf(slice) : undefined;
-      if (ref !== undefined) await writer.rewrite(ref);
-    };
-    const shared = { client, watches, settings };
-    const managed = new ManagedServices({ ...shared, environment, rewrite });
-    const source = new KubernetesSource({ ...shared, environment, informer });
-    return {
-      source,
-      sink: createSink({
-        ...shared,
-        informer,
-        managed,
-        rewrite,
-        hosts: createHostAddresses(nowMs),
-        ownerLease: createOwnerLease(client, settings, clock, logger),
-      }),
-      blindSpots: () => ({ unreachable: source.unreachable }),
-      close() {
-        managed.stop();
-        return client.close();
-      },
-    };
-  });
+  return assembleDriver<Registration, Instance>(
+    environment,
+    assembly,
+    ({ informer, writer, tools }) => {
+      const rewrite = async (slice: SliceObject): Promise<void> => {
+        const ref = settings.isOwn(slice) ? copyRefOf(slice) : undefined;
+        if (ref !== undefined) await writer.rewrite(ref);
+      };
+      const shared = { client, watches, settings };
+      const managed = new ManagedServices({ ...shared, environment, rewrite });
+      const source = new KubernetesSource({ ...shared, environment, informer, tools });
+      return {
+        source,
+        sink: createSink({
+          ...shared,
+          informer,
+          managed,
+          rewrite,
+          hosts: createHostAddresses(nowMs),
+          ownerLease: createOwnerLease(client, settings, clock, logger),
+        }),
+        blindSpots: () => ({ unreachable: source.unreachable }),
+        close() {
+          managed.stop();
+          return client.close();
+        },
+      };
+    },
+  );
 }

@@ -7,6 +7,7 @@ import type { WriteResult } from '../../driver.ts';
 import { failedAs } from '../../write-failure.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import type { Result } from '../../result.ts';
+import { markForConsulK8s } from '../../codec/other-tools.ts';
 import { collectionPath, isConflict, kubernetesFailure, objectPath, slicesPath } from './api.ts';
 import type { Client } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
@@ -241,7 +242,12 @@ export class ManagedServices {
     const { version: _, ...family } = identityAnnotations(identity);
     const clusterIP = this.#options.settings.options.headless ? 'None' : undefined;
     const body = {
-      metadata: { name, namespace, labels: { [manager]: owner }, annotations: prefixed(family) },
+      metadata: {
+        name,
+        namespace,
+        labels: { [manager]: owner },
+        annotations: { ...prefixed(family), ...markForConsulK8s },
+      },
       spec: { clusterIP, ports: encodePorts(ports) },
     };
     return this.#client.call('POST', collectionPath('services', namespace), body, signal);

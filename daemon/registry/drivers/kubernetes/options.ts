@@ -67,9 +67,18 @@ export const kubernetes = {
       words: addressModes,
       default: 'auto',
       about: {
-        en: 'Where other sites call a Service. auto: at its load balancer, or else at its node port. pod: only if they have a route to the pod network',
+        en: 'Where other sites call a Service. auto: at its load balancer, or else at its node port. pod: only if they have a route to the pod network. auto-or-pod: as auto, but at the pods if the type is ClusterIP',
         'zh-CN':
-          '其他站点调用 Service 的地址。auto：负载均衡器，否则为节点端口；pod：仅当其他站点有到 Pod 网络的路由',
+          '其他站点调用 Service 的地址。auto：负载均衡器，否则为节点端口；pod：仅当其他站点有到 Pod 网络的路由；auto-or-pod：同 auto，但 ClusterIP 类型使用 Pod 地址',
+      },
+    },
+    consulAnnotations: {
+      type: 'boolean',
+      default: false,
+      about: {
+        en: 'Also read the annotations of consul-k8s on Services (consul.hashicorp.com/service-sync, -name, -port, -tags, -weight, -meta-KEY)',
+        'zh-CN':
+          '同时读取 Service 上 consul-k8s 的注解（consul.hashicorp.com/service-sync、-name、-port、-tags、-weight、-meta-KEY）',
       },
     },
     nodeAddress: {

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import type { DataCenterInfo, Instance } from '../../../model/service.ts';
 import { hostPort } from '../../../support/address.ts';
 import { endpointAt } from '../../codec/endpoints.ts';
+import { withConsulPort } from './consul-annotations.ts';
 import type {
   IngressObject,
   NodeObject,
@@ -19,7 +20,14 @@ import { portsProperty, hostAndPortsOf } from './ports.ts';
  * `auto` uses whatever the Service has for callers outside. Pods are only called if that is
  * configured.
  */
-export const addressModes = ['auto', 'pod', 'node', 'load-balancer', 'ingress'] as const;
+export const addressModes = [
+  'auto',
+  'pod',
+  'node',
+  'load-balancer',
+  'ingress',
+  'auto-or-pod',
+] as const;
 type AddressMode = (typeof addressModes)[number];
 
 export interface AddressContext {
@@ -43,7 +51,8 @@ export function outsideInstances(
   const mode = addressModes.find((one) => one === annotation);
   if (annotation !== undefined && mode === undefined)
     return atAnnotatedAddresses(annotation, service, slices);
-  switch (mode ?? context.mode) {
+  const wanted = mode ?? context.mode;
+  switch (wanted) {
     case 'pod':
       return pods(service, slices);
     case 'node':
@@ -52,9 +61,12 @@ export function outsideInstances(
       return atBalancers(service, slices);
     case 'ingress':
       return behindIngresses(service, slices, context);
-    case 'auto': {
+    case 'auto':
+    case 'auto-or-pod': {
       const balanced = atBalancers(service, slices);
-      return balanced.length > 0 ? balanced : onNodes(service, slices, context);
+      if (balanced.length > 0) return balanced;
+      const isInside = wanted === 'auto-or-pod' && service.spec.type === 'ClusterIP';
+      return isInside ? pods(service, slices) : onNodes(service, slices, context);
     }
   }
 }
@@ -126,7 +138,8 @@ function atBalancers(service: ServiceObject, slices: readonly SliceObject[]): re
   );
   return ofMainFamily(service, [...new Set([...given, ...externalIPs])]).map((host) => {
     const exposed = ports.map((own) => ({ ...own, host, own }));
-    return instance(host, service, exposed, commonStatus(slices), undefined);
+    const found = instance(host, service, exposed, commonStatus(slices), undefined);
+    return { ...found, properties: { ...found.properties, ...service.consul?.balancerProperties } };
   });
 }
 
@@ -205,19 +218,23 @@ interface ExposedPort {
 
 function instance(
   instanceId: string,
-  { metadata, spec }: ServiceObject,
+  service: ServiceObject,
   ports: readonly ExposedPort[],
   status: Instance['status'],
   zone: string | undefined,
 ): Found {
+  const { metadata, spec, consul } = service;
   const { port: first, secured } = { ...metadata.labels, ...metadata.annotations };
   const order = (each: ExposedPort): number => {
     const at = spec.ports.findIndex(({ name }) => name === each.name);
     return each.name === first ? -1 : at;
   };
-  const sorted = [...ports]
-    .filter(({ own }) => (own?.protocol ?? 'TCP') === 'TCP')
-    .sort((left, right) => order(left) - order(right));
+  const sorted = withConsulPort(
+    service,
+    ports
+      .filter(({ own }) => (own?.protocol ?? 'TCP') === 'TCP')
+      .sort((left, right) => order(left) - order(right)),
+  );
   const endpoints = sorted.map((each) => endpointOf(each, secured === 'true'));
   // A copy in another cluster then has the port numbers that callers know.
   const numbers = hostAndPortsOf(endpoints).ports.flatMap(({ name, port }) => {
@@ -229,7 +246,10 @@ function instance(
     endpoints,
     hostName: instanceId,
     status,
-    properties: numbers.length === 0 ? {} : { [portsProperty]: numbers.join(' ') },
+    properties: {
+      ...consul?.properties,
+      ...(numbers.length > 0 && { [portsProperty]: numbers.join(' ') }),
+    },
     healthCheck: undefined,
     dataCenterInfo: zone === undefined ? undefined : dataCenterAt(zone),
   };

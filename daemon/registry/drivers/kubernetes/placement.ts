@@ -8,6 +8,17 @@ import type { Settings } from './settings.ts';
 import type { View } from './view.ts';
 import { objectKey } from './wire.ts';
 
+/** Returns where the copies of a new service go if that name is free. */
+export function preferredPlace(
+  { name, app }: ServiceKey,
+  settings: Pick<Settings, 'namespaceOf'>,
+): ObjectName {
+  const wanted = settings.namespaceOf(app);
+  // Unlike the name of a Service, the name of a namespace may begin with a digit.
+  const namespace = /^[a-z0-9-]{1,63}$/.test(wanted) ? wanted : asServiceName(wanted);
+  return { namespace, name: asServiceName(name) };
+}
+
 export class Placement {
   readonly #view: View;
   readonly #settings: Pick<Settings, 'namespaceOf'>;
@@ -31,9 +42,7 @@ export class Placement {
   #claim(key: ServiceKey): ObjectName {
     const { name, app, environment } = key;
     const family = familyOf(key);
-    const wanted = this.#settings.namespaceOf(app);
-    // Unlike the name of a Service, the name of a namespace may begin with a digit.
-    const namespace = /^[a-z0-9-]{1,63}$/.test(wanted) ? wanted : asServiceName(wanted);
+    const { namespace } = preferredPlace(key, this.#settings);
     const free = [name, `${name}-${app}`, `${name}-${app}-${environment}`]
       .map(asServiceName)
       .find((each) => this.#isAvailable({ namespace, name: each }, family));

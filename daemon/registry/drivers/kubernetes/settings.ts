@@ -2,6 +2,7 @@
 
 import type { RegistryAccess } from '../../access.ts';
 import type { OptionValuesOf } from '../../plugin/definition.ts';
+import { withConsulAnnotations } from './consul-annotations.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
 import { siteLabel, type ServiceObject, type SliceObject } from './wire.ts';
@@ -35,6 +36,8 @@ export interface Settings {
   /** The namespace of the `Lease`. */
   readonly home: string;
   readonly options: KubernetesOptions;
+  /** Returns a Service as the options read it. */
+  readonly interpret: (service: ServiceObject) => ServiceObject;
   /**
    * Returns whether other sites may see a Service. `hasExport` returns whether it has a
    * ServiceExport.
@@ -72,6 +75,8 @@ export function settingsFrom(options: KubernetesOptions, registry: RegistryAcces
     namespaceOf: (app) => target.replaceAll('{app}', app),
     home,
     options,
+    interpret: (service) =>
+      options.consulAnnotations ? withConsulAnnotations(service, namespaces) : service,
     isExported({ metadata, spec }, hasExport) {
       const { namespace, annotations } = metadata;
       if (spec.type === 'ExternalName' || isSystemService(metadata)) return false;

@@ -253,7 +253,7 @@ function createServices({
         .map((slice): Registration => ({ slice, instance: decodeSlice(slice)?.instance }))
         .filter(({ instance }) => instance?.serviceId === serviceId);
       if (service !== undefined && !isOurs(service)) {
-        const { metadata } = service;
+        const { metadata } = settings.interpret(service);
         if (serviceIdOf(identityOf(metadata, metadata.annotations)) === serviceId) members.push({});
       }
       return { ok: true, value: members };

@@ -11,12 +11,14 @@ import {
   type Read,
   type Source,
   type SourceStatus,
+  type Tools,
 } from '../../assemble.ts';
 import type { RegistryMemory } from '../../driver.ts';
 import type { PluginEnvironment } from '../../plugin/definition.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { Client } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
+import { consulAliasEntry } from './codec.ts';
 import type { WatchState } from './resource-watch.ts';
 import type { Settings } from './settings.ts';
 import { groupKeyOf } from './view.ts';
@@ -26,6 +28,7 @@ export interface KubernetesSourceOptions {
   readonly watches: ClusterWatches;
   readonly settings: Settings;
   readonly informer: InformerContext<Instance>;
+  readonly tools: Tools;
   readonly environment: PluginEnvironment;
 }
 
@@ -76,7 +79,8 @@ export class KubernetesSource implements Source<Instance> {
       const lists = watches.all.reduce((sum, watch) => sum + watch.lists, 0);
       informer.answered();
       const page = snapshotPage({ ...snapshot, lossless: lists === this.#lists }, informer.cache);
-      output.emit({ ...page, requestedMs: beganMs });
+      const aliases = Array.from(watches.view.consulAliases(), consulAliasEntry);
+      output.emit({ ...page, entries: joined(page.entries ?? [], aliases), requestedMs: beganMs });
       this.#lists = lists;
       this.#exportedBefore = [];
       this.#setUnreachable(snapshot.unreachable);
@@ -103,6 +107,7 @@ export class KubernetesSource implements Source<Instance> {
         login: settings.context.source,
         'copies-in': settings.namespaceOf('{app}'),
         'not-reachable-from-outside': this.#unreachable.join(' ') || 'none',
+        ...this.#options.tools.findings,
       },
     };
   }
@@ -168,4 +173,8 @@ export class KubernetesSource implements Source<Instance> {
     );
     return { ok: false, error: { reason: 'refused-rights', detail, interrupts: false } };
   }
+}
+
+function* joined<T>(...parts: readonly Iterable<T>[]): Generator<T> {
+  for (const part of parts) yield* part;
 }

@@ -3,13 +3,21 @@
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import type { Snapshot } from '../../assemble.ts';
-import { isOurs, nativeService, takesCopies, decodeSlice, type DecodedSlice } from './codec.ts';
+import {
+  isConsulAlias,
+  isOurs,
+  nativeService,
+  takesCopies,
+  decodeSlice,
+  type DecodedSlice,
+} from './codec.ts';
 import { serviceLabel, type ServiceObject, type SliceObject } from './wire.ts';
 import { outsideInstances, type AddressContext } from './outside-address.ts';
 import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 
 interface ViewOptions {
   readonly addressContext: AddressContext;
+  interpret(service: ServiceObject): ServiceObject;
   /** Returns whether the Service of an application is offered to other sites. */
   isExported(service: ServiceObject): boolean;
 }
@@ -31,6 +39,7 @@ export class View {
   readonly #decoded = new Map<string, DecodedGroup>();
   /** The keys of the groups, by the key of their service without its version. */
   readonly #groupsByFamily = new Map<string, Set<string>>();
+  readonly #aliases = new Map<string, ServiceObject>();
   readonly #groupOfSlice = new Map<string, string>();
 
   constructor(options: ViewOptions) {
@@ -43,9 +52,16 @@ export class View {
   groupKeys(): Iterable<string> {
     return this.#groups.keys();
   }
+  /** Returns the Services that consul-k8s has created for services of its Consul. */
+  consulAliases(): Iterable<ServiceObject> {
+    return this.#aliases.values();
+  }
   /** Decodes a group that was read from the server, by the same rules as the watched ones. */
-  decode(group: Group): Snapshot {
-    return decodeGroup(group, this.#options);
+  decode({ service, slices }: Group): Snapshot {
+    return decodeGroup(
+      { service: service && this.#options.interpret(service), slices },
+      this.#options,
+    );
   }
   instance(serviceId: string, instanceId: string): Instance | undefined {
     return this.#decodedAt(groupKeyOf(serviceId))?.instances.find(
@@ -69,7 +85,10 @@ export class View {
     return metadata && { namespace: metadata.namespace, name: metadata.name };
   }
 
-  setService(key: string, service: ServiceObject | undefined): void {
+  setService(key: string, given: ServiceObject | undefined): void {
+    const service = given && this.#options.interpret(given);
+    if (service !== undefined && isConsulAlias(service)) this.#aliases.set(key, service);
+    else this.#aliases.delete(key);
     const group = this.#groupOf(key);
     const before = group.service;
     if (before !== undefined) this.#groupsByFamily.get(familyIn(before))?.delete(key);

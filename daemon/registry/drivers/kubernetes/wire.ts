@@ -1,6 +1,7 @@
 // The fields of Kubernetes objects that we need. All others are dropped when an object is received.
 
 import * as z from 'zod';
+import type { StringMap } from '../../../model/service.ts';
 
 const stringMap = z
   .record(z.string(), z.string())
@@ -17,6 +18,8 @@ const list = <Item extends z.ZodType>(item: Item) =>
  * themselves.
  */
 export const prefix = 'servicecenter-syncer/';
+/** Prefix of the annotations of consul-k8s' catalog sync. They keep their whole key. */
+export const consulPrefix = 'consul.hashicorp.com/service-';
 
 const metadata = z.object({
   name: z.string(),
@@ -27,9 +30,10 @@ const metadata = z.object({
   // Drop other annotations, because they may be long and we do not use them.
   annotations: stringMap.transform((all) =>
     Object.fromEntries(
-      Object.entries(all).flatMap(([key, value]) =>
-        key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [],
-      ),
+      Object.entries(all).flatMap(([key, value]) => {
+        if (key.startsWith(prefix)) return [[key.slice(prefix.length), value]];
+        return key.startsWith(consulPrefix) ? [[key, value]] : [];
+      }),
     ),
   ),
 });
@@ -127,7 +131,18 @@ export const ingressShape = z.object({
 export const serviceExportShape = z.object({ metadata });
 
 export type ServiceExportObject = z.output<typeof serviceExportShape>;
-export type ServiceObject = z.output<typeof serviceShape>;
+export type ServiceObject = z.output<typeof serviceShape> & {
+  /** What consul-annotations.ts has read, and no annotation of ours can say. */
+  readonly consul?: {
+    /** Of the service. */
+    readonly tags: StringMap;
+    /** A name or a number. Empty for all ports. */
+    readonly port: string;
+    readonly properties: StringMap;
+    /** Only for load balancers and external IPs, as in consul-k8s. */
+    readonly balancerProperties: StringMap;
+  };
+};
 export type ServicePort = z.output<typeof servicePort>;
 export type SliceObject = z.output<typeof sliceShape>;
 export type SliceEndpoint = SliceObject['endpoints'][number];

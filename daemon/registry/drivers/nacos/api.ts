@@ -3,7 +3,6 @@
 import type { Consumer } from '../../driver.ts';
 import { decoded } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import {
   readsV2,
   readsV3,
@@ -34,11 +33,7 @@ export interface NacosApi {
    * server little.
    */
   counts(project: string, options?: ReadOptions): Promise<Result<readonly ServiceCount[]>>;
-  /**
-   * Returns the instances of one service as the server lists them, half a second late.
-   * Instances that nacos-sync wrote are omitted, because they may have the same ids as
-   * their originals.
-   */
+  /** Returns the instances of one service as the server lists them, half a second late. */
   service(
     location: ServiceLocation,
     options?: ReadOptions,
@@ -191,9 +186,7 @@ export function createApi(
         options,
       );
       if (!found.ok) return found;
-      const own = found.value.filter(
-        (each) => each.name === name && each.group === group && !isOfNacosSync(each.metadata),
-      );
+      const own = found.value.filter((each) => each.name === name && each.group === group);
       return { ok: true, value: own };
     },
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { stampInstance, stampKeys } from '../../../model/stamp.ts';
 import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
+import { isOfNacosSync } from '../../codec/other-tools.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import {
   unpark,

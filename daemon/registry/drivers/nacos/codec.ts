@@ -16,7 +16,11 @@ import {
 } from '../../codec/instance-fields.ts';
 import { interfaceIn } from '../../codec/dubbo.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { markForNacosSync } from '../../codec/nacos-sync.ts';
+import {
+  isMarkForPolarisSync,
+  markedForPolarisSync,
+  markForNacosSync,
+} from '../../codec/other-tools.ts';
 import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { hash52 } from '../../../support/hash.ts';
@@ -159,6 +163,12 @@ export function encodeInstance(
   };
 }
 
+/** Returns a copy with the mark that makes polaris-sync ignore it, if there is room. */
+export function withPolarisMark(copy: NacosInstance): NacosInstance {
+  const fits = (metadata: StringMap): boolean => lengthOf(metadata) <= metadataLimit;
+  return { ...copy, metadata: markedForPolarisSync(copy.metadata, fits) };
+}
+
 /** Returns the metadata with as much of its service's content as fits. */
 function withContent(metadata: StringMap, content: ServiceContent | undefined): StringMap {
   const { [contentKeys.service]: _old, ...rest } = metadata;
@@ -207,7 +217,8 @@ export function sameRegistration(left: NacosInstance, right: NacosInstance): boo
 
 function registrationJson(instance: NacosInstance): string {
   const { ip, port, cluster, weight, enabled, ephemeral, metadata } = instance;
-  return JSON.stringify([ip, port, cluster, weight, enabled, ephemeral, sorted(metadata)]);
+  const pairs = sorted(metadata).filter(([key, value]) => !isMarkForPolarisSync(key, value));
+  return JSON.stringify([ip, port, cluster, weight, enabled, ephemeral, pairs]);
 }
 
 /** Returns whether the instance is a copy from another registry. */
@@ -314,7 +325,11 @@ export function unpark(parked: NacosInstance): NacosInstance {
   const identity = identityOf(parked, parked.metadata);
   const instance = encodeInstance(decodeInstance(parked), identity, undefined);
   const text = parked.metadata[contentKeys.service];
-  if (text === undefined) return instance;
-  const metadata = { ...instance.metadata, [contentKeys.service]: text };
-  return lengthOf(metadata) <= metadataLimit ? { ...instance, metadata } : instance;
+  const metadata = {
+    ...instance.metadata,
+    ...(text !== undefined && { [contentKeys.service]: text }),
+  };
+  const moved = lengthOf(metadata) <= metadataLimit ? { ...instance, metadata } : instance;
+  const isMarked = Object.entries(parked.metadata).some((pair) => isMarkForPolarisSync(...pair));
+  return isMarked ? withPolarisMark(moved) : moved;
 }

@@ -10,7 +10,7 @@ import {
 } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createNacosClient } from './client.ts';
-import { encodeInstance, normaliseInstance, refOf, stampIn } from './codec.ts';
+import { encodeInstance, idOf, normaliseInstance, refOf, stampIn } from './codec.ts';
 import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
 import { contentKeys } from './metadata-keys.ts';
@@ -20,6 +20,8 @@ import { createRegistrar } from './registrar.ts';
 import { identityFor, parseServiceId } from './service-id.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
+import { withoutToolCopies } from './tool-copies.ts';
+import { locationKey } from './wire.ts';
 import { WriteHistory } from './write-history.ts';
 
 export const driver = defineDriver({
@@ -41,13 +43,15 @@ const losses = (projects: readonly string[]) =>
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = nacosSettings({ ...options, ...environment.registry });
   const { clock, random, logger, background } = environment;
-  const { pollMinMs, ownersWaitMs } = settings;
+  const placeOf = (service: Parameters<typeof identityFor>[0]): string =>
+    locationKey(identityFor(service, settings.projects).location);
 
   return assembleDriver<Found, Listing>(
     environment,
-    { kind: nacos.kind, pollMinMs, ownersWaitMs },
+    { ...settings, kind: nacos.kind, placeOf },
     (context) => {
-      const { informer, writer } = context;
+      const { informer, writer, tools } = context;
+      const closing = new AbortController();
       const client = createNacosClient(settings, {
         answered: () => informer.answered(),
         interrupted(detail) {
@@ -58,9 +62,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       });
       const api = createApi(client, settings);
       const history = new WriteHistory(clock);
-      const source = new NacosSource({
+      const source: NacosSource = new NacosSource({
         api,
         informer,
+        tools,
         settings,
         clock,
         address: () => client.address,
@@ -75,9 +80,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
             token: (address) => client.token(address),
           }),
         onStray: (copy) => writer.foundElsewhere(refOf(copy), { instance: copy, siblings: [] }),
+        // The next renewal tries again.
+        onFreed: (copy) =>
+          void registrar.tryUnpark(copy, idOf(copy), closing.signal).catch(() => undefined),
       });
       const registrar = createRegistrar({
-        api,
+        api: withoutToolCopies(api, tools),
         history,
         background,
         clock,
@@ -99,7 +107,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           const read = location && (await api.subscribers(location, signal));
           return read?.ok === true ? read.value : undefined;
         },
-        close: () => client.close(),
+        close() {
+          closing.abort(new Error('the driver stops'));
+          return client.close();
+        },
       };
     },
   );

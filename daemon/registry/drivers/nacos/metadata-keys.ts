@@ -4,7 +4,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
-import { nacosSyncKeys } from '../../codec/nacos-sync.ts';
+import { isMarkForPolarisSync, nacosSyncKeys } from '../../codec/other-tools.ts';
 import { identityKeys } from './service-id.ts';
 
 export const contentKeys = {
@@ -74,7 +74,7 @@ export function propertiesToMetadata(properties: StringMap): StringMap {
 /** Returns the properties in the metadata of an instance that was written from the common model. */
 export function metadataToProperties(metadata: StringMap): StringMap {
   const own = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
-    if (taken.has(key)) return [];
+    if (taken.has(key) || isMarkForPolarisSync(key, value)) return [];
     return [[key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : key, value]];
   });
   return { ...Object.fromEntries(own), ...unpacked(metadata[contentKeys.from]) };

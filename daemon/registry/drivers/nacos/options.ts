@@ -1,6 +1,11 @@
 // The options of the Nacos driver.
 
-import { ownersWaitMs, requestTimeoutMs, writeConnections } from '../../default-options.ts';
+import {
+  ownersWaitMs,
+  requestTimeoutMs,
+  writeConnections,
+  toolOptions,
+} from '../../default-options.ts';
 import { serverAt, urlOf, type ServerAddress } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
@@ -59,6 +64,7 @@ export const nacos = {
       },
     },
     ownersWaitMs,
+    ...toolOptions,
   },
 } as const satisfies KindDescription;
 

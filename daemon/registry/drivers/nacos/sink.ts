@@ -17,6 +17,7 @@ import {
   ownerMark,
   refOf,
   stampIn,
+  withPolarisMark,
 } from './codec.ts';
 import { isParkingAddress } from './endpoints.ts';
 import type { Listing } from './entries.ts';
@@ -79,8 +80,12 @@ export function createSink(options: SinkOptions): Sink<Found> {
     async put({ ref, copy, existing, service }, signal) {
       const identity = locate(ref.serviceId);
       const normal = normaliseInstance(copy);
-      const wanted = encodeInstance(normal, identity, service);
-      const parked = (): NacosInstance => encodeInstance(normal, identity, service, true);
+      const encode = (isParked: boolean): NacosInstance => {
+        const encoded = encodeInstance(normal, identity, service, isParked);
+        return context.tools.exports('polaris-sync') ? encoded : withPolarisMark(encoded);
+      };
+      const wanted = encode(false);
+      const parked = (): NacosInstance => encode(true);
       return (
         validateSize(wanted) ??
         registrar.put({ wanted, parked, existing: existing?.instance }, signal)

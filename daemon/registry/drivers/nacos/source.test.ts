@@ -6,6 +6,7 @@ import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { Informer } from '../../informer/informer.ts';
+import { ToolFilter } from '../../informer/tool-filter.ts';
 import { badAnswer } from '../../result.ts';
 import type { Listing } from './entries.ts';
 import { nacosSettings } from './options.ts';
@@ -65,6 +66,8 @@ async function setUp() {
         clock,
         informer: context,
         address: () => settings.addresses[0]!,
+        tools: new ToolFilter({}),
+        onFreed: () => undefined,
         onStray: () => Promise.resolve(true),
         subscribe(events) {
           push = events;

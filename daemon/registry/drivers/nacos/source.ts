@@ -5,6 +5,7 @@ import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type {
   Cached,
+  Entry,
   Group,
   InformerContext,
   ListResult,
@@ -15,8 +16,8 @@ import type {
   Source,
   SourceStatus,
   Step,
+  Tools,
 } from '../../assemble.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { eachLimited } from '../../each-limited.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
@@ -27,6 +28,7 @@ import { lookUp } from './lookup.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
 import { parseServiceId } from './service-id.ts';
+import { freedCopies, toolEntryOf, toolIn, withoutToolCopies } from './tool-copies.ts';
 import {
   locationKey,
   locationOf,
@@ -49,6 +51,7 @@ const pushReplicationMs = 2_000;
 export interface SourceOptions {
   readonly api: Pick<NacosApi, 'all' | 'counts' | 'service' | 'state'>;
   readonly informer: InformerContext<Listing>;
+  readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
   /** Returns the server in use. */
@@ -56,6 +59,8 @@ export interface SourceOptions {
   subscribe(events: PushEvents): Subscriptions;
   /** Gets a copy that only another server lists. Resolves with false if its service should be read again. */
   onStray(copy: NacosInstance): Promise<boolean>;
+  /** Gets a parked copy whose address another tool has left. */
+  onFreed(copy: NacosInstance): void;
 }
 
 export class NacosSource implements Source<Listing> {
@@ -72,7 +77,8 @@ export class NacosSource implements Source<Listing> {
   #version: string | undefined;
   #isClustered = false;
   #isStateDue = true;
-  #nacosSyncCount = 0;
+  /** A service has got its first copy of another tool, or lost its last. */
+  #haveToolGroupsChanged = false;
 
   constructor(options: SourceOptions) {
     const { api, informer, clock } = options;
@@ -112,7 +118,7 @@ export class NacosSource implements Source<Listing> {
     output: PageOutput<Listing>,
   ): Promise<Lookup<Listing>> {
     const servers = {
-      api: this.#options.api,
+      api: withoutToolCopies(this.#options.api, this.#options.tools),
       others: this.#others(),
       isBalanced: this.#isBalanced(),
     };
@@ -121,14 +127,16 @@ export class NacosSource implements Source<Listing> {
 
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
   afterRead(_read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
-    if (!servicesChanged) return;
+    if (!servicesChanged && !this.#haveToolGroupsChanged) return;
+    this.#haveToolGroupsChanged = false;
     const natives: Group[] = [];
     const copies: Group[] = [];
     for (const { group, service } of this.#options.informer.cache.services()) {
       const isCopy = service !== undefined && readServiceStamp(service.properties) !== undefined;
       (isCopy ? copies : natives).push(group);
     }
-    this.#subscriptions.want([...new Set([...natives, ...copies])].map(locationOf));
+    const ofTools = this.#options.tools.groups.keys();
+    this.#subscriptions.want([...new Set([...natives, ...ofTools, ...copies])].map(locationOf));
   }
 
   groupOf(serviceId: string): Group | undefined {
@@ -160,7 +168,7 @@ export class NacosSource implements Source<Listing> {
         push: this.#subscriptions.state,
         // How long copies stay without renewal.
         'copies-last': `${settings.longestSilenceSeconds} s`,
-        'of-nacos-sync': String(this.#nacosSyncCount),
+        ...this.#options.tools.findings,
         'only-at-other-servers': String(this.#servers.elsewhere),
         'hidden-by-operators': String(hidden),
       },
@@ -193,7 +201,7 @@ export class NacosSource implements Source<Listing> {
   }
 
   async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
-    const { informer, settings, clock } = this.#options;
+    const { informer, settings, tools, clock } = this.#options;
     // The server may have returned with another version.
     if (informer.afterGap) this.#version = undefined;
     this.#isStateDue = true;
@@ -209,10 +217,10 @@ export class NacosSource implements Source<Listing> {
     }
     const all = lists.flat();
     this.#cost = { costMs: clock.monotonicMs() - beganMs, maxCostMs: maxWorkMs(1, all.length) };
-    const own = all.filter(({ metadata }) => !isOfNacosSync(metadata));
-    this.#nacosSyncCount = all.length - own.length;
-    const groups = Map.groupBy(own, locationKey);
-    for (const group of informer.cache.groups()) if (!groups.has(group)) groups.set(group, []);
+    const groups = Map.groupBy(all, locationKey);
+    for (const group of [...informer.cache.groups(), ...tools.groups.keys()]) {
+      if (!groups.has(group)) groups.set(group, []);
+    }
     for (const [group, instances] of groups) this.#emit(output, group, instances);
     this.#nativeAddresses.clear();
     return { ok: true };
@@ -269,7 +277,20 @@ export class NacosSource implements Source<Listing> {
   }
 
   #emit(output: PageOutput<Listing>, group: Group, instances: readonly NacosInstance[]): void {
-    output.emit({ group, entries: entriesOf(instances), complete: true });
+    const { tools } = this.#options;
+    const hadToolCopies = tools.groups.has(group);
+    function* entries(): Generator<Entry<Listing>> {
+      const own: NacosInstance[] = [];
+      for (const each of instances) {
+        const tool = toolIn(each, tools);
+        if (tool === undefined) own.push(each);
+        else yield toolEntryOf(each, tool);
+      }
+      yield* entriesOf(own);
+    }
+    output.emit({ group, entries: entries(), complete: true });
+    this.#haveToolGroupsChanged ||= hadToolCopies !== tools.groups.has(group);
+    if (hadToolCopies) for (const copy of freedCopies(instances)) this.#options.onFreed(copy);
     this.#nativeAddresses.delete(group);
   }
 

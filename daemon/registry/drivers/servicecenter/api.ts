@@ -40,12 +40,15 @@ export const codes = {
   hasConsumers: '400023',
   versionGone: '400026',
   quota: '400100',
+  noPermission: '403205',
 } as const;
 
 export interface ServiceCenterApi {
   /** The address in use. */
   readonly address: string;
   version(address?: string): Promise<Result<unknown>>;
+  /** Asks a 2.x about the servers that it replicates to. It asks each of them before it answers. */
+  replicationHealth(signal: AbortSignal): Promise<Answer>;
   /** Bypasses the cache, because properties and schema ids may be damaged there (§10). */
   listServices(tenant: Tenant, address?: string): Promise<Result<readonly ListedService[]>>;
   /**
@@ -150,7 +153,7 @@ export function createApi(http: Client): ServiceCenterApi {
   const get = (
     tenant: Tenant,
     path: string,
-    more: Pick<Call, 'large' | 'repeats' | 'signal' | 'address'> = {},
+    more: Pick<Call, 'large' | 'repeats' | 'signal' | 'address' | 'anonymous'> = {},
   ): Promise<Answer> => send(tenant, { method: 'GET', path, use: 'read', ...more });
   const serviceAt = (serviceId: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}`;
@@ -172,10 +175,23 @@ export function createApi(http: Client): ServiceCenterApi {
     get address() {
       return http.address;
     },
-    version: async (address) =>
-      decodeAnswer(await get(home, '/registry/version', { address }), (body) =>
-        objectOf(body, 'version'),
-      ),
+    async version(address) {
+      const path = '/registry/version';
+      // The token comes first, so that a login that fails is the error.
+      let answer = await get(home, path, { address });
+      if (isRefusal(answer, codes.noPermission))
+        answer = await get(home, path, { address, anonymous: true });
+      return decodeAnswer(answer, (body) => objectOf(body, 'version'));
+    },
+    replicationHealth: (signal) =>
+      http.call({
+        method: 'GET',
+        path: '/v1/syncer/health',
+        domain: home.domain,
+        use: 'read',
+        anonymous: true,
+        signal,
+      }),
     async listServices(tenant, address) {
       const answer = await get(tenant, listPath, { large: true, address });
       return decodeAnswer(answer, (body) => decodeServices(body, tenant));

@@ -1,11 +1,13 @@
 // Finds out what kind of server answers (servicecenter.md §3, §15).
 
 import { objectOf } from '../../http/json.ts';
+import type { SelfReplication } from '../../other-writers.ts';
 import { badAnswer, type Result } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import type { HealthFloor } from './content.ts';
 import { isUnscoped } from './client.ts';
 import type { Tenant } from './options.ts';
+import { probeReplication } from './replication.ts';
 
 export interface Capabilities {
   /** The version that the server reports. It is not enough to distinguish releases. */
@@ -27,6 +29,7 @@ export interface Capabilities {
   readonly ttlSeconds: number | undefined;
   readonly quota: { readonly services: number; readonly instances: number } | undefined;
   readonly rbac: boolean;
+  readonly replication: SelfReplication | undefined;
 }
 
 /** Without a setting, 2.x raises health checks to these values. */
@@ -70,6 +73,7 @@ export async function findCapabilities(
           ? { services: quota.service, instances: quota.instance }
           : undefined,
       rbac: config.enableRBAC === true,
+      replication: is2x ? await probeReplication(api) : undefined,
     },
   };
 }
@@ -90,6 +94,7 @@ export function findingsOf(found: Capabilities): Record<string, string> {
         ? 'not said'
         : `${found.quota.services} services, ${found.quota.instances} instances`,
     rbac: found.rbac ? 'on' : 'off',
+    ...(found.replication && { 'replicates-to': found.replication.peers.join(', ') || '?' }),
   };
 }
 

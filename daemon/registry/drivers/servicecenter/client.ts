@@ -12,6 +12,8 @@ import type { ServiceCenterSettings } from './options.ts';
 export interface Call extends Pick<HttpRequest, 'method' | 'path' | 'body' | 'signal' | 'address'> {
   readonly domain: string;
   readonly use: 'read' | 'write';
+  /** Sends no token. 2.2.0 checks the rights of a token even on routes that need none. */
+  readonly anonymous?: boolean | undefined;
   /** Requests gzip, for large answers. */
   readonly large?: boolean | undefined;
   /**
@@ -87,7 +89,7 @@ export function createClient(
     },
     // The login wraps the failover. Inside it, a refused login would count as an answer to a call that was never sent.
     call: (call) =>
-      login === undefined
+      login === undefined || call.anonymous === true
         ? send(call)
         : login.call(
             (token) => send(call, token),

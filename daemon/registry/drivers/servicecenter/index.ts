@@ -50,6 +50,7 @@ export function createDriver(
     const detailsWritten = source.detailsWritten.bind(source);
     return {
       source,
+      replication: () => source.replication,
       sink: createSink({
         ...shared,
         lacks: (ref) => lacks(ref) && !source.isUnreadable(ref),

@@ -17,6 +17,7 @@ import { isUnscoped } from './client.ts';
 import { fitKey } from './codec.ts';
 import { compareInstances, type InstanceDifference } from './content.ts';
 import type { Tenant } from './options.ts';
+import { createWriteSpacing } from './replication.ts';
 import type { ServerDefaults } from './server-defaults.ts';
 import { createServiceSink, type ServiceSinkOptions } from './service-sink.ts';
 import { encodeInstance, encodeLargeInstance } from './wire.ts';
@@ -58,6 +59,9 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     signal: AbortSignal,
   ): ReturnType<ServiceCenterApi['instance']> =>
     api.instance(tenant, serviceId, instanceId, signal, 'write');
+
+  const replication = () => options.capabilities()?.replication;
+  const spacing = createWriteSpacing(options.clock, replication);
 
   const justRemoved = expiringMap<string, true>(options.clock, {
     ttlMs: cachedLeaseMs,
@@ -108,6 +112,8 @@ export function createSink(options: SinkOptions): Sink<Instance> {
       body = encodeLargeInstance(fitKey(key), copy, stampService({}, origin));
       path = '/registry/microservices';
     }
+    // A registration is never skipped, and so does not wait.
+    spacing.wrote(copy);
     const answer = await api.raw(key, 'POST', path, body, signal);
     if (answer.kind !== 'ok') return failedBy(answer, `register ${copy.instanceId}`);
     defaults.renewed(copy.instanceId);
@@ -137,6 +143,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
 
   const unregister = async (ref: InstanceRef, signal: AbortSignal): Promise<WriteResult<void>> => {
     const path = pathOf(ref.serviceId, ref.instanceId);
+    await spacing.wait(ref, signal);
     const answer = await api.raw(ref, 'DELETE', path, undefined, signal);
     // Whatever the answer: the lease may have ended just before, or the answer may be lost.
     justRemoved.set(ref.instanceId, true);
@@ -158,17 +165,19 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     const path = pathOf(copy.serviceId, copy.instanceId);
     const body = JSON.stringify({ properties: copy.properties });
     if (Buffer.byteLength(body) > limits.properties) return replace(key, copy, signal);
-    const properties = await api.raw(key, 'PUT', `${path}/properties`, body, signal);
-    if (isGone(properties)) return register(key, copy, signal);
-    if (properties.kind !== 'ok') return failedBy(properties, `change ${copy.instanceId}`);
+    const write = async (part: string, content?: string): Promise<Answer> => {
+      await spacing.wait(copy, signal);
+      spacing.wrote(copy);
+      return api.raw(key, 'PUT', `${path}/${part}`, content, signal);
+    };
+    // Where the registry replicates, the status would have to wait after this write.
+    if (what.properties || replication() === undefined) {
+      const properties = await write('properties', body);
+      if (isGone(properties)) return register(key, copy, signal);
+      if (properties.kind !== 'ok') return failedBy(properties, `change ${copy.instanceId}`);
+    }
     if (!what.status) return done;
-    const status = await api.raw(
-      key,
-      'PUT',
-      `${path}/status?value=${copy.status}`,
-      undefined,
-      signal,
-    );
+    const status = await write(`status?value=${copy.status}`);
     if (isGone(status)) return register(key, copy, signal);
     return status.kind === 'ok' ? done : failedBy(status, `change ${copy.instanceId}`);
   };

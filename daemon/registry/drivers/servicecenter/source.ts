@@ -65,6 +65,8 @@ export class ServiceCenterSource implements Source {
   };
   /** `undefined` while no server answers. */
   capabilities: Capabilities | undefined;
+  /** Of the last server that answered. */
+  replication: Capabilities['replication'];
   readonly #options: SourceOptions;
   readonly #clock: Clock;
   readonly #tenants: readonly TenantState[];
@@ -257,6 +259,7 @@ export class ServiceCenterSource implements Source {
       logger.info({ ...found.value, address: api.address }, 'found a ServiceCenter');
     }
     this.capabilities = found.value;
+    this.replication = found.value.replication;
     // A rebuilt registry may reach the same revisions by chance.
     for (const { names } of this.#catalogs)
       for (const name of names.values()) name.rev = noRevision;

@@ -1,5 +1,6 @@
 // What the source, the sink and the reconciler share.
 
+import type { Tools } from '../../assemble.ts';
 import { createContents, type Content, type Roots } from './content.ts';
 import { NodeIndex } from './node-index.ts';
 import { createOwner, type Owner } from './owner.ts';
@@ -10,6 +11,7 @@ import { Tree } from './tree.ts';
 
 export interface ContextOptions {
   readonly client: Calls;
+  readonly tools?: Tools;
   readonly roots: Roots;
   /** If empty, copies are written in the layouts that applications here use. */
   readonly layouts: readonly LayoutName[];
@@ -34,7 +36,7 @@ export interface Context extends Pick<ContextOptions, 'client' | 'roots' | 'perm
 export function createContext(options: ContextOptions): Context {
   const { client, roots, layouts, user, permissionsHelp, nowMs, onDirty } = options;
   const contents = createContents(roots);
-  const index = new NodeIndex();
+  const index = new NodeIndex(options.tools);
   const tree = new Tree<Content>({
     ...contents,
     client,

@@ -33,12 +33,12 @@ export const driver = defineDriver({
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = zookeeperSettings({ ...options, ...environment.registry });
   const { clock, logger, background } = environment;
-  const { pollMinMs, ownersWaitMs } = settings;
+  const { ownersWaitMs } = settings;
 
   return assembleDriver<Instance, Instance>(
     environment,
-    { kind: zookeeper.kind, pollMinMs, ownersWaitMs },
-    ({ informer }) => {
+    { ...settings, kind: zookeeper.kind },
+    ({ informer, tools }) => {
       const session: Session = new Session(settings, {
         onEvent: (event) => context.tree.onEvent(event),
         onConnected: () => context.tree.reconnected(),
@@ -46,6 +46,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       });
       const context = createContext({
         client: session,
+        tools,
         roots: settings.roots,
         layouts: settings.layouts,
         user: settings.credentials?.name,
@@ -60,6 +61,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       const source = new ZooKeeperSource(context, {
         session,
         informer,
+        tools,
         reconciler,
         ownersWaitMs,
         clock,

@@ -2,7 +2,7 @@
 // layout, and our copies. It is updated node by node, because each write uses it.
 
 import type { Instance, Service } from '../../../model/service.ts';
-import { isOfNacosSync } from '../../codec/nacos-sync.ts';
+import type { Tools } from '../../assemble.ts';
 import type { Node, Payload } from './content.ts';
 import type { Native } from './layouts/native.ts';
 import { parentOf } from './tree.ts';
@@ -31,7 +31,9 @@ export class NodeIndex {
   /** Number of nodes by payload, of applications and of ours. */
   readonly counts = { native: new Map<Payload, number>(), ours: new Map<Payload, number>() };
   readonly #others = new Set<Node>();
-  ofNacosSync = 0;
+  /** What other sync tools have written, by service. */
+  readonly #toolCopies = new Map<string, Map<Native, string>>();
+  readonly #tools: Pick<Tools, 'of'> | undefined;
   /** Grows when applications change. */
   nativeChanges = 0;
   /**
@@ -42,13 +44,21 @@ export class NodeIndex {
   /** Natives of which only the names were read, so that this is unknown (creation-ids.ts). */
   readonly undated = new Set<Node>();
 
+  constructor(tools?: Pick<Tools, 'of'>) {
+    this.#tools = tools;
+  }
+
   added(node: Node): void {
     this.#count(node, 1);
     const { value } = node;
     if (value.is === 'copy') this.#setCopy(value.copy, node as CopyNode);
     if (value.is === 'service') this.#setService(value.service.serviceId, value.service);
     if (value.is === 'projection') this.#projections.set(node.path, node);
-    if (value.is === 'native' && !isOfNacosSync(value.native.instance.properties)) {
+    if (value.is !== 'native') return;
+    // The nodes of our copies are projections.
+    const tool = this.#tools?.of(value.native.instance.properties, () => false);
+    if (tool !== undefined) this.#setToolCopy(value.native, tool);
+    else {
       if (node.created > 0n) this.#created.set(value.native.instance, node.created);
       else this.undated.add(node);
       this.#setNatives(value.native, (all) => [...all, value.native]);
@@ -62,6 +72,7 @@ export class NodeIndex {
     if (value.is === 'projection') this.#projections.delete(node.path);
     if (value.is === 'native') {
       this.undated.delete(node);
+      this.#setToolCopy(value.native, undefined);
       this.#setNatives(value.native, (all) => all.filter((each) => each !== value.native));
     }
   }
@@ -135,6 +146,10 @@ export class NodeIndex {
       if (natives?.has(instanceId) !== true) yield value.copy;
     }
   }
+  /** Returns the copies of other tools in a service, each with its tool. */
+  toolCopiesOf(serviceId: string): Iterable<readonly [Native, string]> {
+    return this.#toolCopies.get(serviceId) ?? [];
+  }
   hasInstances(serviceId: string): boolean {
     return this.isNative(serviceId) || this.#copies.has(serviceId);
   }
@@ -163,6 +178,16 @@ export class NodeIndex {
     this.#changedServices.add(serviceId);
   }
 
+  #setToolCopy(copy: Native, tool: string | undefined): void {
+    const { serviceId } = copy.instance;
+    const members = this.#toolCopies.get(serviceId) ?? new Map<Native, string>();
+    if (tool === undefined) members.delete(copy);
+    else members.set(copy, tool);
+    if (members.size === 0) this.#toolCopies.delete(serviceId);
+    else this.#toolCopies.set(serviceId, members);
+    this.#changedServices.add(serviceId);
+  }
+
   #setNatives(
     { instance: { serviceId, instanceId } }: Native,
     change: (all: readonly Native[]) => readonly Native[],
@@ -184,9 +209,6 @@ export class NodeIndex {
     }
     if (value.is === 'other' && by === 1) this.#others.add(node);
     else this.#others.delete(node);
-    if (value.is === 'native' && isOfNacosSync(value.native.instance.properties)) {
-      this.ofNacosSync += by;
-    }
     if (!('payload' in value)) return;
     add(value.is === 'projection' ? this.counts.ours : this.counts.native, value.payload, by);
     const at = parentOf(path);

@@ -3,7 +3,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { renewed } from '../../../support/renewed-certificates.ts';
 import { trustSystemCas } from '../../../support/system-ca.ts';
-import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
+import { ownersWaitMs, requestTimeoutMs, toolOptions } from '../../default-options.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { parseConnectString, serverText } from './client/connect-string.ts';
 import type { Roots } from './content.ts';
@@ -52,6 +52,7 @@ export const zookeeper = {
     },
     requestTimeoutMs,
     ownersWaitMs,
+    ...toolOptions,
   },
 } as const satisfies KindDescription;
 

@@ -45,16 +45,21 @@ export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []
   const reconciler = createReconciler(context, environment);
   const session = { address: 'http://zk:2181', version: 'unknown', error: undefined };
   const settings = { kind: 'zookeeper', pollMinMs: 100, ownersWaitMs: 60_000 };
-  const driver = assembleDriver<Instance, Instance>(environment, settings, ({ informer }) => ({
-    source: new ZooKeeperSource(context, {
-      ...environment,
-      ...settings,
-      session,
-      informer,
-      reconciler,
+  const driver = assembleDriver<Instance, Instance>(
+    environment,
+    settings,
+    ({ informer, tools }) => ({
+      source: new ZooKeeperSource(context, {
+        ...environment,
+        ...settings,
+        session,
+        informer,
+        tools,
+        reconciler,
+      }),
+      sink: createSink(context),
     }),
-    sink: createSink(context),
-  }));
+  );
   return {
     ...driver,
     context,

@@ -16,6 +16,7 @@ import {
   type Source,
   type SourceStatus,
   type Step,
+  type Tools,
 } from '../../assemble.ts';
 import type { RegistryMemory } from '../../driver.ts';
 import type { Context } from './context.ts';
@@ -35,6 +36,7 @@ const reconciliation: Step = { share: 0.1 };
 export interface SourceOptions {
   readonly session: SessionState;
   readonly informer: InformerContext<Instance>;
+  readonly tools: Tools;
   readonly reconciler: Reconciler;
   readonly ownersWaitMs: number;
   readonly clock: Clock;
@@ -133,7 +135,7 @@ export class ZooKeeperSource implements Source<Instance> {
         watching: tree.watching,
         'copies-for': projector.layouts().join(', '),
         'not-understood': String(index.others),
-        'of-nacos-sync': String(index.ofNacosSync),
+        ...this.#options.tools.findings,
         'not-readable': String(tree.denied.size),
         'not-readable-nodes': this.deniedSample().join(' ') || 'none',
       },
@@ -196,6 +198,9 @@ export class ZooKeeperSource implements Source<Instance> {
       // An unchanged node has the same object, which saves the hash.
       const hash = cached?.data === instance ? cached.hash : hashOf(instance);
       yield { instance, hash, registration: index.creationIdOf(instance), data: instance };
+    }
+    for (const [{ instance, key }, tool] of index.toolCopiesOf(serviceId)) {
+      yield { instance, serviceKey: key, tool };
     }
   }
 }

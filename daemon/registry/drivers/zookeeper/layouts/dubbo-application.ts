@@ -4,7 +4,7 @@
 // other sites may not reach.
 
 import * as z from 'zod';
-import { markForNacosSync } from '../../../codec/nacos-sync.ts';
+import { markForNacosSync } from '../../../codec/other-tools.ts';
 import type { DubboUrl } from './dubbo-url.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { hash } from 'node:crypto';

@@ -8,7 +8,7 @@ import { stampKeys, withoutStamp } from '../../../../model/stamp.ts';
 import { bracketed } from '../../../../support/address.ts';
 import { endpointPartsOf } from '../../../codec/endpoints.ts';
 import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo.ts';
-import { markForNacosSync } from '../../../codec/nacos-sync.ts';
+import { markForNacosSync } from '../../../codec/other-tools.ts';
 import { nodeName } from '../records.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { nativeFrom, type Native } from './native.ts';
