@@ -146,6 +146,11 @@ describe('goSyncer.dataDir', () => {
   });
 });
 
+it('warns if no other site can be found', () => {
+  expect(goSite(of13).load().notices.join()).toContain('Add --join-addr');
+  expect(goSite(of13).load({ joinAddr: 'a:1' }).notices.join()).not.toContain('Add --join-addr');
+});
+
 it('can be checked while the Go syncer runs, but does not start', () => {
   const site = goSite(of14);
   pretendRunning(path.join(site.home, of14));

@@ -100,6 +100,12 @@ export function replaceGoSyncer(
     const parameters = { directory, version, state: found.isRunning ? 'running' : 'stopped' };
     notices.push({ key: 'notices.go-syncer.replaces', parameters });
   }
+  if (found.hasCopies && !values.has('gossip.join')) {
+    notices.push({
+      key: 'notices.go-syncer.no-join',
+      parameters: { version: version === '1.3' ? 'leaves' : 'fails' },
+    });
+  }
   return sharedDirectoryProblems(found, values.get('dataDir'), replacement);
 }
 

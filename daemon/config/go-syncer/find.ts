@@ -100,10 +100,11 @@ function replaced(
   const isNew = record === undefined;
   const found = { kind: 'replaced', directory, version, node, isRunning, isNew } as const;
   const { tenants = [], eurekaSites = [] } = record ?? {};
-  const known = { ...found, tenants, eurekaSites };
+  const known = { ...found, tenants, eurekaSites, hasCopies: false };
   if (!isNew && (writtenAtMs(directory) ?? record.writtenAtMs) === record.writtenAtMs) return known;
   try {
-    return { ...found, ...contentsOf(readEtcdDirectory(directory), record) };
+    const data = readEtcdDirectory(directory);
+    return { ...found, ...contentsOf(data, record), hasCopies: data.mappings.length > 0 };
   } catch (thrown) {
     // A running Go syncer may overwrite a page while we read.
     if (isRunning) return known;

@@ -40,6 +40,8 @@ export type GoSyncerFinding =
       /** Whether our data directory does not know of it yet. */
       readonly isNew: boolean;
       readonly isRunning: boolean;
+      /** Whether it has left copies that are still to be adopted. */
+      readonly hasCopies: boolean;
     } & ReplacedSyncer);
 
 export interface GoSyncerMachine {
