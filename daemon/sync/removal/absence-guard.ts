@@ -98,7 +98,8 @@ export class AbsenceGuard {
     this.#losses.settle((cluster) => {
       const peer = state.peers.all.get(cluster);
       if (peer?.linkState !== 'connected') return 'unheard';
-      return peer.health.state === 'healthy' ? 'sure' : 'unsure';
+      if (peer.health.state !== 'healthy') return 'unsure';
+      return peer.position === undefined ? 'partial' : 'sure';
     });
     const byCluster = new Map<string, MissingCopy[]>();
     const present = new Set<string>();

@@ -6,8 +6,11 @@
 import { withoutVersion } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
 
-/** Whether a site is sure that its registry lists the truth; `unheard` if the site is not connected. */
-export type Certainty = 'sure' | 'unsure' | 'unheard';
+/**
+ * Whether a site is sure that its registry lists the truth. `unheard`: the site is not connected. `partial`: a snapshot is
+ * arriving, so we know the old instances beside those that replace them.
+ */
+export type Certainty = 'sure' | 'unsure' | 'unheard' | 'partial';
 
 /** How many instances a peer exports under one name. */
 interface Level {
@@ -133,6 +136,7 @@ export class MassLosses {
         this.#unheard.add(cluster);
         continue;
       }
+      if (certainty === 'partial') continue;
       this.#unheard.delete(cluster);
       const fromMs = this.#countFromMs.get(cluster);
       if (certainty === 'sure') {
@@ -144,6 +148,7 @@ export class MassLosses {
       }
     }
     for (const level of this.#changed) {
+      if (certaintyOf(level.cluster) === 'partial') continue;
       const now = sumOf(level.versions.values());
       const { departed } = level;
       level.departed = 0;

@@ -100,8 +100,12 @@ for (const { version, plugins } of cases) {
       const southOurs = await replace(south, southGo, 'SIGKILL');
       await wait(goDelayMs + 5_000);
       await observer.stop();
-      const logs = `north:\n${northOurs.output}\nsouth:\n${southOurs.output}`;
-      expect([...observer.faults], logs).toEqual([]);
+      const reports = [];
+      for (const ours of observer.faults.size > 0 ? [northOurs, southOurs] : []) {
+        const activity = await ours.run('activity', '--json');
+        reports.push(ours.output, (await ours.run('diff')).out, activity.out);
+      }
+      expect([...observer.faults], reports.join('\n')).toEqual([]);
       console.log(`${version} ${plugins.join()}: ${observer.reads} reads of both registries`);
       await converged();
       for (const ours of [northOurs, southOurs]) {
