@@ -18,6 +18,7 @@
   > = {
     clusters: () => import('./sites/SitesPage.svelte'),
     held: () => import('./removals/RemovalsPage.svelte'),
+    move: () => import('./move/MovePage.svelte'),
     activity: () => import('./activity/ActivityPage.svelte'),
     site: () => import('./site/SitePage.svelte'),
     rules: () => import('./rules/RulesPage.svelte'),

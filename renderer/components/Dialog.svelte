@@ -15,6 +15,8 @@
     /** Says what to type. */
     typedLabel?: string;
     busy?: boolean;
+    /** The request is under way, and closing the dialog does not stop it. */
+    running?: boolean;
     /** Disables the button for another reason. */
     blocked?: boolean;
     onconfirm?: () => void;
@@ -28,6 +30,7 @@
     typed = '',
     typedLabel = '',
     busy = false,
+    running = false,
     blocked = false,
     onconfirm,
     oncancel,
@@ -37,7 +40,7 @@
   let dialog = $state<HTMLDialogElement>();
   let isConfirmed = $state(false);
   const id = $props.id();
-  const ready = $derived(!busy && !blocked && (typed === '' || isConfirmed));
+  const ready = $derived(!busy && !running && !blocked && (typed === '' || isConfirmed));
 
   $effect(() => {
     const before = document.activeElement;
@@ -84,7 +87,7 @@
       {#if verb === undefined}
         <Button kind="main" onclick={oncancel}>{t('ui.do.close')}</Button>
       {:else}
-        <Button onclick={oncancel}>{t('ui.do.cancel')}</Button>
+        <Button onclick={oncancel}>{t(running ? 'ui.do.close' : 'ui.do.cancel')}</Button>
         <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={() => onconfirm?.()}
           >{verb}</Button
         >

@@ -16,11 +16,13 @@
   interface Props {
     /** The beginning of the file name, such as `sites`. */
     name: string;
+    /** Of the button. By default it names the formats. */
+    label?: string;
     columns: readonly ExportColumn<Row>[];
     /** Returns all rows. For a list that the daemon pages, see `loadAllRows`. */
     rows: (progress: Progress) => readonly Row[] | Promise<readonly Row[]>;
   }
-  const { name, columns, rows }: Props = $props();
+  const { name, label, columns, rows }: Props = $props();
   const { t } = language;
   /** Reading takes most of the time, and writing the rest. */
   const readingShare = 0.8;
@@ -60,7 +62,7 @@
     {/if}
   </span>
   <Menu
-    label={t('ui.export.menu')}
+    label={label ?? t('ui.export.menu')}
     icon={Download}
     items={(['csv', 'json'] as const).map((format) => ({
       text: t(`ui.export.${format}`),
@@ -69,3 +71,9 @@
     }))}
   />
 </div>
+
+<style>
+  span:empty {
+    margin-inline-end: calc(-1 * var(--space-2));
+  }
+</style>

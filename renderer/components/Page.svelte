@@ -12,13 +12,13 @@
     /** The name of the page, in the top bar. */
     title: string;
     /** The page before it in the top bar. */
-    parent?: Page;
+    parent?: Page | undefined;
     /** By default the title. */
     headline?: string;
     /** Sets the headline in the largest type. */
     verdict?: boolean;
     /** Before the headline, 44 pixels wide. */
-    sign?: Snippet;
+    sign?: Snippet | undefined;
     /** After the headline, such as a chip. */
     badge?: Snippet;
     sentence?: Snippet;

@@ -1,5 +1,6 @@
 <!-- A state as shape, word and colour. -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import Sign from './Sign.svelte';
   import type { Tone } from './tone.ts';
 
@@ -12,12 +13,14 @@
     compact?: boolean;
     /** Shows the word of a good state without colour, so that problems stand out in a list. */
     calm?: boolean;
+    /** Replaces the shape of the tone. */
+    sign?: Snippet;
   }
-  const { tone, word, chip = false, compact = false, calm = false }: Props = $props();
+  const { tone, word, chip = false, compact = false, calm = false, sign }: Props = $props();
 </script>
 
 <span class="badge" class:chip class:calm data-tone={tone} title={compact ? word : undefined}>
-  <Sign {tone} />
+  {#if sign}{@render sign()}{:else}<Sign {tone} />{/if}
   <span class:spoken={compact}>{word}</span>
 </span>
 

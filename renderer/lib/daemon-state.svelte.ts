@@ -50,6 +50,8 @@ class DaemonState {
   /** The daemon's version when the page was opened, which is also that of a served page. */
   firstVersion = $state<string | undefined>();
   connection = $state.raw<Connection>({ state: 'connecting' });
+  /** The page has asked for something that restarts the daemon, and says so itself. */
+  expectsRestart = $state(false);
   /** When `state` was last changed, by this machine's clock. */
   heardMs = $state(0);
   /** Daemon's clock minus this one's, so that ages of its times come out right. */

@@ -34,6 +34,7 @@ const quantities = madeOnce(
       maximumFractionDigits: 1,
     }),
 );
+const days = madeOnce((locale) => new Intl.DateTimeFormat(locale, { dateStyle: 'medium' }));
 const clockTimes = madeOnce((locale, kind) => {
   const day = kind === 'today' ? {} : ({ month: 'short', day: 'numeric' } as const);
   return new Intl.DateTimeFormat(locale, {
@@ -62,6 +63,11 @@ export function formatShare(value: number, locale: Locale): string {
 export function formatTime(timeMs: number, nowMs: number, locale: Locale): string {
   const sameDay = new Date(timeMs).toDateString() === new Date(nowMs).toDateString();
   return clockTimes(locale, sameDay ? 'today' : 'other').format(timeMs);
+}
+
+/** `Mar 2, 2026` */
+export function formatDay(timeMs: number, locale: Locale): string {
+  return days(locale, '').format(timeMs);
 }
 
 /** For the hover text: the same instant in UTC, to the millisecond. */

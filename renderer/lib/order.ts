@@ -2,7 +2,7 @@
 
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Translate } from '../../proto/translate.ts';
-import { describeFailure, isOfConnection, isSessionOver } from './failure.ts';
+import { describeFailure, isOfConnection, isSessionOver, type Failure } from './failure.ts';
 import { toasts } from './toasts.svelte.ts';
 
 /** Awaits `order` and returns whether it succeeded. `said` returns the text of the success note. */
@@ -24,11 +24,15 @@ export async function carryOut<T>(
 export function noteFailure(error: unknown, translate: Translate): void {
   // The person cancelled, so there is nothing to report.
   if (error instanceof RemoteError && error.code === 'request.cancelled') return;
-  if (isOfConnection(error) && !isSessionOver(error)) {
-    // The daemon may have carried it out, and only its answer was lost.
-    toasts.failed(translate('ui.failure.unconfirmed'), translate('ui.failure.unconfirmed-remedy'));
-    return;
-  }
-  const { text, remedy } = describeFailure(error, translate);
+  const { text, remedy } = describeOrderFailure(error, translate);
   toasts.failed(text, remedy);
+}
+
+export function describeOrderFailure(error: unknown, translate: Translate): Failure {
+  if (!isOfConnection(error) || isSessionOver(error)) return describeFailure(error, translate);
+  // The daemon may have carried it out, and only its answer was lost.
+  return {
+    text: translate('ui.failure.unconfirmed'),
+    remedy: translate('ui.failure.unconfirmed-remedy'),
+  };
 }

@@ -8,6 +8,7 @@ export const pages = [
   'clusters',
   'rules',
   'held',
+  'move',
   'activity',
   'diagnostics',
   'logs',

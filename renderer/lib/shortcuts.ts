@@ -9,9 +9,13 @@ export function installShortcuts(signal: AbortSignal): void {
   addEventListener('keydown', onKey, { signal });
 }
 
-/** Returns the key that opens a page together with Ctrl. */
-export function keyOf(page: MainPage): string {
-  return page === 'settings' ? ',' : String(pages.indexOf(page) + 1);
+/** There are only nine digits, and Move is needed least often. */
+const numbered: readonly MainPage[] = pages.filter((page) => page !== 'move');
+
+/** Returns the key that opens a page together with Ctrl, if it has one. */
+export function keyOf(page: MainPage): string | undefined {
+  if (page === 'settings') return ',';
+  return numbered.includes(page) ? String(numbered.indexOf(page) + 1) : undefined;
 }
 
 function onKey(event: KeyboardEvent): void {

@@ -9,8 +9,8 @@ import { RemoteError, type RemoteFailure } from '../../proto/ipc/verbs.ts';
  * limit, a list would wait for minutes for a connection that the network has forgotten.
  */
 const answerMs = 65_000;
-/** These take as long as they need: copies may have to be written again first. */
-const endless: ReadonlySet<string> = new Set(['leave']);
+/** These take as long as they need: copies may have to be written or removed first. */
+const endless: ReadonlySet<string> = new Set(['leave', 'startMove', 'finishMove', 'cancelMove']);
 
 /** Returns the client of the daemon's web server at the page's own origin. */
 export function createWebClient(): DaemonClient {

@@ -29,6 +29,19 @@
   let width = $state(0);
   const isNarrow = $derived(windowWidth < 900);
   const isTable = $derived(isNarrow || router.get('view') === 'table');
+  // Times change with every heartbeat, and the picture shows none. Without them, most sites stay the same.
+  const timeless = {
+    lastHeardMs: undefined,
+    provenEqualMs: undefined,
+    clockOffsetMs: undefined,
+    roundTripMs: undefined,
+    lag: undefined,
+  };
+  const drawn = $derived.by(
+    keeping(() =>
+      sites.map((site) => ({ ...site, peer: site.peer && { ...site.peer, ...timeless } })),
+    ),
+  );
   // Figures change with every heartbeat, but places only with these.
   const places = $derived.by(
     keeping(() => ({
@@ -61,7 +74,7 @@
     <Legend
       own={pool.identity?.cluster ?? ''}
       ownSyncers={ownSyncers(pool)}
-      {sites}
+      sites={drawn}
       kind={layout.kind}
     />
   {/if}
@@ -81,7 +94,7 @@
       <TopologyTable state={pool} {sites} {isOutdated} />
       {#if sites.length === 0}<div class="vacancy tools">{@render invitation()}</div>{/if}
     {:else if width > 0}
-      <Topology state={pool} {sites} {layout} {isOutdated} {invitation} />
+      <Topology state={pool} sites={drawn} {layout} {isOutdated} {invitation} />
     {/if}
   </div>
 </Card>

@@ -32,7 +32,12 @@
     return () => clearTimeout(timer);
   });
   /** The page says already that it restarts, and that it was asked to. */
-  const isOrdered = $derived(isBrief && changeWatch.before !== undefined);
+  const isOrdered = $derived(
+    (isBrief && changeWatch.before !== undefined) ||
+      (daemonState.expectsRestart &&
+        connection.state === 'lost' &&
+        !isSessionOver(connection.error)),
+  );
   const process = $derived(processState.process);
   const isDown = $derived(process?.state === 'failed' || process?.state === 'stopped');
 

@@ -46,6 +46,7 @@
       {@const Icon = pageIcons[page]}
       {@const tag = tags[page]}
       {@const name = t(`ui.page.${page}`)}
+      {@const key = keyOf(page)}
       <li>
         {#if page === firstMaintenancePage}
           <div class="group small medium quiet">
@@ -56,7 +57,7 @@
           class="row"
           href={formatRoute({ page, query: {} })}
           aria-current={current === page ? 'page' : undefined}
-          title={t('ui.app.page-key', { page: name, key: keyOf(page) })}
+          title={key === undefined ? name : t('ui.app.page-key', { page: name, key })}
         >
           <Icon size={16} strokeWidth={1.8} />
           <span class="label truncate">{name}</span>

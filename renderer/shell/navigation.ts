@@ -5,6 +5,7 @@ import Clock from '@lucide/svelte/icons/clock';
 import Download from '@lucide/svelte/icons/download';
 import Funnel from '@lucide/svelte/icons/funnel';
 import Globe from '@lucide/svelte/icons/globe';
+import LogIn from '@lucide/svelte/icons/log-in';
 import Network from '@lucide/svelte/icons/network';
 import Server from '@lucide/svelte/icons/server';
 import Settings from '@lucide/svelte/icons/settings-2';
@@ -20,6 +21,7 @@ export const pageIcons: Readonly<Record<MainPage, Icon>> = {
   clusters: Globe,
   rules: Funnel,
   held: Download,
+  move: LogIn,
   activity: Clock,
   diagnostics: Activity,
   logs: Lines,

@@ -8,8 +8,8 @@
   interface Props {
     label: string;
     value: string;
-    /** The key that it is about. If a flag or a variable fixes it, it is only shown. */
-    key: string;
+    /** The key of this syncer that it is about. If a flag or a variable fixes the key, the field is only shown. */
+    key?: string | undefined;
     hint?: string;
     placeholder?: string;
     type?: 'text' | 'password';
@@ -21,7 +21,7 @@
   let {
     label,
     value = $bindable(),
-    key,
+    key = '',
     hint = '',
     placeholder,
     type = 'text',

@@ -8,13 +8,19 @@
   import { formatCount, formatDelay } from '../lib/format.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
 
-  const { result }: { result: ProbeResult } = $props();
+  interface Props {
+    result: ProbeResult;
+    account: string;
+    password: string;
+    /** The registry of this syncer, whose flags may fix the login. */
+    isOwn: boolean;
+  }
+  let { result, account = $bindable(), password = $bindable(), isOwn }: Props = $props();
   const { t } = language;
   const { found: kind, detail } = $derived(result);
-  let wantsLogin = $state(draft.account !== '');
+  let wantsLogin = $state(account !== '');
   const hasLogin = $derived(wantsLogin || detail.login === 'needed');
   const counts = $derived(
     (['services', 'instances'] as const).flatMap((name) =>
@@ -48,15 +54,15 @@
   {#if hasLogin}
     <div class="body login">
       <Field
-        key="registry.credentials.account"
+        key={isOwn ? 'registry.credentials.account' : undefined}
         label={t('ui.wizard.registry.account')}
-        bind:value={draft.account}
+        bind:value={account}
       />
       <Field
-        key="registry.credentials.password"
+        key={isOwn ? 'registry.credentials.password' : undefined}
         type="password"
         label={t('ui.wizard.registry.password')}
-        bind:value={draft.password}
+        bind:value={password}
       />
     </div>
   {:else}

@@ -1,35 +1,18 @@
 <!-- The registry, whose address is tried while it is typed, and the name of the site. -->
 <script lang="ts">
   import Button from '../components/Button.svelte';
-  import { getHost } from '../lib/context.ts';
-  import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
-  import { readAddresses } from './invitation.ts';
-  import { Probe } from './probe.svelte.ts';
-  import RegistryCard from './RegistryCard.svelte';
+  import RegistryField from './RegistryField.svelte';
   import StepForm from './StepForm.svelte';
 
   const { t } = language;
-  const { daemon, desktop } = getHost();
-  const probe = new Probe((address) => (desktop ?? daemon).probeRegistry({ address }));
-  const addresses = $derived(readAddresses(draft.registryAddress));
-  $effect(() => probe.check(addresses));
-  const results = $derived(probe.now.state === 'answered' ? probe.now.results : []);
-  /** Further addresses are those of the same registry. */
-  const first = $derived(results.find(({ result }) => result.ok)?.result);
 
-  $effect(() => {
-    if (first !== undefined && draft.lockOf('registry.kind') === undefined) {
-      draft.registryKind = first.found;
-    }
-  });
-
-  function use(address: string, instead: string): void {
-    draft.registryAddress = addresses.map((one) => (one === address ? instead : one)).join(', ');
+  function takeKind(kind: string | undefined): void {
+    if (kind !== undefined && draft.lockOf('registry.kind') === undefined)
+      draft.registryKind = kind;
   }
 
   const next = (): void => router.go('wizard', { step: 'pool' });
@@ -46,47 +29,15 @@
   sentence={t('ui.wizard.about.registry')}
   onsubmit={next}
 >
-  <Field
-    key="registry.addresses"
+  <RegistryField
+    isOwn
     label={t('ui.wizard.registry.address')}
     placeholder="http://127.0.0.1:30100"
-    bind:value={draft.registryAddress}
-  >
-    {#if probe.now.state === 'asking'}
-      <Checked tone="busy" text={t('ui.wizard.asking')} />
-    {:else if probe.now.state === 'failed'}
-      <Checked tone="bad" {...describeFailure(probe.now.error, t)} />
-    {/if}
-    {#if first !== undefined}<RegistryCard result={first} />{/if}
-    {#each results as { address, result: { ok, found, detail } } (address)}
-      {#if ok}
-        {#if detail.address !== undefined}
-          <Checked
-            tone="warn"
-            text={t('ui.wizard.registry.elsewhere', { address: detail.address })}
-          >
-            <Button size="low" onclick={() => use(address, String(detail.address))}>
-              {t('ui.wizard.pool.use', { address: detail.address })}
-            </Button>
-          </Checked>
-        {/if}
-      {:else if found === 'http'}
-        <Checked
-          tone="bad"
-          text={t('ui.wizard.registry.other', { address })}
-          remedy={t('ui.wizard.registry.other-remedy')}
-        />
-      {:else if detail.address !== undefined}
-        <Checked tone="bad" text={t('ui.wizard.registry.no-address', { address })} />
-      {:else}
-        <Checked
-          tone="bad"
-          text={t('ui.wizard.registry.nothing', { address, reason: detail.reason ?? '' })}
-          remedy={t('ui.wizard.registry.nothing-remedy')}
-        />
-      {/if}
-    {/each}
-  </Field>
+    bind:typed={draft.registryAddress}
+    bind:account={draft.account}
+    bind:password={draft.password}
+    onkind={takeKind}
+  />
   <div class="name">
     <Field
       key="clusterName"

@@ -34,6 +34,7 @@ import { proposalFor } from '../../../daemon/api/control/rewrite-proposal.ts';
 import { createFakePool } from './pool.ts';
 import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
+import { fakeMove } from './move.ts';
 import { createFakeRules } from './rules.ts';
 import type { Scenario } from './scenario.ts';
 import { fakeRetire, siteHistoryOf } from './site-history.ts';
@@ -270,6 +271,7 @@ export function createFakeDaemon({
     forceLeave: async () => ({}),
     ...pool.handlers,
     ...fakeReplicas(state),
+    ...fakeMove(scenario, now),
     ...recordOf(scenario, activity, startMs, frozenMs !== undefined),
     config: async () => configuration.view(),
     validateConfig: async ({ changes }) => configuration.validate(changes),

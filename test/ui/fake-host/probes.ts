@@ -1,4 +1,4 @@
-// What the tries of addresses find: :30100 is a registry, :30190 a gossip port, :30191 an RPC port, and
+// What the tries of addresses find: :30100 and :8848 are registries, :30190 a gossip port, :30191 an RPC port, and
 // every port is free to listen at but 1. Every invitation is from shanghai.
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,9 @@ export const fakeProbes: Pick<
     await sleep(30);
     if (!address.startsWith('http')) {
       return { ok: false, found: 'nothing', detail: { address } };
+    }
+    if (address.includes(':8848')) {
+      return { ok: true, found: 'nacos', detail: { version: '3.0.2', login: 'needed', tookMs: 9 } };
     }
     return address.includes(':30100')
       ? {

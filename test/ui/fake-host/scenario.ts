@@ -20,6 +20,9 @@ export const scenarios = [
   'sites-180',
   /** This site dials out through a proxy. Two edges are behind relays, and one site is not heard. */
   'edge',
+  /** Moving from a Eureka to a Nacos: under way, and with nothing left to do. */
+  'move',
+  'move-ready',
   'clusters-50',
   /** Forty clusters with long names, Chinese among them, and 5,000 services. */
   'crowded',

@@ -32,6 +32,10 @@ export interface Site {
 
 export const ownCluster = 'beijing';
 
+export function ownKindOf(scenario: Scenario): string {
+  return scenario.startsWith('move') ? 'eureka' : 'servicecenter';
+}
+
 /** Returns the sites whose copies have addresses that only exist there. */
 export function privateCopiesOf(scenario: Scenario): readonly PrivateCopies[] {
   const [cluster, networks] = ['lab-1', ['192.168.0.0/16']];
@@ -114,6 +118,9 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
           medianMs: undefined,
         },
       ];
+    case 'move':
+    case 'move-ready':
+      return [withKind('nacos', well('beijing-2', 203, 12))];
     case 'sites-1':
       return [shanghai];
     case 'sites-5':

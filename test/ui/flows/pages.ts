@@ -12,6 +12,7 @@ export const addresses = [
   'rules',
   'rules?tab=yaml',
   'held',
+  'move',
   'activity',
   'diagnostics',
   'logs',

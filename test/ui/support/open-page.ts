@@ -29,6 +29,8 @@ export interface Opened {
 interface Wish extends Partial<FakeDesktopOptions> {
   /** Who may take part in the pool. */
   readonly standing?: 'open' | 'closed';
+  /** In a browser, with the role Viewer. */
+  readonly viewer?: boolean;
 }
 
 /** Opens the page for one test, and with an `address`, waits until that shows the daemon's state. */
@@ -54,47 +56,53 @@ export function itWithPage(): TestAPI<{ open: Open }> {
     open: async ({ skip }, use) => {
       skip(missing !== undefined, missing);
       await using opened = new AsyncDisposableStack();
-      await use(async (scenario, address, { standing = 'closed', ...desktop } = {}) => {
-        const host = opened.use(
-          await startFakeHost({
-            pageFolder: built!.folder,
-            daemon: createFakeDaemon({ scenario, standing }),
-            desktop: createFakeDesktop({ wizardDone: true, ...desktop }),
-          }),
-        );
-        const context = opened.use(
-          await browser!.newContext({
-            viewport: { width: 1_000, height: 700 },
-            reducedMotion: 'reduce',
-            locale: 'en-GB',
-            timezoneId: zoneAtNoon(),
-          }),
-        );
-        await giveDesktop(context);
-        const page = await context.newPage();
-        // A handler that is still answering a request would throw when the page closes.
-        opened.defer(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
-        const complaints: string[] = [];
-        page.on('pageerror', (error) => complaints.push(error.message));
-        page.on('console', (message) => {
-          // The fake host answers with 500 where the scenario wants failures; the browser notes each.
-          const expected =
-            scenario === 'error' && message.text().startsWith('Failed to load resource');
-          if (message.type() === 'error' && !expected) complaints.push(message.text());
-        });
-        const visit = async (to: string): Promise<void> => {
-          if (page.url().startsWith(host.url)) {
-            await page.evaluate(`location.hash = ${JSON.stringify(`#/${to}`)}`);
-          } else await page.goto(`${host.url}/#/${to}`);
-          await page.locator('main h1').waitFor();
-        };
-        if (address !== undefined) await visit(address);
-        // The heading is there before the daemon's state, which enables buttons and reorders columns.
-        if (address?.startsWith('wizard') === false) {
-          await page.locator('header > .measured').waitFor({ state: 'attached' });
-        }
-        return { page, url: host.url, complaints, visit, cut: () => host.cut() };
-      });
+      await use(
+        async (scenario, address, { standing = 'closed', viewer = false, ...desktop } = {}) => {
+          const host = opened.use(
+            await startFakeHost({
+              pageFolder: built!.folder,
+              daemon: createFakeDaemon({
+                scenario,
+                standing,
+                role: viewer ? 'viewer' : 'administrator',
+              }),
+              desktop: createFakeDesktop({ wizardDone: true, ...desktop }),
+            }),
+          );
+          const context = opened.use(
+            await browser!.newContext({
+              viewport: { width: 1_000, height: 700 },
+              reducedMotion: 'reduce',
+              locale: 'en-GB',
+              timezoneId: zoneAtNoon(),
+            }),
+          );
+          if (!viewer) await giveDesktop(context);
+          const page = await context.newPage();
+          // A handler that is still answering a request would throw when the page closes.
+          opened.defer(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+          const complaints: string[] = [];
+          page.on('pageerror', (error) => complaints.push(error.message));
+          page.on('console', (message) => {
+            // The fake host answers with 500 where the scenario wants failures; the browser notes each.
+            const expected =
+              scenario === 'error' && message.text().startsWith('Failed to load resource');
+            if (message.type() === 'error' && !expected) complaints.push(message.text());
+          });
+          const visit = async (to: string): Promise<void> => {
+            if (page.url().startsWith(host.url)) {
+              await page.evaluate(`location.hash = ${JSON.stringify(`#/${to}`)}`);
+            } else await page.goto(`${host.url}/#/${to}`);
+            await page.locator('main h1').waitFor();
+          };
+          if (address !== undefined) await visit(address);
+          // The heading is there before the daemon's state, which enables buttons and reorders columns.
+          if (address?.startsWith('wizard') === false) {
+            await page.locator('header > .measured').waitFor({ state: 'attached' });
+          }
+          return { page, url: host.url, complaints, visit, cut: () => host.cut() };
+        },
+      );
     },
   });
 }

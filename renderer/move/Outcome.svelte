@@ -1,0 +1,23 @@
+<!-- Says that the request of a dialog is under way, or why it has failed. -->
+<script lang="ts">
+  import Notice from '../components/Notice.svelte';
+  import { describeOrderFailure } from '../lib/order.ts';
+  import { stateLabel } from '../lib/labels.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import type { Step } from './step.svelte.ts';
+
+  const { step, busy }: { step: Step; busy: string } = $props();
+  const reveal = (element: Element): void => element.scrollIntoView({ block: 'nearest' });
+</script>
+
+{#if step.isBusy}
+  <div {@attach reveal}><Notice tone="busy" word={stateLabel('pending')} text={busy} /></div>
+{:else if step.error !== undefined}
+  <div {@attach reveal}>
+    <Notice
+      tone="bad"
+      word={stateLabel('failed')}
+      {...describeOrderFailure(step.error, language.t)}
+    />
+  </div>
+{/if}

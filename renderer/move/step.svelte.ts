@@ -1,0 +1,32 @@
+// A long request of a dialog. Its error stays in the dialog, beside the answers that have caused it.
+
+import { noteFailure } from '../lib/order.ts';
+import { language } from '../lib/language.svelte.ts';
+import { onDestroy } from 'svelte';
+
+/** Create it while a component is initialised. */
+export class Step {
+  isBusy = $state(false);
+  error = $state.raw<unknown>();
+  #isClosed = false;
+
+  constructor() {
+    onDestroy(() => (this.#isClosed = true));
+  }
+
+  /** Returns whether the request has succeeded. It goes on if the dialog is closed, and then fails with a note. */
+  async run(request: Promise<unknown>): Promise<boolean> {
+    this.isBusy = true;
+    this.error = undefined;
+    try {
+      await request;
+      return true;
+    } catch (error) {
+      if (this.#isClosed) noteFailure(error, language.t);
+      this.error = error;
+      return false;
+    } finally {
+      this.isBusy = false;
+    }
+  }
+}
