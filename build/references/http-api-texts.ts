@@ -62,7 +62,7 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   },
   cancelMove: {
     en: 'Goes back to the old registry. `dryRun` returns the plan.',
-    'zh-CN': '退回到旧注册中心。`dryRun` 只返回计划。',
+    'zh-CN': '回退到旧注册中心。`dryRun` 只返回计划。',
   },
   siteHistory: {
     en: 'The states of a site for 30 days, and its delays and copies for 24 hours.',

@@ -1,7 +1,6 @@
 // Gives the control API access to the parts of this daemon.
 
 import { exportLinks } from '../api/control/export-links.ts';
-import { factsTimeoutMs } from '../api/control/move/facts.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
@@ -106,10 +105,10 @@ export function controlBackend(
       finish: () => Promise.reject(new Error('not implemented')),
       cancel: () => Promise.reject(new Error('not implemented')),
     },
-    moveFacts: (name, request) =>
+    moveFacts: (name, request, timeoutMs) =>
       name === cluster
         ? parts.moveFacts(request, 'here')
-        : replication.moveFacts(name, request, factsTimeoutMs),
+        : replication.moveFacts(name, request, timeoutMs),
     checkContext: () => ({
       ...checkContextOf(config, clock, {
         node,

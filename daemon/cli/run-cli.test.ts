@@ -227,6 +227,7 @@ const readers = [
   ['instances'],
   ['explain', 'payments'],
   ['plan'],
+  ['move', '--from', 'beijing', '--to', 'shanghai'],
   ['held'],
   ['activity'],
   ['members'],
@@ -280,6 +281,8 @@ describe('every command that reads', () => {
     [['--cluster-name', 'beijing'], 'Did you mean syncer daemon --cluster-name?'],
     [['status', '--lang', 'fr'], '--lang cannot be fr. Expected: en, zh-CN.'],
     [['completion', 'powershell'], '<shell> cannot be powershell. Expected: bash, zsh, fish.'],
+    [['move'], 'No move is recorded'],
+    [['move', '--from', 'beijing', '--to', 'beijing'], 'cannot be both'],
     [['pause', '--for', '0h'], '--for cannot be 0h.'],
     [['leave', '--for', '99999999d'], '--for cannot be 99999999d.'],
     [['leave', '--for', '400d'], '--for cannot be 400d. Expected: 1s … 365d.'],
@@ -402,6 +405,22 @@ describe('what goes wrong', () => {
     expect(code).toBe(exitCodes.config);
     expect(JSON.parse(out)).toMatchObject({ problems: [{ code: 'config.wrong-value' }] });
     expect(JSON.parse(error)).toMatchObject({ error: { code: 'config.invalid' } });
+  });
+
+  it('gives the verdict of a move as an exit code, and its services as CSV', async () => {
+    const moves = [{ from: 'beijing', to: 'shanghai' }];
+    backend.status = syncStatus({ moves, peers: [peerStatus({ instances: 2, withheld: 0 })] });
+    const check = async (...more: string[]) => (await run(['move', '--check', ...more])).code;
+    expect(await check()).toBe(exitCodes.failure);
+    expect(await check('--except', '=tax')).toBe(exitCodes.ok);
+    expect(await check('--from', 'nowhere')).toBe(exitCodes.notFound);
+    const { out } = await run(['move', '--csv', '--state', 'not-moved']);
+    expect(out.split('\r\n').slice(1)).toEqual([
+      expect.stringMatching(/^'=tax,default,,Not moved,1,0,1,/),
+      '',
+    ]);
+    backend.status = syncStatus({ moves, peers: [peerStatus({ link: 'silent' })] });
+    expect(await check()).toBe(exitCodes.temporary);
   });
 
   it('ends with an exit code for the result', async () => {

@@ -19,6 +19,8 @@ export interface OriginCounts {
   readonly unreachable: number;
   /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
   readonly leftOut: number;
+  /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move. */
+  readonly twice?: number;
   /** The rule here that decides about the service; empty if there is none. */
   readonly rule: string;
   /** Only for this site: how many exported instances are UP, and the sites that they are offered to. */
@@ -90,6 +92,8 @@ export function foundHere(
     registered += origin.registered;
     leftOut += origin.leftOut;
   }
+  // The registry here does not tell this service from the one that has the other instances, for example in another app.
+  if (total === 0) total = up = origins.reduce((sum, { twice = 0 }) => sum + twice, 0);
   const health = (): ServiceHealth => {
     if (!current.has(site)) return 'unknown';
     if (total === 0)

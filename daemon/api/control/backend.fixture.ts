@@ -11,6 +11,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { createAuth } from '../auth/auth.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
+import { registered } from './move/report.fixture.ts';
 import type { ControlBackend } from './ports.ts';
 import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import type { ConfigView } from '../../config/live/types.ts';
@@ -253,7 +254,10 @@ function engineOf(
     peer: never,
     setRules: never,
     setMove: never,
-    siteServices: () => [],
+    siteServices: (cluster) => [
+      registered('orders', '10.0.0.1:80', ...(cluster === 'beijing' ? [] : ['10.0.0.2:80'])),
+      ...(cluster === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),
+    ],
     extendLeases: never,
     close: never,
     reopen: never,

@@ -129,7 +129,7 @@ export interface ControlBackend {
   readonly consumersOf: RegistryDriver['consumersOf'];
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
-  moveFacts(site: string, request: MoveFactsRequest): Promise<MoveFacts>;
+  moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
   /** Returns the current facts for the self-checks. */
   checkContext(): CheckContext;
   /**

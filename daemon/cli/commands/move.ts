@@ -28,7 +28,7 @@ const statusCommand: CommandSpec = {
   about: 'cli.about.move-status',
   examples: [
     'syncer move',
-    'syncer move --from guangzhou --to guangzhou-2',
+    'syncer move status --from guangzhou --to guangzhou-2',
     'syncer move --csv > move.csv',
     'syncer move --check && echo "the old registry may be switched off"',
   ],

@@ -24,9 +24,6 @@ export interface FactSources extends CallerSources {
   readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
 }
 
-/** How long a site waits for the facts of another one, which may have to ask its registry about every service. */
-export const factsTimeoutMs = 50_000;
-
 /** Identifies a service of a site in `MoveServiceFacts.origins`. */
 export function originDigest(site: string, serviceId: string): number {
   return hash52(`${site}\n${serviceId}`);
@@ -135,6 +132,9 @@ function serverTest(registryAddress: string): (service: SiteService) => boolean 
     return isLoopback(host) && isHere;
   };
   return (service) => {
+    // A gateway in front of the registry has its address, too, and must stay in the report.
+    if (port !== '8761' && !/eureka|regist|discover|^unknown$/i.test(service.here.name))
+      return false;
     for (const { addresses, aliases } of service.providers()) {
       if (addresses.some(isServer) || aliases.some(isServer)) return true;
     }

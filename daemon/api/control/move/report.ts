@@ -15,12 +15,18 @@ import type { PeerStatus, SyncStatus } from '../../../sync/types.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { InTurn } from '../serve.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
+import { tellsCallers } from './caller-survey.ts';
 
 export type ReportSources = Pick<ControlBackend, 'importLinks' | 'moveFacts'> & {
   readonly engine: Pick<ControlBackend['engine'], 'siteServices'>;
   readonly sites: Pick<ControlBackend['sites'], 'status'>;
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
 };
+
+/** How long to wait for a site that asks its registry about every service. */
+const surveyTimeoutMs = 50_000;
+/** The same for one that need not, or that pushes its export, probably because it cannot be dialled. */
+const shortTimeoutMs = 5_000;
 
 export function listMoves(sources: ReportSources): Pick<ListMovesResponse, 'moves' | 'sites'> {
   const status = sources.sites.status();
@@ -39,10 +45,13 @@ export async function moveReport(
   const before = sources.sites.status();
   const { from, to } = chosenPair(before, request);
   const factsOf = async (site: string, other: string): Promise<MoveFacts | undefined> => {
-    if (site === before.cluster) return sources.moveFacts(site, { other });
+    if (site === before.cluster) return sources.moveFacts(site, { other }, surveyTimeoutMs);
     if (peerOf(before, site)?.link !== 'connected') return undefined;
+    const link = sources.importLinks().find(({ cluster }) => cluster === site);
+    const isSlow = link?.via !== 'push' && tellsCallers(link?.registryKind ?? '');
+    const timeoutMs = isSlow ? surveyTimeoutMs : shortTimeoutMs;
     // An earlier version does not know the request, and some sites cannot be dialled. The report says what is unknown then.
-    return sources.moveFacts(site, { other }).catch(() => undefined);
+    return sources.moveFacts(site, { other }, timeoutMs).catch(() => undefined);
   };
   const [oldFacts, newFacts] = await Promise.all([factsOf(from, to), factsOf(to, from)]);
   return inTurn(() => {

@@ -1,0 +1,88 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { SyncStatus } from '../../../sync/types.ts';
+import { peerStatus, syncStatus } from '../samples.fixture.ts';
+import { createMoveFacts, originDigest, type FactSources } from './facts.ts';
+import { registered, serviceOf } from './report.fixture.ts';
+
+const names = ['orders', 'server'];
+
+function siteOf(
+  kind: string,
+  consumersOf: FactSources['consumersOf'],
+  more: Partial<SyncStatus> = {},
+) {
+  const registry = { ...syncStatus().registry, kind, address: 'http://10.0.0.5:8761/eureka' };
+  const clock = { ms: 0, nowMs: () => 0, monotonicMs: () => clock.ms };
+  const facts = createMoveFacts({
+    clock,
+    consumersOf,
+    engine: {
+      status: () => syncStatus({ cluster: 'old', registry, ...more }),
+      services: () =>
+        names.map((name) => ({
+          ...serviceOf(name),
+          madeBy: 'native',
+          nativeInstances: 1,
+          foreignInstances: {},
+        })),
+      siteServices: (site) =>
+        site === 'old'
+          ? [registered('orders', '10.0.0.1:8761'), registered('server', '10.0.0.5:8761')]
+          : [],
+      differences: () => [],
+    },
+  });
+  return { clock, ask: (asker: 'here' | 'peer' = 'here') => facts({ other: 'new' }, asker) };
+}
+
+describe('the facts of a site', () => {
+  const shop = () => Promise.resolve([{ name: 'shop' }]);
+
+  it('name callers to another site only during a recorded move', async () => {
+    expect(await siteOf('nacos', shop).ask('peer')).toMatchObject({
+      callers: 'not-asked',
+      callerNames: [],
+    });
+    const moving = siteOf('nacos', shop, { moves: [{ from: 'old', to: 'new' }] });
+    expect(await moving.ask('peer')).toMatchObject({ callers: 'told', callerNames: ['shop'] });
+  });
+
+  it.each([
+    ['nacos', 'failed'],
+    ['zookeeper', 'partly'],
+    ['eureka', 'never'],
+  ])('do not take the silence of %s for "nobody asks"', async (kind, callers) => {
+    expect(await siteOf(kind, () => Promise.resolve(undefined)).ask()).toMatchObject({ callers });
+  });
+
+  it('use a tenth of the time of the registry', async () => {
+    const consumersOf = vi.fn(() => {
+      site.clock.ms += 500;
+      return shop();
+    });
+    const site = siteOf('nacos', consumersOf);
+    await Promise.all([site.ask(), site.ask()]);
+    site.clock.ms += 9_000;
+    await site.ask();
+    expect(consumersOf).toHaveBeenCalledTimes(2);
+    site.clock.ms += 1_000;
+    await site.ask();
+    expect(consumersOf).toHaveBeenCalledTimes(4);
+  });
+
+  it('mark the server of Eureka', async () => {
+    expect((await siteOf('eureka', undefined).ask()).services).toEqual([
+      { origins: [originDigest('old', 'server')], callers: [], isRegistry: true },
+    ]);
+  });
+
+  it.each([
+    [{}, {}, 2],
+    [{ withdrawn: true }, {}, 7],
+    [{}, { link: 'silent' as const }, undefined],
+  ])('count the missing copies: %j %j', async (status, peer, missingCopies) => {
+    const peers = [peerStatus({ cluster: 'new', instances: 5, withheld: 2, ...peer })];
+    const facts = await siteOf('eureka', undefined, { ...status, peers }).ask();
+    expect(facts.missingCopies).toBe(missingCopies);
+  });
+});
