@@ -1,10 +1,12 @@
 // The entry: checks the runtime before anything native is loaded, then runs the command line.
 // `launch.mjs` starts it on the right Node where the present one is too old.
 
+import { followParent, followParentVariable } from '../proto/follow-parent.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions.node)) {
   if (process.argv.includes('daemon')) (await import('./support/heap.ts')).keepHeapSmall();
+  if (process.env[followParentVariable] !== undefined) await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();
   const { runCli } = await import('./cli/run-cli.ts');

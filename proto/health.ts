@@ -94,6 +94,8 @@ export const healthTable = {
   'certificate-ended': 'error',
   'certificate-early': 'error',
   'notify-failing': 'warning',
+  'second-daemon-down': 'error',
+  'second-daemon-trouble': 'warning',
   'config-mistake': 'warning',
   'config-waits': 'warning',
   'config-restart': 'info',

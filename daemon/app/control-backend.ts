@@ -13,6 +13,7 @@ import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
+import { startMoves } from './move/moves.ts';
 import type { StartContext } from './start-context.ts';
 import type { AdminParts, MeshParts } from './start-mesh.ts';
 import type { Stores } from './start-site.ts';
@@ -98,13 +99,7 @@ export function controlBackend(
     exportLinks: () => exportLinks(cluster, replication.links(), engine.exportSource),
     importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.consumersOf,
-    moves: {
-      secondDaemon: () => undefined,
-      finished: () => undefined,
-      start: () => Promise.reject(new Error('not implemented')),
-      finish: () => Promise.reject(new Error('not implemented')),
-      cancel: () => Promise.reject(new Error('not implemented')),
-    },
+    moves: startMoves(context, parts, () => sites.status().peers.map((peer) => peer.cluster)),
     moveFacts: (name, request, timeoutMs) =>
       name === cluster
         ? parts.moveFacts(request, 'here')

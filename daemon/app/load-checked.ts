@@ -24,13 +24,34 @@ import { validateSettings } from '../registry/catalog/kinds.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { readPem } from '../support/pem-file.ts';
 import { findPage } from '../api/web/page-files.ts';
+import { errorOf } from '../api/control/config-view.ts';
+import { configErrorOf } from '../config/live/errors.ts';
+import { withoutRetiredFlags } from './move/retired-flags.ts';
 import { certificateNotices } from './certificates.ts';
 import { registryAccess } from '../config/registry-access.ts';
 import { withEffectiveAddresses } from '../mesh/loopback-only.ts';
 
 /** Loads a configuration, and checks the files that it names. Never throws. */
-export function loadChecked(input: ConfigInput): LoadedConfig {
-  const loaded = loadConfig(input);
+export function loadChecked(given: ConfigInput): LoadedConfig {
+  const loaded = loadConfig(given);
+  const dataDir = String(loaded.entries.find(({ key }) => key === 'dataDir')?.value);
+  const { input, names } = withoutRetiredFlags(given, dataDir);
+  if (names.length === 0) return checked(given, loaded);
+  const rest = checked(input, loadConfig(input));
+  const notice = {
+    key: 'notices.config.retired-flags',
+    parameters: { names: names.join(', ') },
+  } as const;
+  return { ...rest, notices: [...rest.notices, notice] };
+}
+
+/** Returns the configuration, or throws its first problem. */
+export function configOf({ config, problems: [problem] }: LoadedConfig): Config {
+  if (config !== undefined) return config;
+  throw problem ? errorOf(configErrorOf(problem)) : new SyncerError('config.invalid', { count: 0 });
+}
+
+function checked(input: ConfigInput, loaded: LoadedConfig): LoadedConfig {
   const damage = damageProblem(input, loaded);
   if (damage !== undefined) return { ...loaded, config: undefined, problems: [damage] };
   if (loaded.config === undefined) return loaded;

@@ -14,7 +14,8 @@ import type { Logger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
 import { dataDirGone } from './data-dir-watch.ts';
 import { followConfig } from '../config/live/watcher.ts';
-import { loadChecked } from './load-checked.ts';
+import { configOf, loadChecked } from './load-checked.ts';
+import { switchSiteIfDue } from './move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
 import { countOf } from '../api/control/rules-change.ts';
 import { openRules } from '../config/live/active-rules.ts';
@@ -36,6 +37,12 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   let present: OneRun = run;
   let before: DaemonRun | undefined;
   for (;;) {
+    if (await switchSiteIfDue(run.input, present.config.dataDir)) {
+      const loaded = loadChecked(run.input);
+      present = { ...run, loaded, config: configOf(loaded) };
+      // The previous configuration is that of the old site.
+      before = undefined;
+    }
     try {
       const ended = await runOnce(present);
       if (ended !== 'restart') return ended;
@@ -105,6 +112,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     logger,
     logs: ring,
     configAccess,
+    input: run.input,
     rules: inForce,
   });
   const starting = syncer.start();

@@ -3,6 +3,7 @@
 import type { LogSource } from '../api/control/ports.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
+import type { ConfigInput } from '../config/load.ts';
 import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -14,6 +15,8 @@ export interface SyncerDependencies {
   readonly logger: Logger;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
+  /** What the configuration was loaded from. A move needs it for the settings of the second daemon. */
+  readonly input?: ConfigInput;
   /** A replica shares them with the others. */
   readonly rules?: ActiveRules;
   /** Announced to the pool instead of the RPC port. The demo forwards it, so that it can cut the link. */

@@ -3,8 +3,8 @@
 
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
-import { setTimeout } from 'node:timers/promises';
 import { exitCodes } from '../../proto/errors.ts';
+import { supervise } from '../app/supervise.ts';
 
 export interface RunnerSettings {
   /** The arguments of Node that run the daemon. */
@@ -22,39 +22,24 @@ const finalCodes: ReadonlySet<number> = new Set([
   exitCodes.permission,
   exitCodes.config,
 ]);
-const keptCharacters = 64 * 1024;
 
 /** Restarts the daemon until it exits with a final code or `interrupt` aborts, and returns its last exit code. */
-export async function superviseDaemon(settings: RunnerSettings): Promise<number> {
-  const { logFile, restartDelayMs, interrupt } = settings;
-  for (;;) {
-    const { code, stderr } = await runOnce(settings);
-    if (code !== exitCodes.ok) {
-      const report = `${new Date().toISOString()} the daemon exited with code ${code}\n${stderr}`;
-      // A full disk must not prevent the restart.
-      await writeFile(logFile, report).catch(() => undefined);
-    }
-    if (finalCodes.has(code)) return code;
-    await setTimeout(restartDelayMs, undefined, { signal: interrupt }).catch(() => undefined);
-    if (interrupt.aborted) return code;
-  }
-}
-
-function runOnce({ args, interrupt }: RunnerSettings): Promise<{ code: number; stderr: string }> {
-  return new Promise((resolve) => {
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
-    // On Windows the daemon receives the console's Ctrl-C itself, and `kill` would not let it leave the pool.
-    const stop = (): void => {
+export function superviseDaemon(settings: RunnerSettings): Promise<number> {
+  const { args, logFile, restartDelayMs, interrupt } = settings;
+  return supervise({
+    interrupt,
+    spawn: () => spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] }),
+    stop(child) {
+      // On Windows the daemon receives the console's Ctrl-C itself, and `kill` would not let it leave the pool.
       if (process.platform !== 'win32') child.kill();
-    };
-    interrupt.addEventListener('abort', stop);
-    let stderr = '';
-    const keep = (text: string): void => void (stderr = (stderr + text).slice(-keptCharacters));
-    child.stderr.setEncoding('utf8').on('data', keep);
-    child.once('error', ({ message }) => keep(message));
-    child.once('close', (code) => {
-      interrupt.removeEventListener('abort', stop);
-      resolve({ code: code ?? exitCodes.failure, stderr });
-    });
+    },
+    async ended(code, stderr) {
+      if (code !== exitCodes.ok) {
+        const report = `${new Date().toISOString()} the daemon exited with code ${code}\n${stderr}`;
+        // A full disk must not prevent the restart.
+        await writeFile(logFile, report).catch(() => undefined);
+      }
+      return finalCodes.has(code) ? undefined : restartDelayMs;
+    },
   });
 }

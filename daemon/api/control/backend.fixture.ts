@@ -165,6 +165,7 @@ export function fixtureBackend(
     consumersOf: undefined,
     moves: {
       secondDaemon: () => undefined,
+      health: () => undefined,
       finished: () => undefined,
       start: never,
       finish: never,

@@ -81,6 +81,7 @@ export function conditionsOf(
     storage: backend.storage.state(),
     poolSite: backend.identity.poolSite,
     troubles: backend.troubles(),
+    secondDaemon: backend.moves.health(),
     webhooks: backend.failingWebhooks(),
     config: backend.config.status(),
   });

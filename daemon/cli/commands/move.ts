@@ -16,6 +16,7 @@ import {
   sideName,
 } from '../../../proto/move-text.ts';
 import { textOption, type CommandSpec } from '../command.ts';
+import { moveStepCommands } from '../move/commands.ts';
 import { pageFrom, printRemainder } from '../paging.ts';
 import type { Session } from '../session.ts';
 import { markOf, type Tone } from '../style.ts';
@@ -91,7 +92,7 @@ export const moveCommand: CommandSpec = {
   about: 'cli.about.move',
   examples: [],
   defaultSubcommand: 'status',
-  subcommands: [statusCommand],
+  subcommands: [statusCommand, ...moveStepCommands],
 };
 
 function printSummary(session: Session, report: MoveReport): void {

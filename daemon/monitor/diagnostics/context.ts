@@ -8,7 +8,7 @@ import { findEtcd } from '../../ha/etcd-member/binary.ts';
 import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
 import type { Config } from '../../config/schema.ts';
 import type { CheckContext, RegistryProbe } from './check.ts';
-import type { RegistryCondition } from '../../registry/driver.ts';
+import type { RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
@@ -97,10 +97,11 @@ function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> 
 const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspicious-loss']);
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
-async function probeRegistryOnce(
+export async function probeRegistryOnce(
   { registry, clusterName: cluster, dataDir }: Config,
   clock: Clock,
   signal: AbortSignal,
+  changed: RegistryObserver['changed'] = () => undefined,
 ): Promise<RegistryProbe> {
   const bare = createDriver(
     registry.kind,
@@ -119,7 +120,7 @@ async function probeRegistryOnce(
       const onCondition = (now: RegistryCondition): void => {
         if (now.state === 'answering' || now.reason !== 'starting') resolve(now);
       };
-      driver.start({ changed: () => undefined, condition: onCondition }, { known: 0 });
+      driver.start({ changed, condition: onCondition }, { known: 0 });
     });
     const { address, version } = driver.facts();
     const problem =

@@ -15,6 +15,7 @@ import { shellWord } from '../../../proto/typed-text.ts';
 import { certificateConditions, type CertificateValidity } from './certificate-conditions.ts';
 import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
+import { secondDaemonConditions, type SecondDaemonHealth } from './move-conditions.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
 import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
@@ -62,6 +63,8 @@ export interface HealthInput {
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
   readonly storage?: StorageState;
   readonly webhooks?: readonly FailingWebhook[];
+  /** Only while this daemon runs that of the new site of a move. */
+  readonly secondDaemon?: SecondDaemonHealth | undefined;
   /** The name by which a closed pool knows this site. */
   readonly poolSite?: string | undefined;
   /** Problems of the pool in the last minutes. */
@@ -111,6 +114,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
+    ...secondDaemonConditions(input.secondDaemon),
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ].sort(worstFirst);

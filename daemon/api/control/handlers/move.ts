@@ -7,8 +7,8 @@ import type { Serve } from '../serve.ts';
 
 export function moveHandlers(backend: ControlBackend, serve: Serve) {
   const { moves } = backend;
-  const recorded = { from: '', to: '', text: '', states: [], except: [], offset: 0, limit: 1 };
-  const report = () => moveReport(backend, recorded);
+  const report = (from: string, to: string) =>
+    moveReport(backend, { from, to, text: '', states: [], except: [], offset: 0, limit: 1 });
   return {
     listMoves: serve.unary(() => ({
       ...listMoves(backend),
@@ -16,8 +16,8 @@ export function moveHandlers(backend: ControlBackend, serve: Serve) {
       finished: moves.finished(),
     })),
     getMove: serve.unary((request, _signal, _by, inTurn) => moveReport(backend, request, inTurn)),
-    startMove: serve.unary((request, signal, by) => moves.start(request, by, signal)),
-    finishMove: serve.unary((request, signal, by) => moves.finish(request, by, signal, report)),
-    cancelMove: serve.unary((request, signal, by) => moves.cancel(request, by, signal, report)),
+    startMove: serve.unary((request, _signal, by) => moves.start(request, by)),
+    finishMove: serve.unary((request, _signal, by) => moves.finish(request, by, report)),
+    cancelMove: serve.unary((request, _signal, by) => moves.cancel(request, by, report)),
   } satisfies Partial<ControlServiceServer>;
 }

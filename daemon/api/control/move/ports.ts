@@ -12,24 +12,17 @@ import type {
   StartMoveRequest,
   StartMoveResponse,
 } from '../../../../proto/gen/syncer/control/v1/move.ts';
+import type { SecondDaemonHealth } from '../../../monitor/health/move-conditions.ts';
 
-/** Returns the report of the recorded move, with at most one service. */
-export type ReadReport = () => Promise<MoveReport>;
+/** Returns the report of a move, with at most one service. */
+export type ReadReport = (from: string, to: string) => Promise<MoveReport>;
 
 export interface MoveSteps {
   secondDaemon(): SecondDaemon | undefined;
+  /** How the second daemon is doing while the move runs. */
+  health(): SecondDaemonHealth | undefined;
   finished(): FinishedMove | undefined;
-  start(request: StartMoveRequest, by: Person, signal: AbortSignal): Promise<StartMoveResponse>;
-  finish(
-    request: FinishMoveRequest,
-    by: Person,
-    signal: AbortSignal,
-    report: ReadReport,
-  ): Promise<FinishMoveResponse>;
-  cancel(
-    request: CancelMoveRequest,
-    by: Person,
-    signal: AbortSignal,
-    report: ReadReport,
-  ): Promise<CancelMoveResponse>;
+  start(request: StartMoveRequest, by: Person): Promise<StartMoveResponse>;
+  finish(request: FinishMoveRequest, by: Person, report: ReadReport): Promise<FinishMoveResponse>;
+  cancel(request: CancelMoveRequest, by: Person, report: ReadReport): Promise<CancelMoveResponse>;
 }

@@ -65,5 +65,24 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>nacos</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.alibaba.cloud</groupId>
+          <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
+          <version>2025.0.0.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>actuator</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -66,6 +66,9 @@ public class Main {
       case "leave":
         leave(context);
         return JSON.getNodeFactory().booleanNode(true);
+      case "shut-down":
+        context.close();
+        return JSON.getNodeFactory().booleanNode(true);
       case "instances":
         ArrayNode list = JSON.createArrayNode();
         for (ServiceInstance one :

@@ -1,0 +1,57 @@
+// After a move, a unit file or a script still starts the daemon with the flags and variables of the old site. They are
+// ignored for as long as they keep the values that they had when the move was finished.
+
+import { hash } from 'node:crypto';
+import { readEnvironment, readFlags, type Layer } from '../../config/layers.ts';
+import type { ConfigInput } from '../../config/load.ts';
+import { sourceName } from '../../config/problems.ts';
+import { readMoveRecord } from './record.ts';
+
+type Given = ConfigInput['flags'];
+
+/** Whether a key describes the site, and not the machine, and so changes when a move is finished. */
+export function isSiteKey(key: string): boolean {
+  return /^(?:clusterName$|(?:registry|rules|guard|move|goSyncer)\.)/.test(key);
+}
+
+/** Returns the hashes of the flags and variables that set keys of the site. Hashes, because some are secrets. */
+export function siteFlagsOf({ flags, environment }: ConfigInput): readonly string[] {
+  return [readFlags(flags), readEnvironment(environment)].flatMap(hashesOf);
+}
+
+/** Returns the input without the flags and variables of a retired site, and their names. */
+export function withoutRetiredFlags(
+  input: ConfigInput,
+  dataDir: string,
+): { readonly input: ConfigInput; readonly names: readonly string[] } {
+  const ignored = ignoredIn(dataDir);
+  const names: string[] = [];
+  if (ignored.length === 0) return { input, names };
+  const without = (given: Given, read: (given: Given) => Layer): Given =>
+    Object.fromEntries(
+      Object.entries(given).filter((entry) => {
+        const layer = read(Object.fromEntries([entry]));
+        if (!hashesOf(layer).some((one) => ignored.includes(one))) return true;
+        names.push(...[...layer.values.values()].map(({ source }) => sourceName(source)));
+        return false;
+      }),
+    );
+  const flags = without(input.flags, readFlags);
+  const environment = without(input.environment, readEnvironment);
+  return { input: { ...input, flags, environment }, names };
+}
+
+function hashesOf({ values }: Layer): readonly string[] {
+  return [...values]
+    .filter(([key]) => isSiteKey(key))
+    .map(([key, { value }]) => hash('sha256', JSON.stringify([key, value]), 'hex'));
+}
+
+function ignoredIn(dataDir: string): readonly string[] {
+  try {
+    return readMoveRecord(dataDir).ignored;
+  } catch {
+    // This user may not read it. If it is damaged, the daemon refuses to start.
+    return [];
+  }
+}

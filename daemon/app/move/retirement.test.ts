@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import type { Move } from '../../model/move.ts';
+import { retirementOf, type RetirementFacts } from './retirement.ts';
+
+type Peer = RetirementFacts['peers'][number];
+
+const running: Move = { from: 'old', to: 'new' };
+const finished: Move = { ...running, retired: 'old' };
+const peer = (cluster: string, link: Peer['link'], move?: Move): Peer => ({
+  cluster,
+  link,
+  move,
+  isWhole: true,
+});
+
+it.each<[string, Peer[], string[]]>([
+  ['the new site says so', [peer('old', 'silent'), peer('new', 'connected', finished)], ['old']],
+  ['it has left with these words', [peer('old', 'left', finished)], ['old']],
+  ['it is connected', [peer('old', 'connected'), peer('new', 'connected', finished)], []],
+  ['the move goes on', [peer('old', 'left', running), peer('new', 'connected', running)], []],
+  ['only a silent site has said so', [peer('old', 'silent'), peer('new', 'silent', finished)], []],
+  ['only a third site says so', [peer('old', 'silent'), peer('other', 'connected', finished)], []],
+  ['it was never known here', [peer('new', 'connected', finished)], []],
+])('decides about the old site at a third one if %s', (_, peers, close) => {
+  expect(retirementOf({ cluster: 'far', peers })).toEqual({
+    close,
+    leaves: false,
+    move: undefined,
+  });
+});
+
+it('lets the retired site leave', () => {
+  const peers = [peer('new', 'connected')];
+  expect(retirementOf({ cluster: 'old', move: finished, peers })).toEqual({
+    close: [],
+    leaves: true,
+    move: finished,
+  });
+});
+
+it('ends the move at the new site, and forgets it once the old name is in use again', () => {
+  const at = (move: Move, old: Peer) => retirementOf({ cluster: 'new', move, peers: [old] }).move;
+  expect(at(running, peer('old', 'left', finished))).toEqual(finished);
+  expect(at(finished, peer('old', 'connected', finished))).toBe(finished);
+  expect(at(finished, peer('old', 'connected'))).toBeUndefined();
+});

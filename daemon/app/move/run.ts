@@ -1,0 +1,172 @@
+// What the steps of a move share: the record, the second daemon, the setting, and waiting.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import { errorOf } from '../../api/control/config-view.ts';
+import type { Move } from '../../model/move.ts';
+import type { Person } from '../../model/person.ts';
+import type { Reason } from '../../model/reason.ts';
+import { hostPort, isWildcard } from '../../support/address.ts';
+import { sleep } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { PeerStatus } from '../../sync/types.ts';
+import type { ControlParts } from '../control-backend.ts';
+import type { StartContext } from '../start-context.ts';
+import { readMoveRecord, updateMoveRecord, type MoveRecord, type RunningMove } from './record.ts';
+import { SecondDaemon } from './second-daemon.ts';
+
+const pollIntervalMs = 200;
+const answerTimeoutMs = 45_000;
+
+export class MoveRun {
+  readonly context: StartContext;
+  readonly parts: ControlParts;
+  readonly logger: Logger;
+  readonly #stopping = new AbortController();
+  #record: MoveRecord;
+  #second: SecondDaemon | undefined;
+  #isBusy = false;
+
+  /** Throws `data-dir.unusable`. */
+  constructor(context: StartContext, parts: ControlParts) {
+    this.context = context;
+    this.parts = parts;
+    this.logger = context.loggerOf('move');
+    this.#record = readMoveRecord(context.config.dataDir);
+  }
+
+  get record(): MoveRecord {
+    return this.#record;
+  }
+
+  get second(): SecondDaemon | undefined {
+    return this.#second;
+  }
+
+  /** `finishing`, `cancelling`, or empty. */
+  get ending(): string {
+    const phase = this.#record.current?.phase ?? 'running';
+    if (phase === 'starting' || phase === 'running') return '';
+    return phase === 'cancelling' ? phase : 'finishing';
+  }
+
+  get isStopping(): boolean {
+    return this.#stopping.signal.aborted;
+  }
+
+  remember(current: RunningMove | undefined, more: Partial<MoveRecord> = {}): void {
+    // The next run of this process may have begun.
+    this.#stopping.signal.throwIfAborted();
+    this.#record = updateMoveRecord(this.context.config.dataDir, { ...more, current });
+  }
+
+  /** The keys `move.*` as they are in force. */
+  setting(): Move | undefined {
+    return this.parts.engine.status().move;
+  }
+
+  /** Replaces all keys `move.*`. Rejects with the problem of the configuration. */
+  async changeSetting(move: Move | undefined): Promise<void> {
+    const { configAccess } = this.context;
+    const since = move?.sinceMs === undefined ? undefined : new Date(move.sinceMs).toISOString();
+    const values = { from: move?.from, to: move?.to, since, retired: move?.retired };
+    const edits = Object.entries(values).map(([name, value]) => ({ key: `move.${name}`, value }));
+    const group = move === undefined ? [{ key: 'move', value: undefined }] : [];
+    const { problems } = await configAccess.apply(configAccess.view().version, [
+      ...edits,
+      ...group,
+    ]);
+    if (problems[0] !== undefined) throw errorOf(problems[0]);
+  }
+
+  /** The move of this daemon, or else one that another site has recorded. Throws `move.none`. */
+  move(): Move {
+    const { current } = this.#record;
+    if (current !== undefined) return { from: current.from.name, to: current.to.name };
+    const { cluster, moves = [] } = this.parts.engine.status();
+    const move = moves.find(({ from, to }) => from === cluster || to === cluster) ?? moves[0];
+    if (move === undefined) throw new SyncerError('move.none');
+    return move;
+  }
+
+  /** The connected sites, without the other site of the move. */
+  thirdSites(other: string): readonly string[] {
+    const { peers } = this.parts.engine.status();
+    return peers.flatMap(({ cluster, link }) =>
+      link === 'connected' && cluster !== other ? [cluster] : [],
+    );
+  }
+
+  peer(site: string): PeerStatus | undefined {
+    return this.parts.engine.status().peers.find(({ cluster }) => cluster === site);
+  }
+
+  isConnected(site: string): boolean {
+    return this.peer(site)?.link === 'connected';
+  }
+
+  /** Where a process on this machine reaches a port of this daemon. */
+  localAddress(port: 'gossip' | 'rpc'): string {
+    const { host } = this.parts.site.security.listen(this.context.config[port].bind);
+    return hostPort(isWildcard(host) ? '127.0.0.1' : host, this.parts[port].port);
+  }
+
+  startSecond(site: string): SecondDaemon {
+    this.#stopping.signal.throwIfAborted();
+    this.#second = new SecondDaemon(this.context, site, this.localAddress('gossip'));
+    return this.#second;
+  }
+
+  async stopSecond(): Promise<void> {
+    await this.#second?.stop();
+    this.#second = undefined;
+  }
+
+  /** Runs one step at a time. Rejects with `move.busy`. */
+  async exclusively<Result>(step: () => Promise<Result>): Promise<Result> {
+    if (this.#isBusy) throw new SyncerError('move.busy');
+    this.#isBusy = true;
+    return step().finally(() => (this.#isBusy = false));
+  }
+
+  /** Runs a step that goes on without the request. Returns when it is done, or when a browser would give up. */
+  begin(step: () => Promise<void>): Promise<void> {
+    const work = this.exclusively(step);
+    work.catch((error: unknown) => {
+      if (!this.isStopping) this.logger.error({ err: error }, 'a step of the move has failed');
+    });
+    return Promise.race([work, this.wait(answerTimeoutMs)]);
+  }
+
+  /** Rejects if the daemon stops meanwhile. */
+  wait(delayMs = pollIntervalMs): Promise<void> {
+    return sleep(this.context.clock, delayMs, this.#stopping.signal);
+  }
+
+  /** Returns whether it has become true in time. Rejects if the daemon stops meanwhile. */
+  async until(isTrue: () => boolean | Promise<boolean>, timeoutMs: number): Promise<boolean> {
+    const { clock } = this.context;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    while (!(await isTrue())) {
+      if (clock.monotonicMs() > untilMs) return false;
+      await this.wait();
+    }
+    return true;
+  }
+
+  audit(by: Person, reason: Reason): void {
+    const timeMs = this.context.clock.nowMs();
+    const about = { cluster: '', service: '', instance: '' };
+    this.parts.coordinator.store.audit.append({
+      timeMs,
+      action: 'configured',
+      ...about,
+      reason,
+      by,
+    });
+  }
+
+  stop(): Promise<void> {
+    this.#stopping.abort(new SyncerError('request.cancelled'));
+    return this.stopSecond();
+  }
+}

@@ -1,0 +1,219 @@
+// Starts a move: records it for two sites that exist, or sets up the daemon of the new site first.
+
+import { copyFileSync, existsSync } from 'node:fs';
+import { hostname } from 'node:os';
+import path from 'node:path';
+import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import type {
+  StartMoveRequest,
+  StartMoveResponse,
+} from '../../../proto/gen/syncer/control/v1/move.ts';
+import { renderText } from '../../../proto/health.ts';
+import { replaceFile } from '../../../proto/replace-file.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { editsOf, errorOf } from '../../api/control/config-view.ts';
+import { holdDataDir } from '../../config/data-dir.ts';
+import { configErrorOf, noFile } from '../../config/live/errors.ts';
+import type { Config } from '../../config/schema.ts';
+import { withRulesInForce } from '../../ha/guide/site-settings.ts';
+import { registryIdentity } from '../../mesh/membership/tags.ts';
+import { joinPool } from '../../mesh/trust/join.ts';
+import type { Person } from '../../model/person.ts';
+import { because } from '../../model/reason.ts';
+import { hostPort, isLoopback } from '../../support/address.ts';
+import { goBack } from './cancel.ts';
+import { identifyRegistry, isSameRegistry, readRegistry } from './check-registry.ts';
+import { step } from './plan.ts';
+import { secondDirectory, secondSettingsFile, type RunningMove } from './record.ts';
+import type { MoveRun } from './run.ts';
+import { secondEdits, secondSettings } from './second-settings.ts';
+import { removeSecondDirectory } from './switch-site.ts';
+
+type Started = Omit<StartMoveResponse, 'secondDaemon'>;
+
+/** With the check of the registry, it has to fit into one request of a browser. */
+const pairingTimeoutMs = 40_000;
+const invitationMs = 300_000;
+/** The other keys would make the second daemon something else than a single syncer in its own directory. */
+const settableKey =
+  /^(?:(?:registry|rules|guard|reach|peers|canary|tls|log|gossip|rpc|metrics)\.|node$)/;
+
+/** `sites` are the other sites that this daemon knows. Rejects with `move.…`, or a problem of the settings. */
+export function startMove(
+  run: MoveRun,
+  request: StartMoveRequest,
+  sites: readonly string[],
+  by: Person,
+): Promise<Started> {
+  const { from, to, retired } = run.setting() ?? {};
+  const running = run.record.current;
+  if (running !== undefined || (from !== undefined && retired === undefined)) {
+    const names = { from: running?.from.name ?? from ?? '', to: running?.to.name ?? to ?? '' };
+    throw new SyncerError('move.running', names);
+  }
+  const isNew = request.registry !== '' || request.kind !== '';
+  return isNew ? setUp(run, request, sites, by) : declare(run, request, sites, by);
+}
+
+async function declare(
+  run: MoveRun,
+  request: StartMoveRequest,
+  sites: readonly string[],
+  by: Person,
+): Promise<Started> {
+  const own = run.parts.site.cluster;
+  const [from, to] = [request.from || own, request.to || own];
+  if (from === to) throw new SyncerError('move.no-target');
+  const unknown = [from, to].find((name) => name !== own && !sites.includes(name));
+  if (unknown !== undefined) throw new SyncerError('move.no-site', { site: unknown });
+  if (own !== from && own !== to) {
+    throw new SyncerError('move.elsewhere', { site: from, command: 'start' });
+  }
+  const sinceMs = run.context.clock.nowMs();
+  if (!request.dryRun) {
+    await run.changeSetting({ from, to, sinceMs });
+    run.audit(by, because('move-started', { from, to }));
+  }
+  return { move: { from, to, sinceMs }, steps: [step('record', { from, to })] };
+}
+
+async function setUp(
+  run: MoveRun,
+  request: StartMoveRequest,
+  sites: readonly string[],
+  by: Person,
+): Promise<Started> {
+  const { config, clock } = run.context;
+  const from = config.clusterName;
+  if (request.from !== '' && request.from !== from) {
+    throw new SyncerError('move.elsewhere', { site: request.from, command: 'start' });
+  }
+  if (config.mode === 'cluster') throw new SyncerError('move.replicas');
+  const { standing, expelledBy } = run.parts.poolAdmin.view();
+  if (standing === 'waiting' || expelledBy !== '') throw new SyncerError('move.no-pool');
+  const to = nameOf(run, request.to, sites);
+  const { text, config: second } = await settingsFor(run, request, to);
+  await requireOtherRegistry(run, second);
+
+  const { kind, addresses } = second.registry;
+  const { gossip, rpc } = second;
+  const ports = [gossip.bind, rpc.bind].map(({ host, port }) => hostPort(host, port)).join(', ');
+  const directory = secondDirectory(config.dataDir);
+  const steps = [
+    step('second', { to, kind, address: addresses.join(', '), directory }),
+    step('pair', { from, to }),
+    ...(sites.length > 0 && !isLoopback(rpc.bind.host) ? [step('ports', { to, ports })] : []),
+  ];
+  const sinceMs = clock.nowMs();
+  if (request.dryRun) return { move: { from, to, sinceMs }, steps };
+
+  const move: RunningMove = {
+    from: { name: from, kind: config.registry.kind },
+    to: { name: to, kind },
+    hasSecond: true,
+    phase: 'starting',
+  };
+  run.remember(move);
+  try {
+    await run.changeSetting({ from, to, sinceMs });
+    await prepareDirectory(run, second, text);
+    await pair(run, to);
+    run.remember({ ...move, phase: 'running' });
+  } catch (error) {
+    // If the daemon is stopping, its next start goes back.
+    if (!run.isStopping) await goBack(run, move);
+    throw error;
+  }
+  run.audit(by, because('move-started', { from, to }));
+  return { move: { from, to, sinceMs }, steps };
+}
+
+function nameOf({ parts }: MoveRun, wanted: string, sites: readonly string[]): string {
+  const own = parts.site.cluster;
+  const { retired = [] } = parts.engine.status();
+  const active = sites.filter((name) => !retired.includes(name));
+  const taken = new Set([own, ...active, ...parts.poolAdmin.view().sites]);
+  if (taken.has(wanted)) throw new SyncerError('move.name-taken', { site: wanted });
+  let name = wanted;
+  for (let number = 2; name === '' || taken.has(name); number += 1) name = `${own}-${number}`;
+  return name;
+}
+
+async function settingsFor({ context, parts }: MoveRun, request: StartMoveRequest, name: string) {
+  const { config, configAccess, input, rules } = context;
+  if (input === undefined) throw errorOf(configErrorOf(noFile));
+  const given = editsOf(request.settings);
+  const refused = given.find(({ key }) => !settableKey.test(key));
+  if (refused !== undefined) {
+    throw wrongArgument('settings', refused.key, 'registry.…, rules.…, gossip.…, rpc.…');
+  }
+  const { kind, addresses } = await identifyRegistry({ ...request, addresses: request.registry });
+  const { listen } = parts.site.security;
+  const values = withRulesInForce(configAccess.view().values, rules?.values);
+  const first = {
+    config,
+    values,
+    gossip: listen(config.gossip.bind),
+    rpc: listen(config.rpc.bind),
+  };
+  return secondSettings(input, config.dataDir, [
+    ...(await secondEdits(first, name)),
+    { key: 'registry.kind', value: kind },
+    ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
+    ...given,
+  ]);
+}
+
+async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void> {
+  const { context, parts } = run;
+  const { config, clock } = context;
+  const { registry } = second;
+  const address = registry.addresses.join(', ');
+  const sample = await readRegistry(second, clock);
+  const own = { registry: config.registry, sample: parts.engine.registrySample };
+  if (await isSameRegistry(own, { registry, sample })) {
+    throw new SyncerError('move.same-registry', { address, site: config.clusterName });
+  }
+  // Its identity does not say which namespace a site uses.
+  if (Object.keys(registry.options).length > 0) return;
+  const identity = registryIdentity(registry.addresses, hostname());
+  const served = parts.membership.view.peers.find(
+    (peer) => peer.registry === identity && run.isConnected(peer.cluster),
+  );
+  if (served !== undefined)
+    throw new SyncerError('move.has-site', { address, site: served.cluster });
+}
+
+async function prepareDirectory(run: MoveRun, second: Config, text: string): Promise<void> {
+  const { config, clock } = run.context;
+  removeSecondDirectory(config.dataDir);
+  // This creates it, closed to other users.
+  holdDataDir(second.dataDir, clock.nowMs()).release();
+  replaceFile(secondSettingsFile(config.dataDir), text);
+  // The gossip keys may have been changed since they were configured.
+  const keyring = path.join(config.dataDir, 'keyring.json');
+  if (existsSync(keyring)) copyFileSync(keyring, path.join(second.dataDir, 'keyring.json'));
+  if (run.parts.site.security.pool === undefined) return;
+  const addresses = [run.localAddress('rpc')];
+  const { code } = await run.parts.poolAdmin.invite({ forMs: invitationMs, addresses });
+  const { dataDir, clusterName: site, node } = second;
+  await joinPool(code, { dataDir, site, node, isReplica: false }, clock.nowMs());
+}
+
+/** Starts the second daemon, and waits until each hears the other. */
+async function pair(run: MoveRun, to: string): Promise<void> {
+  const second = run.startSecond(to);
+  const own = run.parts.site.cluster;
+  const fail = (detail: string) => new SyncerError('move.second-failed', { to, detail });
+  const isPaired = await run.until(async () => {
+    const peers = (await second.state())?.peers?.peers ?? [];
+    const { problem } = second.health;
+    if (problem !== undefined) throw fail(problem);
+    const hearsUs = peers.some(({ cluster, link }) => cluster === own && link === 'connected');
+    return hearsUs && run.isConnected(to);
+  }, pairingTimeoutMs);
+  if (isPaired) return;
+  const text = second.health.trouble?.text;
+  const reason = text && renderText(text, createTranslator('en'), run.context.clock.nowMs());
+  throw fail(reason ?? (run.peer(to)?.linkReason || 'ETIMEDOUT'));
+}

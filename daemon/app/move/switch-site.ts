@@ -1,0 +1,117 @@
+// The last step of finishing, while neither daemon runs: the data directory and the settings of the first daemon become
+// those of the new site. What belongs to the machine stays: ports, node name, page, tokens, notifications and log.
+// Every step can be repeated, so a crash anywhere only delays the switch until the next start.
+
+import { readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { redacted } from '../../../proto/redact.ts';
+import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import { holdDataDir, isHeld } from '../../config/data-dir.ts';
+import { configKeys } from '../../config/keys.ts';
+import { readYaml } from '../../config/layers.ts';
+import { isLocked } from '../../config/live/diff.ts';
+import { editedText } from '../../config/live/edit.ts';
+import { ConfigFile } from '../../config/live/file.ts';
+import type { ConfigEdit } from '../../config/live/types.ts';
+import type { ConfigInput } from '../../config/load.ts';
+import { readConfigText } from '../../config/machine.ts';
+import { differingKeys } from '../../config/rule-values.ts';
+import { readRulesRecord, rulesRecordFile } from '../../config/rules-record.ts';
+import { makeDirectory } from '../../support/make-directory.ts';
+import { loadChecked } from '../load-checked.ts';
+import {
+  readMoveRecord,
+  secondDirectory,
+  secondSettingsFile,
+  updateMoveRecord,
+  type RunningMove,
+} from './record.ts';
+import { isSiteKey, siteFlagsOf } from './retired-flags.ts';
+
+/** The files of a data directory that belong to its site. People may keep files of their own beside them. */
+const siteFile =
+  /^(?:state\.db|go-syncer[\w-]*\.json|pool\.(?:json|key|joining)|(?:orders|site|sites|registry|place|duplicate)\.json)/;
+/** A second daemon whose parent was killed needs a moment to stop. */
+const orphanTimeoutMs = 30_000;
+
+/** Switches if a move has come that far, and returns whether it has. Rejects with `data-dir.…` or `settings.unwritable`. */
+export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Promise<boolean> {
+  const { current } = readMoveRecord(dataDir);
+  if (current?.backup === undefined) return false;
+  const { from, to, backup } = current;
+  const second = secondDirectory(dataDir);
+  const own = holdDataDir(dataDir, Date.now());
+  try {
+    const untilMs = performance.now() + orphanTimeoutMs;
+    while (isHeld(second) && performance.now() < untilMs) await setTimeout(100);
+    holdDataDir(second, Date.now()).release();
+    const file = new ConfigFile(input, loadChecked);
+    if (current.phase === 'saving') {
+      saveOldSite(file, dataDir, backup);
+      const ignored = [...new Set([...readMoveRecord(dataDir).ignored, ...siteFlagsOf(input)])];
+      updateMoveRecord(dataDir, { current: { ...current, phase: 'switching' }, ignored });
+    }
+    moveFiles(second, dataDir, (name) => siteFile.test(name));
+    const text = file.edited(readConfigText(file.path), newSiteEdits(dataDir, current));
+    // As the previous version too: going back to the settings of the old site would mix the two.
+    file.write(text, text);
+    const finished = { from, to, backup, finishedMs: Date.now() };
+    updateMoveRecord(dataDir, { current: undefined, finished });
+    removeSecondDirectory(dataDir);
+    return true;
+  } finally {
+    own.release();
+  }
+}
+
+export function removeSecondDirectory(dataDir: string): void {
+  const directory = secondDirectory(dataDir);
+  // With the marker of a closed pool, which lies beside it.
+  for (const one of [directory, `${directory}.closed`]) {
+    rmSync(one, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+function saveOldSite(file: ConfigFile, dataDir: string, backup: string): void {
+  makeDirectory(backup);
+  const text = readConfigText(file.path);
+  const ofFlags = file
+    .load(text)
+    .entries.filter(
+      ({ key, value, source }) => isSiteKey(key) && isLocked(source) && value !== redacted,
+    );
+  replaceFile(path.join(backup, 'settings.yaml'), editedText(text, ofFlags));
+  const rules = path.basename(rulesRecordFile(dataDir));
+  moveFiles(dataDir, backup, (name) => siteFile.test(name) || name === rules);
+}
+
+function moveFiles(from: string, to: string, isMeant: (name: string) => boolean): void {
+  for (const name of readdirSync(from).filter(isMeant)) {
+    renameWithRetry(path.join(from, name), path.join(to, name));
+  }
+}
+
+function newSiteEdits(dataDir: string, { from, to }: RunningMove): readonly ConfigEdit[] {
+  const file = secondSettingsFile(dataDir);
+  const { values } = readYaml(readConfigText(file), file);
+  const keys = configKeys.filter((key) => isSiteKey(key.path));
+  const written = keys.map(({ path: key }) => ({ key, value: values.get(key)?.value }));
+  // An edit of its rules that still waits for a person must not apply by this way.
+  const record = readRulesRecord(secondDirectory(dataDir));
+  const waiting =
+    record === undefined
+      ? []
+      : differingKeys(record.values, record.pending?.values ?? record.values);
+  const isOfMove = ({ key }: ConfigEdit): boolean => key.startsWith('move.');
+  return [
+    // The whole group, because a file of the Go syncer has other keys in it.
+    { key: 'registry', value: undefined },
+    ...written.filter((edit) => !isOfMove(edit)),
+    ...waiting.map((key) => ({ key, value: record?.values[key] })),
+    { key: 'clusterName', value: to.name },
+    { key: 'move.from', value: from.name },
+    { key: 'move.to', value: to.name },
+    { key: 'move.retired', value: from.name },
+  ];
+}

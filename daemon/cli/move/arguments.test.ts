@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { readStartArguments } from './arguments.ts';
+
+it('tells addresses from the names of sites', () => {
+  expect(readStartArguments([], { from: '10.0.0.1', to: '10.0.0.2-8848' })).toMatchObject({
+    request: { from: '10.0.0.1', to: '10.0.0.2-8848', registry: '' },
+    old: undefined,
+  });
+  expect(
+    readStartArguments([], { from: 'http://a/eureka', to: 'b:8848,c:8848', name: 'n' }),
+  ).toMatchObject({
+    request: { from: '', to: 'n', registry: 'b:8848,c:8848' },
+    old: { addresses: 'http://a/eureka' },
+  });
+});
+
+it('gives each setting to its daemon, and refuses one that has none', () => {
+  const words = ['from.registry.credentials.password=a=b', 'registry.options.namespace=007'];
+  const { request, old } = readStartArguments(words, { from: 'a:1', to: 'b:2', account: 'me' });
+  expect(old?.edits).toEqual([{ key: 'registry.credentials.password', value: 'a=b' }]);
+  expect(request.settings).toEqual([
+    { key: 'registry.options.namespace', valueJson: '"007"' },
+    { key: 'registry.credentials.account', valueJson: '"me"' },
+  ]);
+  expect(() => readStartArguments(words, { to: 'b:2' })).toThrow('would have no effect');
+  expect(() => readStartArguments(['prod'], { to: 'b:2' })).toThrow('KEY=VALUE');
+});

@@ -1,0 +1,51 @@
+// The commands that start, finish and cancel a move.
+
+import type { CommandSpec, OptionSpec } from '../command.ts';
+import { runEnd } from './end.ts';
+
+const dryRun: OptionSpec = { flags: '--dry-run', about: 'cli.option.move-dry-run' };
+const yes: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
+
+export const moveStepCommands: readonly CommandSpec[] = [
+  {
+    name: 'start',
+    arguments: '[settings...]',
+    about: 'cli.about.move-start',
+    examples: [
+      'syncer move start --from http://10.0.0.1:8761/eureka --to http://10.0.0.2:8848',
+      'syncer move start --to http://10.0.0.2:8848 --account syncer --password-file nacos.txt',
+      'syncer move start --to http://10.0.0.2:8848 registry.options.namespace=prod',
+      'syncer move start --from guangzhou --to guangzhou-2',
+    ],
+    options: [
+      { flags: '--from <address|site>', about: 'cli.option.move-start-from' },
+      { flags: '--to <address|site>', about: 'cli.option.move-start-to' },
+      { flags: '--name <site>', about: 'cli.option.move-name' },
+      { flags: '--kind <name>', about: 'cli.option.move-kind' },
+      { flags: '--from-kind <name>', about: 'cli.option.move-from-kind' },
+      { flags: '--account <name>', about: 'cli.option.move-account' },
+      { flags: '--password-file <file>', about: 'cli.option.move-password-file' },
+      dryRun,
+    ],
+    exits: ['notFound', 'config'],
+    // Loaded here, so that the other commands start without the drivers.
+    run: async (session, words, options) =>
+      (await import('./start.ts')).runStart(session, words, options),
+  },
+  {
+    name: 'finish',
+    about: 'cli.about.move-finish',
+    examples: ['syncer move finish', 'syncer move finish --dry-run', 'syncer move finish --yes'],
+    options: [yes, { flags: '--force', about: 'cli.option.move-finish-force' }, dryRun],
+    exits: ['notFound'],
+    run: (session, _words, options) => runEnd(session, 'finishMove', options),
+  },
+  {
+    name: 'cancel',
+    about: 'cli.about.move-cancel',
+    examples: ['syncer move cancel', 'syncer move cancel --yes'],
+    options: [yes, { flags: '--force', about: 'cli.option.move-cancel-force' }, dryRun],
+    exits: ['notFound'],
+    run: (session, _words, options) => runEnd(session, 'cancelMove', options),
+  },
+];

@@ -1,0 +1,126 @@
+// For somebody who runs no syncer yet: sets up the daemon of the old registry, and starts it in the background.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { controlAddress } from '../../../proto/control/address.ts';
+import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
+import { ownProgram } from '../../app/move/own-program.ts';
+import { checkedSettings } from '../../app/move/second-settings.ts';
+import { ConfigFile } from '../../config/live/file.ts';
+import type { Config } from '../../config/schema.ts';
+import { knownName, knownRegistry } from '../../config/site-name.ts';
+import type { OptionValues } from '../command.ts';
+import { configInput } from '../config-options.ts';
+import type { Session } from '../session.ts';
+import type { StartArguments } from './arguments.ts';
+
+const startTimeoutMs = 60_000;
+
+export interface FirstDaemonPlan {
+  readonly config: Config;
+  readonly file: ConfigFile;
+  readonly text: string;
+}
+
+export interface FirstDaemon {
+  readonly client: ControlClient;
+  /** Stops it, and removes what was created for it. */
+  undo(): Promise<void>;
+}
+
+/** Checks the old registry, and changes nothing. Rejects with `move.…`, or a problem of the settings. */
+export async function planFirstDaemon(
+  { io }: Session,
+  old: NonNullable<StartArguments['old']>,
+  { dataDir }: OptionValues,
+): Promise<FirstDaemonPlan> {
+  const { kind, addresses } = await identifyRegistry(old);
+  const input = configInput({ dataDir }, io);
+  const file = new ConfigFile(input);
+  const before = file.read() ?? '';
+  const directory = String(file.load(before).entries.find(({ key }) => key === 'dataDir')?.value);
+  const known = knownRegistry(directory);
+  const isUsed = knownName(directory) !== undefined;
+  const { config, text } = checkedSettings(
+    input,
+    file.edited(before, [
+      { key: 'registry.kind', value: kind },
+      ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
+      ...(isUsed
+        ? []
+        : [
+            { key: 'clusterName', value: path.parse(kind).name },
+            { key: 'goSyncer.dataDir', value: 'none' },
+          ]),
+      // Nobody reads its output.
+      { key: 'log.file', value: true },
+      ...old.edits,
+    ]),
+  );
+  if (isUsed && known?.join() !== config.registry.addresses.join()) {
+    throw new SyncerError('move.other-site', { directory });
+  }
+  await readRegistry(config, io.clock);
+  return { config, file, text };
+}
+
+/** Rejects with `move.first-failed`, and then leaves nothing behind. */
+export async function startFirstDaemon(
+  session: Session,
+  plan: FirstDaemonPlan,
+): Promise<FirstDaemon> {
+  const { config, file, text } = plan;
+  const { dataDir } = config;
+  const before = existsSync(file.path) ? file.read() : undefined;
+  const kept = existsSync(dataDir) ? readdirSync(dataDir) : undefined;
+  file.write(text, before ?? '');
+  const errorFile = path.join(dataDir, 'start-errors.log');
+  const errors = openSync(errorFile, 'w', 0o600);
+  const { node, entry } = ownProgram();
+  const child = spawn(node, [entry, 'daemon', '--data-dir', dataDir], {
+    env: session.io.environment,
+    stdio: ['ignore', 'ignore', errors],
+    detached: true,
+    windowsHide: true,
+  });
+  closeSync(errors);
+  let hasEnded = false;
+  const ended = once(child, 'close')
+    .finally(() => (hasEnded = true))
+    .catch(() => undefined);
+  const undo = async (client?: ControlClient): Promise<void> => {
+    child.ref();
+    // On Windows, a signal would not let it stop gracefully.
+    if (client === undefined) child.kill();
+    else
+      await client
+        .call('shutdown', { reason: 'the move has not started' })
+        .catch(() => child.kill());
+    await ended;
+    if (before !== undefined) file.write(before, before);
+    // A site that has run before keeps its state.
+    if (kept?.includes('state.db') === true) return;
+    const made = kept && readdirSync(dataDir).filter((name) => !kept.includes(name));
+    for (const name of made ?? ['.'])
+      rmSync(path.join(dataDir, name), { recursive: true, force: true });
+  };
+  const { clock, interrupt } = session.io;
+  const untilMs = clock.monotonicMs() + startTimeoutMs;
+  const isWaiting = (): boolean => !hasEnded && !interrupt.aborted && clock.monotonicMs() < untilMs;
+  while (isWaiting()) {
+    await setTimeout(100);
+    const client = await connectControl(controlAddress(dataDir), session).catch(() => undefined);
+    if (client === undefined) continue;
+    child.unref();
+    return { client, undo: () => undo(client) };
+  }
+  const detail = readFileSync(errorFile, 'utf8').trim().split('\n').slice(-2).join(' ');
+  await undo();
+  if (interrupt.aborted) throw new SyncerError('request.cancelled');
+  throw new SyncerError('move.first-failed', { detail: detail || 'ETIMEDOUT' });
+}

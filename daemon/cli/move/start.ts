@@ -1,0 +1,161 @@
+// `syncer move start`.
+
+import { setTimeout } from 'node:timers/promises';
+import type { ControlClient } from '../../../proto/control/client.ts';
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type {
+  MoveSide,
+  MoveStep,
+  RecordedMove,
+  SecondDaemon,
+  StartMoveRequest,
+} from '../../../proto/gen/syncer/control/v1/move.ts';
+import { shellWord } from '../../../proto/typed-text.ts';
+import { identifyRegistry } from '../../app/move/check-registry.ts';
+import type { OptionValues } from '../command.ts';
+import type { Session } from '../session.ts';
+import { readStartArguments, type StartArguments } from './arguments.ts';
+import { planFirstDaemon, startFirstDaemon } from './first-daemon.ts';
+import { planJson, printPlan } from './plan-view.ts';
+
+const pollIntervalMs = 500;
+/** The command stops watching after this time without progress. Eureka caches its lists for 30 s. */
+const progressTimeoutMs = 90_000;
+
+export async function runStart(session: Session, words: readonly string[], options: OptionValues) {
+  const { request, old } = readStartArguments(words, options);
+  const running = await session.connect().catch((error: unknown) => {
+    if (!(error instanceof SyncerError) || error.code !== 'control.not-running') throw error;
+    if (options.socket !== undefined || session.isElsewhere) throw error;
+  });
+  if (running !== undefined) {
+    if (old !== undefined) await requireRegistryOf(running, old);
+    return watch(session, running, await begin(session, running, request));
+  }
+  if (old === undefined || (request.registry === '' && request.kind === '')) {
+    throw new SyncerError('move.no-daemon');
+  }
+  const plan = await planFirstDaemon(session, old, options);
+  const { kind } = await identifyRegistry({ ...request, addresses: request.registry });
+  const { clusterName: from, dataDir: directory, registry } = plan.config;
+  const to = request.to || (/^[a-z]+$/.test(kind) && kind !== from ? kind : '');
+  if (request.dryRun) {
+    const texts = {
+      to: from,
+      kind: registry.kind,
+      address: registry.addresses.join(', '),
+      directory,
+    };
+    const steps = [
+      { code: 'second', texts, numbers: {} },
+      { code: 'pair', texts: { from, to: to || `${from}-2` }, numbers: {} },
+    ];
+    return watch(session, undefined, { steps, isDry: true });
+  }
+  const first = await startFirstDaemon(session, plan);
+  try {
+    const begun = await begin(session, first.client, { ...request, to }).catch(
+      async (error: unknown) => {
+        await first.undo();
+        throw error;
+      },
+    );
+    const code = await watch(session, first.client, begun);
+    const flag = options.dataDir === undefined ? '' : ` --data-dir ${shellWord(directory)}`;
+    if (!session.json) session.paragraph(session.t('cli.say.move-background', { flag }));
+    return code;
+  } finally {
+    first.client.close();
+  }
+}
+
+interface Begun {
+  readonly move?: RecordedMove | undefined;
+  readonly steps: readonly MoveStep[];
+  readonly secondDaemon?: SecondDaemon | undefined;
+  readonly isDry: boolean;
+}
+
+async function begin(
+  session: Session,
+  client: ControlClient,
+  request: StartMoveRequest,
+): Promise<Begun> {
+  const isNew = request.registry !== '' || request.kind !== '';
+  if (isNew && !request.dryRun && !session.json) session.line(session.t('cli.say.move-setting-up'));
+  return { ...(await client.call('startMove', request)), isDry: request.dryRun };
+}
+
+/** A daemon that runs for another registry must not become the old site. */
+async function requireRegistryOf(client: ControlClient, old: NonNullable<StartArguments['old']>) {
+  const { entries } = await client.call('getConfig', {});
+  const json = entries.find(({ key }) => key === 'registry.addresses')?.valueJson ?? '';
+  const serversIn = (list: string): string[] =>
+    list.split(',').map((address) => address.replace(/^.*:\/\/|[\s"[\]]/g, '').replace(/\/.*/, ''));
+  const own = serversIn(json);
+  if (serversIn(old.addresses).some((server) => own.includes(server))) return;
+  throw new SyncerError('move.other-daemon', { directory: client.daemon.dataDirectory });
+}
+
+/** Prints what was done, and the progress until each registry has the instances of the other. */
+async function watch(
+  session: Session,
+  client: ControlClient | undefined,
+  begun: Begun,
+): Promise<number> {
+  const { t, json } = session;
+  const { move, secondDaemon, steps, isDry } = begun;
+  if (!json) printPlan(session, steps);
+  const missing =
+    isDry || !client || !move ? undefined : await waitForCopies(session, client, move);
+  const isComplete = missing === 0;
+  if (json) {
+    session.printJson({
+      started: !isDry,
+      complete: isComplete,
+      move,
+      secondDaemon,
+      steps: planJson(session, steps),
+    });
+  } else if (isDry) session.line(t('cli.say.move-dry'));
+  else
+    session.paragraph(
+      t(isComplete ? 'cli.say.move-flows' : 'cli.say.move-incomplete', {
+        from: move?.from ?? '',
+        to: move?.to ?? '',
+      }),
+    );
+  return isDry || isComplete ? exitCodes.ok : exitCodes.failure;
+}
+
+/** Returns how many copies are missing in the end; infinite if that is not known. */
+async function waitForCopies(session: Session, client: ControlClient, { from, to }: RecordedMove) {
+  const { io, json, t } = session;
+  const showsProgress = !json && io.isTerminal;
+  let least = Infinity;
+  let progressMs = io.clock.monotonicMs();
+  while (!io.interrupt.aborted && io.clock.monotonicMs() - progressMs < progressTimeoutMs) {
+    const report = await client.call('getMove', {
+      from,
+      to,
+      text: '',
+      states: [],
+      except: [],
+      offset: 0,
+      limit: 1,
+    });
+    const missing = missingAt(report.from) + missingAt(report.to);
+    if (missing < least) [least, progressMs] = [missing, io.clock.monotonicMs()];
+    if (missing === 0) break;
+    if (showsProgress && missing < Infinity)
+      io.out(`\r\x1b[K${t('cli.say.move-copying', { count: missing })}`);
+    // The clock's timers would not keep the process alive.
+    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+  }
+  if (showsProgress) io.out('\r\x1b[K');
+  return least;
+}
+
+function missingAt(side: MoveSide | undefined): number {
+  return side?.state === 'current' ? (side.missingCopies ?? Infinity) : Infinity;
+}
