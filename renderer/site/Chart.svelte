@@ -16,8 +16,10 @@
     kind: 'delay' | 'copies';
     /** Of the inward and the outward line. */
     names: readonly [string, string];
+    /** Why there are no values, if it is not the usual reason. */
+    empty?: string | undefined;
   }
-  const { history, kind, names }: Props = $props();
+  const { history, kind, names, empty }: Props = $props();
   const { t } = language;
   const figures = {
     delay: ['delayInMs', 'delayOutMs'],
@@ -87,7 +89,7 @@
       </table>
     </div>
   {:else if isEmpty}
-    <p class="values empty quiet">{t('ui.site.no-values', { kind })}</p>
+    <p class="values empty quiet">{empty ?? t('ui.site.no-values', { kind })}</p>
   {:else}
     <Plot
       {lines}

@@ -5,6 +5,7 @@
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
+  import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
@@ -12,6 +13,7 @@
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
+  import { goSites } from '../lib/go-sites.ts';
   import { stateLabel, toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
@@ -86,6 +88,7 @@
     {#if isKnown}
       <StateBadge chip tone={site?.tone ?? toneOf(overall)} word={stateText} />
       {#if isOwn}<span class="tag" data-tone="busy">{t('ui.site.own')}</span>{/if}
+      <GoTag site={name} />
     {/if}
   {/snippet}
   {#snippet sentence()}
@@ -124,6 +127,7 @@
       <Chart
         history={history.value}
         kind="delay"
+        empty={goSites().includes(name) ? t('ui.site.go-delay') : undefined}
         names={isOwn ? [t('ui.site.slowest-in'), t('ui.site.slowest-out')] : directions}
       />
       <Chart

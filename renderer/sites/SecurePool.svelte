@@ -8,6 +8,7 @@
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { goSites } from '../lib/go-sites.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { stateLabel } from '../lib/labels.ts';
@@ -36,6 +37,9 @@
       : waiting.filter((name) => !codes.some(({ node, site }) => name === node || name === site)),
   );
   const list = (names: readonly string[]): string => names.join(t('ui.app.list-separator'));
+  const way = $derived(
+    goSites().length === 0 ? t('ui.pool.way') : t('ui.pool.way-go', { names: list(goSites()) }),
+  );
 
   async function secure(finish: boolean): Promise<void> {
     finishing = false;
@@ -55,7 +59,7 @@
     text={isClosing
       ? t('ui.pool.closing', { count: waiting.length, names: list(waiting) })
       : t('ui.pool.open')}
-    remedy={isClosing ? '' : t('ui.pool.way')}
+    remedy={isClosing ? '' : way}
   >
     {#snippet actions()}
       {#if codes.length === 0 && (waiting.length > 0 || !isClosing)}

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { renderText } from '../../proto/health.ts';
   import type { SiteState } from '../../proto/site-state.ts';
+  import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
@@ -41,6 +42,7 @@
           <span class="row">
             <KindMark kind={peer?.registryKind ?? ''} size={26} />
             <a href={formatRoute({ page: 'site', query: { name } })}>{name}</a>
+            <GoTag site={name} />
             {#if route !== undefined}
               <span class="small quiet wide">{renderText(route, t, 0)}</span>
             {/if}

@@ -3,6 +3,7 @@
   import { isInTrouble, type SiteState } from '../../proto/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
+  import { goSites } from '../lib/go-sites.ts';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
   import BoxHead from './BoxHead.svelte';
@@ -13,6 +14,7 @@
   const { t } = language;
   const text = $derived(stateText(site));
   const tag = $derived.by(() => {
+    if (goSites().includes(site.name)) return t('ui.site.go');
     if (site.relayFor > 0) return t('ui.topology.relay');
     return site.peer?.dialsOut === true ? t('ui.topology.dials-out') : undefined;
   });

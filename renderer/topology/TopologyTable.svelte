@@ -9,6 +9,7 @@
     type SiteState,
     type Syncer,
   } from '../../proto/site-state.ts';
+  import GoTag from '../components/GoTag.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -95,6 +96,7 @@
           <th scope="row"
             ><div class="site">
               <a href={siteLink(site.name)}>{site.name}</a>
+              <GoTag site={site.name} />
               <span class="small quiet">{aboutOf(site)}</span>
             </div></th
           >
