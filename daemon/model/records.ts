@@ -66,6 +66,8 @@ export interface ExportHealth {
   readonly canary?: CanaryChange | undefined;
   /** Whether some records are offered to some sites only. Then nobody may pass on the export. */
   readonly limited?: boolean | undefined;
+  /** Set by the adapter of a peer whose delay can never be measured. It is not sent. */
+  readonly isUnmeasurable?: boolean;
   /** For display. Missing or empty if it is not known. */
   readonly registryVersion?: string | undefined;
   /** Removals that wait for a person there, by the site that the copies came from. Missing if it does not say. */

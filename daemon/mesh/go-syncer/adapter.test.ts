@@ -123,6 +123,20 @@ describe('announcements', () => {
     expect(announcedMs.slice(1).map((atMs) => atMs - fromMs)).toEqual([0, 1_000]);
   });
 
+  it('do not pile up at a Go syncer that is still busy with earlier ones', async () => {
+    const { clock, put, pull, announcedMs } = await connected();
+    await pull();
+    await clock.advanceAsync(2_000);
+    for (let count = 0; count < 10; count++) {
+      put({ instanceId: `i${count}` });
+      await clock.advanceAsync(1_000);
+    }
+    expect(announcedMs).toHaveLength(2);
+    await pull();
+    await clock.advanceAsync(300);
+    expect(announcedMs).toHaveLength(3);
+  });
+
   it('wait while the Go syncer is about to read its registry', async () => {
     const { clock, put, announcedMs, announce } = await connected();
     await clock.advanceAsync(29_000);

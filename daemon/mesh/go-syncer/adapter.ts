@@ -13,6 +13,7 @@ import type { LinkStatus } from '../replication/link-status.ts';
 import { Announcer } from './announcer.ts';
 import { GoImporter } from './importer.ts';
 import { inheritedIds, type InheritedIds, type StoredExport } from './inherited.ts';
+import { announceEveryMs } from './limits.ts';
 import { Responder, type ResponderOptions } from './responder.ts';
 import type { Caller, GoClient, Reply } from './rpc.ts';
 import { exportLinkOf, goSiteOf, pullExpectedMs } from './site-status.ts';
@@ -45,6 +46,8 @@ export class GoAdapter {
   /** Only while gossip hears a Go syncer. */
   #running: { readonly announcer: Announcer; readonly timer: Timer } | undefined;
   #inherited: InheritedIds | undefined;
+  /** The members with our site name, in any state: a Go syncer may ask each of them. */
+  #ownSyncers = 1;
 
   constructor(options: GoAdapterOptions) {
     this.#options = options;
@@ -65,12 +68,15 @@ export class GoAdapter {
 
   /** Takes all sites of Go syncers. A site that is no longer among them has a syncer of ours now. */
   follow(sites: readonly PeerCluster[]): void {
-    const offered = this.#options.isOffered() ? sites : [];
-    for (const [cluster, importer] of this.#importers) {
+    const isOffered = this.#options.isOffered();
+    const offered = isOffered ? sites : [];
+    for (const cluster of this.#importers.keys()) {
       if (offered.some((site) => site.cluster === cluster)) continue;
-      if (!this.#options.isOffered()) importer.update({ ...importer.site, presence: 'left' });
-      this.#remove(cluster);
+      this.#remove(cluster, isOffered ? undefined : 'a closed pool has no Go syncers');
     }
+    const members = offered.length === 0 ? [] : (this.#pool?.members() ?? []);
+    const { cluster: own } = this.#options;
+    this.#ownSyncers = members.filter((member) => readTags(member)?.cluster === own).length;
     let hasNewcomer = false;
     for (const site of offered) {
       const known = this.#importers.get(site.cluster);
@@ -118,10 +124,17 @@ export class GoAdapter {
   }
 
   #siteOf(importer: GoImporter): GoSite {
-    const { cluster, clock } = this.#options;
-    const ours = this.#pool?.members().filter((member) => readTags(member)?.cluster === cluster);
     const pull = this.#responder.lastPull(importer.site.cluster);
-    return goSiteOf(importer, pull, pullExpectedMs(ours?.length ?? 1), clock);
+    return goSiteOf(importer, pull, pullExpectedMs(this.#ownSyncers), this.#options.clock);
+  }
+
+  /** Whether a Go site has pulled lately, but not since this time. With replicas, it may have asked another one. */
+  #isBehind(sinceMs: number): boolean {
+    if (this.#ownSyncers > 1) return false;
+    return this.#live.some(({ site }) => {
+      const atMs = this.#responder.lastPull(site.cluster)?.atMs ?? -Infinity;
+      return atMs < sinceMs && atMs > sinceMs - 2 * announceEveryMs;
+    });
   }
 
   #add(site: PeerCluster): void {
@@ -137,8 +150,8 @@ export class GoAdapter {
     this.#importers.set(cluster, importer);
   }
 
-  #remove(cluster: string): void {
-    this.#importers.get(cluster)?.stop();
+  #remove(cluster: string, reason?: string): void {
+    this.#importers.get(cluster)?.stop(reason);
     this.#importers.delete(cluster);
     this.#responder.forget(cluster);
   }
@@ -152,7 +165,13 @@ export class GoAdapter {
       });
     };
     return {
-      announcer: new Announcer({ source, clock, send, listeners: () => this.#live }),
+      announcer: new Announcer({
+        source,
+        clock,
+        send,
+        listeners: () => this.#live,
+        isBehind: (sinceMs) => this.#isBehind(sinceMs),
+      }),
       timer: every(clock, tickMs, () => {
         if (!this.#options.isOffered()) this.follow([]);
         for (const importer of this.#importers.values()) importer.tick();

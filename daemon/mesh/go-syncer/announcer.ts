@@ -22,6 +22,8 @@ export interface AnnouncerOptions {
   readonly source: Pick<ExportSource, 'onChange' | 'revision' | 'size' | 'ready' | 'health'>;
   /** The Go sites that gossip hears. */
   listeners(): readonly Listener[];
+  /** Whether a Go syncer has yet to pull for the announcement of this time. It handles them one after the other. */
+  isBehind(sinceMs: number): boolean;
   send(): void;
   readonly clock: Clock;
 }
@@ -71,7 +73,8 @@ export class Announcer {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const isBadMoment = this.#options.listeners().some((listener) => isBusy(listener, nowMs));
-    if (isBadMoment && nowMs - this.#dueMs < maxWaitMs) {
+    const isEarly = nowMs - this.#lastMs < announceEveryMs && this.#options.isBehind(this.#lastMs);
+    if (isEarly || (isBadMoment && nowMs - this.#dueMs < maxWaitMs)) {
       this.#timer = clock.after(recheckMs, () => this.#announce());
       return;
     }

@@ -8,7 +8,7 @@ import type { Clock } from '../../support/clock.ts';
 import { recordsOf, type Native } from './decode.ts';
 
 /** A Go syncer does not say how its registry is, and repeats its last answer while that is away. */
-const health = { state: 'healthy', reason: '' } as const;
+const health = { state: 'healthy', reason: '', isUnmeasurable: true } as const;
 
 /** A loss is measured against this many earlier answers, because leases do not all expire between two of them. */
 const comparedAnswers = 3;

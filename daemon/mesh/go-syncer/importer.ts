@@ -117,9 +117,10 @@ export class GoImporter {
     if (this.#state === 'connected') this.#feed.heartbeat();
   }
 
-  /** The sink is not told, because a stream may take over. */
-  stop(): void {
+  /** Without a reason, the sink is not told, because a stream may take over. */
+  stop(reason?: string): void {
     this.#isStopped = true;
+    if (reason !== undefined) this.#set('left', reason);
   }
 
   /** A Go syncer that announces nothing does not read its registry either, so its answer is old. */

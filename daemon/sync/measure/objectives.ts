@@ -62,8 +62,11 @@ export class Objectives {
   ): readonly Observed[] {
     const stepMs = this.#clock.monotonicMs() - (this.#tickedMs ?? 0);
     const measured = [...peers.all.values()].filter(
-      ({ cluster, lastHeardMs, isClosed }) =>
-        lastHeardMs !== undefined && !isClosed && this.#objectiveOf(cluster) !== undefined,
+      ({ cluster, lastHeardMs, isClosed, health }) =>
+        lastHeardMs !== undefined &&
+        !isClosed &&
+        health.isUnmeasurable !== true &&
+        this.#objectiveOf(cluster) !== undefined,
     );
     return measured.map(({ cluster, linkState, health }) => ({
       cluster,
