@@ -105,11 +105,11 @@ describe('announcements', () => {
     expect(announcedMs).toEqual([]);
     adapter.follow([site]);
     await clock.advanceAsync(60_000);
-    expect(announcedMs).toHaveLength(3);
+    expect(announcedMs).toHaveLength(4);
     adapter.follow([{ ...site, presence: 'silent' }]);
     put({ instanceId: 'b' });
     await clock.advanceAsync(60_000);
-    expect(announcedMs).toHaveLength(3);
+    expect(announcedMs).toHaveLength(4);
   });
 
   it('follow a change at once, and a burst of changes once a second', async () => {
@@ -120,21 +120,23 @@ describe('announcements', () => {
       put({ instanceId: `i${count}` });
       await clock.advanceAsync(100);
     }
-    expect(announcedMs.slice(1).map((atMs) => atMs - fromMs)).toEqual([0, 1_000]);
+    expect(announcedMs.slice(2).map((atMs) => atMs - fromMs)).toEqual([0, 1_000]);
   });
 
   it('do not pile up at a Go syncer that is still busy with earlier ones', async () => {
     const { clock, put, pull, announcedMs } = await connected();
+    await clock.advanceAsync(4_000);
     await pull();
-    await clock.advanceAsync(2_000);
+    await clock.advanceAsync(1_000);
+    announcedMs.length = 0;
     for (let count = 0; count < 10; count++) {
       put({ instanceId: `i${count}` });
       await clock.advanceAsync(1_000);
     }
-    expect(announcedMs).toHaveLength(2);
+    expect(announcedMs).toHaveLength(1);
     await pull();
     await clock.advanceAsync(300);
-    expect(announcedMs).toHaveLength(3);
+    expect(announcedMs).toHaveLength(2);
   });
 
   it('wait while the Go syncer is about to read its registry', async () => {

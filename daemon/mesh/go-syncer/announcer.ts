@@ -14,6 +14,8 @@ const msPerRecord = 10;
 const maxWaitMs = 5_000;
 /** How long before its tick a Go syncer should be done with a pull. Its registry's cache must show the new copies. */
 const beforeTickMs = 2_000;
+/** After our restart, the first pull may fail on the old connection, which the Go syncer only then replaces. */
+const repeatFirstMs = 2_000;
 const recheckMs = 250;
 
 export type Listener = Pick<GoImporter, 'announcedMs' | 'wasTried'>;
@@ -66,7 +68,7 @@ export class Announcer {
     const { clock } = this.#options;
     this.#dueMs = dueMs;
     this.#timer?.cancel();
-    this.#timer = clock.after(dueMs - clock.monotonicMs(), () => this.#announce());
+    this.#timer = clock.after(Math.max(0, dueMs - clock.monotonicMs()), () => this.#announce());
   }
 
   #announce(): void {
@@ -78,10 +80,11 @@ export class Announcer {
       this.#timer = clock.after(recheckMs, () => this.#announce());
       return;
     }
+    const isFirst = this.#announced === '';
     this.#announced = this.#state;
     this.#lastMs = nowMs;
     this.#dueMs = Infinity;
-    this.#schedule(nowMs + announceEveryMs);
+    this.#schedule(nowMs + (isFirst ? repeatFirstMs : announceEveryMs));
     this.#options.send();
   }
 }
