@@ -49,7 +49,7 @@ export function fakeMove(scenario: Scenario, now: () => number): Handlers {
       provenEqualMs: now() - 8_000,
     };
   };
-  const reportOf = (request: Partial<MoveRequest> = {}): MoveReport => {
+  const reportOf = (request: Partial<Omit<MoveRequest, 'except'>> = {}): MoveReport => {
     const { text = '', states = [], offset = 0, limit = 200 } = request;
     const from = sideOf(request.from ?? move?.from ?? '', 'atOld');
     const to = sideOf(request.to ?? move?.to ?? '', 'atNew');
