@@ -311,11 +311,14 @@
     overflow: clip;
   }
   [role='row'] > :first-child {
+    padding-inline: var(--space-4) var(--space-2);
+    background: inherit;
+  }
+  /* The browser draws each sticky cell on a layer of its own, so names only stick when scrolling is possible soon. */
+  .matrix:is(.scrolled, :hover) [role='row'] > :first-child {
     position: sticky;
     inset-inline-start: 0;
     z-index: 1;
-    padding-inline: var(--space-4) var(--space-2);
-    background: inherit;
   }
   .scrolled [aria-colindex='1'] {
     border-inline-end: 1px solid var(--line-box);
