@@ -36,7 +36,8 @@ class Ending {
 
   /** Takes each new list of moves. */
   see({ moves }: ListMovesResponse): void {
-    if (!this.#isAnswered) return;
+    // The state reconnects a moment after the first answer of the new daemon.
+    if (!this.#isAnswered || daemonState.connection.state !== 'connected') return;
     const { from, to } = this.now?.report ?? {};
     const goesOn = moves.some((one) => one.from === from?.site?.name && one.to === to?.site?.name);
     if (goesOn) return;
