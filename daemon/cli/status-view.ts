@@ -23,7 +23,7 @@ export function printState(session: Session, state: State): void {
   printSentence(session, state);
   printFacts(session, state);
   printPeers(session, state);
-  printLinks(session, state.links?.links ?? [], state.nowMs);
+  printLinks(session, state);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
   const conditions = state.summary?.conditions ?? [];
   if (conditions.length > 0) session.line();
@@ -167,8 +167,13 @@ export function routeColumn(session: Session, sites: readonly Routed[]): Column<
   return [{ title: session.t('cli.column.route'), cell }];
 }
 
-function printLinks(session: Session, links: readonly Link[], nowMs: number): void {
+function printLinks(session: Session, state: State): void {
+  const { nowMs, summary } = state;
+  const links = state.links?.links ?? [];
   if (links.length === 0) return;
+  const isOfGoSyncer = ({ from }: Link): boolean =>
+    summary?.conditions.some(({ code, subject }) => code === 'go-syncer' && subject === from) ===
+    true;
   const { t, words } = session;
   session.line();
   session.table(links, [
@@ -189,7 +194,7 @@ function printLinks(session: Session, links: readonly Link[], nowMs: number): vo
     },
     {
       title: t('cli.column.equal'),
-      cell: (link) => equalCell(session, link, nowMs),
+      cell: (link) => equalCell(session, link, nowMs, isOfGoSyncer(link)),
     },
     {
       title: t('cli.column.acknowledged'),
@@ -220,7 +225,12 @@ function delay(session: Session, link: Link, nowMs: number): Cell | string {
 }
 
 /** "Equal" only if consumers find the same at both sites. `syncer diff` lists the differences. */
-function equalCell(session: Session, link: Link, nowMs: number): Cell | string {
+function equalCell(
+  session: Session,
+  link: Link,
+  nowMs: number,
+  isOfGoSyncer: boolean,
+): Cell | string {
   const { t, words } = session;
   const { differences = 0, unreachable = 0, leftOut = 0, provenEqualMs } = link;
   if (differences > 0)
@@ -228,6 +238,7 @@ function equalCell(session: Session, link: Link, nowMs: number): Cell | string {
   if (unreachable > 0) {
     return { text: t('cli.say.unreachable', { count: unreachable }), tone: 'warning' };
   }
+  if (isOfGoSyncer) return { text: t('cli.say.unknown'), tone: 'quiet' };
   if (link.lag === undefined && provenEqualMs === undefined) return '–';
   const ago = words.ago(provenEqualMs, nowMs);
   return leftOut === 0 ? ago : t('cli.say.but-left-out', { ago, count: leftOut });
