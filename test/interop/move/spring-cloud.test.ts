@@ -1,5 +1,6 @@
 // A Spring Cloud provider and consumer move from a real Eureka to a real Nacos while calls go on. The commands and the
-// settings are those of docs/move.md, and all caches keep their default times, so this takes five minutes.
+// settings are those of docs/move.md, and all caches keep their default times, so this takes six minutes.
+// TEST_SHORT_CACHES=1 divides those times, and the waits of the manual, by ten.
 
 import { exec } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,6 +23,7 @@ import { eurekaMissing, nacosMissing } from '../servers/servers.ts';
 const skipped = skipNote(eurekaMissing ?? nacosMissing ?? javaMissing);
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 300_000;
+const speed = process.env.TEST_SHORT_CACHES === '1' ? 10 : 1;
 
 function blocksOf(page: string, language: string): string[] {
   const text = readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
@@ -66,10 +68,16 @@ it.skipIf(skipped !== '')(
     // The client of Nacos would write to the home directory.
     vi.stubEnv('JAVA_TOOL_OPTIONS', `-DJM.LOG.PATH=${folder} -DJM.SNAPSHOT.PATH=${folder}`);
     onTestFinished(() => void vi.unstubAllEnvs());
-    const eureka = await startEureka([]);
-    onTestFinished(() => eureka.close());
-    const nacos = await startNacos();
-    onTestFinished(() => nacos.close());
+    const closing = <Server extends { close(): Promise<void> }>(server: Server): Server => {
+      onTestFinished(() => server.close());
+      return server;
+    };
+    const [eureka, nacos] = await Promise.all([
+      startEureka([`--eureka.server.responseCacheUpdateIntervalMs=${30_000 / speed}`]).then(
+        closing,
+      ),
+      startNacos().then(closing),
+    ]);
     const oldPort = await freePort();
     const here = (text: string): string =>
       text
@@ -86,15 +94,16 @@ it.skipIf(skipped !== '')(
       SYNCER_RPC_ADDR: '127.0.0.1:0',
     };
     const syncer = `syncer() { "${process.execPath}" "${syncerProgram}" "$@"; }`;
+    const sleep = `sleep() { command sleep $(($1 / ${speed})); }`;
     const run = async (block = 'false'): Promise<string> =>
-      (await promisify(exec)(`set -e; ${syncer}\n${block}`, { env })).stdout;
+      (await promisify(exec)(`set -e; ${syncer}; ${sleep}\n${block}`, { env })).stdout;
     const succeeds = (block?: string) => run(block).catch(() => undefined);
     onTestFinished(
       async () => void (await succeeds('syncer leave; while syncer members; do :; done')),
     );
 
     const application = async (kind: 'eureka' | 'nacos', name: string, port: number) => {
-      const file = join(folder, `${kind}.yaml`);
+      const file = join(folder, `${kind}-${name}.yaml`);
       writeFileSync(file, (kind === 'eureka' ? oldSettings : newSettings) ?? '');
       const ofKind =
         kind === 'eureka'
@@ -113,13 +122,13 @@ it.skipIf(skipped !== '')(
           ],
           ...[`--spring.config.additional-location=file:${file}`, ...ofKind],
           // The defaults, which the program shortens for other tests.
-          '--eureka.client.registryFetchIntervalSeconds=30',
+          `--eureka.client.registryFetchIntervalSeconds=${30 / speed}`,
+          `--spring.cloud.loadbalancer.cache.ttl=${35_000 / speed}ms`,
           '--spring.cloud.loadbalancer.cache.enabled=true',
         ],
         `${kind},actuator`,
       );
-      onTestFinished(() => started.close());
-      return started;
+      return closing(started);
     };
     /** As on SIGTERM, an application deregisters and ends. */
     const shutDown = async (old: JavaProcess): Promise<void> => {
@@ -127,8 +136,10 @@ it.skipIf(skipped !== '')(
       await old.close();
     };
 
-    const oldProvider = await application('eureka', 'orders', oldPort);
-    const oldConsumer = await application('eureka', 'shop', await freePort());
+    const [oldProvider, oldConsumer] = await Promise.all([
+      application('eureka', 'orders', oldPort),
+      application('eureka', 'shop', await freePort()),
+    ]);
     await poll(
       () => oldConsumer.ask('call', { service: 'orders' }).catch(() => undefined),
       limitMs,
@@ -159,7 +170,7 @@ it.skipIf(skipped !== '')(
     expect(await run(`${finish?.trim()} --yes`)).toContain('The move to nacos is finished');
     await eureka.close();
     // Longer than the cache of the load balancer.
-    await setTimeout(40_000);
+    await setTimeout(40_000 / speed);
     const { failures, answered: total } = await newCalls.end();
     expect(failures).toEqual([]);
     expect(total).toBeGreaterThan(100);
