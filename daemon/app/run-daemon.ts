@@ -90,9 +90,10 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     loaded: run.loaded,
     rules: inForce,
     ...(failure === undefined ? {} : { failure }),
-    onApplied({ rules, guard, log }) {
+    onApplied({ rules, guard, move, log }) {
       logger.setLevel(log.level);
       syncer.setRules(rules, guard);
+      syncer.setMove(move);
     },
     losses: ({ rules }) => syncer.lossesUnder(rules),
     knowsLosses: () => syncer.knowsLosses(),

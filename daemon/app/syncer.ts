@@ -5,6 +5,7 @@ import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-chang
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
 import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
+import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
 import { systemClock } from '../support/clock.ts';
@@ -32,6 +33,7 @@ export interface Syncer {
   stop(): Promise<void>;
   /** Applies new rules at once. */
   setRules(rules: Rules, limits: GuardLimits): void;
+  setMove(settings: Config['move']): void;
   /** Copies that other rules would remove. Empty before the start. */
   lossesUnder(rules: Rules): readonly RuleLoss[];
   /** Whether enough is known to tell. */
@@ -80,6 +82,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     let syncerHostsOf = (_peer: string): readonly string[] => [];
     const sync = createSync(context, site, stores.coordinator, (peer) => syncerHostsOf(peer));
     engine = sync.engine;
+    engine.setMove(moveOf(config.move));
     await sync.engine.start();
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
 
@@ -131,6 +134,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     },
     stop,
     setRules: (rules, limits) => engine?.setRules(rules, limits),
+    setMove: (settings) => engine?.setMove(moveOf(settings)),
     lossesUnder: (rules) => (engine === undefined ? [] : lossesUnder(engine, rules)),
     knowsLosses: () => engine !== undefined && knowsLosses(engine, context.clock.nowMs()),
     isMassLoss: (losses, limits) => engine !== undefined && isMassLoss(engine, losses, limits),
