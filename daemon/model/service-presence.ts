@@ -19,7 +19,7 @@ export interface OriginCounts {
   readonly unreachable: number;
   /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
   readonly leftOut: number;
-  /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move. */
+  /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move, or as another tool's copy. */
   readonly twice?: number;
   /** The rule here that decides about the service; empty if there is none. */
   readonly rule: string;
@@ -92,7 +92,7 @@ export function foundHere(
     registered += origin.registered;
     leftOut += origin.leftOut;
   }
-  // The registry here does not tell this service from the one that has the other instances, for example in another app.
+  // What stands in for them may be listed under another key, or not at all.
   if (total === 0) total = up = origins.reduce((sum, { twice = 0 }) => sum + twice, 0);
   const health = (): ServiceHealth => {
     if (!current.has(site)) return 'unknown';

@@ -19,6 +19,7 @@ import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { Presence } from '../model/service-presence.ts';
 import type { BlindSpots, RegistryCondition, RegistryFacts } from '../registry/driver.ts';
+import type { ToolCopy } from '../registry/other-writers.ts';
 import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
 import type { Steps } from '../support/steps.ts';
 
@@ -255,6 +256,8 @@ export type DifferenceKind =
   | 'excluded'
   /** Another instance has its endpoint. */
   | 'conflict'
+  /** Consumers find it, because another sync tool or the registry's own replication has copied it. */
+  | 'other-tool'
   /** Its record from the origin is invalid. */
   | 'unreadable'
   /** It is here, and nobody can reach it. */
@@ -363,6 +366,8 @@ export interface Queries {
   knownServices(): Iterable<KnownService>;
   /** What applications have registered at this site, or what another site exports to it. */
   siteServices(cluster: string): Iterable<SiteService>;
+  /** What other sync tools have written into the registry. */
+  toolCopies(): Iterable<ToolCopy>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
   /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */

@@ -310,6 +310,7 @@ function engineOf(
     differences: () => [],
     trace: () => ({}),
     rewrittenAt: () => [],
+    toolCopies: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(
         (row) =>

@@ -28,6 +28,7 @@ const ranks: Readonly<Record<DifferenceKind, number>> = {
   unreadable: 6,
   conflict: 7,
   excluded: 8,
+  'other-tool': 9,
 };
 
 /** Returns the comparison. Throws for an unknown site or kind. */
@@ -56,7 +57,9 @@ export function compareSites(
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (except.includes(found.kind)) continue;
       const { originCluster } = found.row;
-      counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
+      // It is listed, but consumers miss nothing.
+      if (found.kind !== 'other-tool')
+        counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       if (found.kind === 'unreachable') {
         const ofSite = unreachable.get(originCluster) ?? new Unreachable();
         unreachable.set(originCluster, ofSite);

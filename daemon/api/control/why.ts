@@ -23,7 +23,9 @@ import { sitesNotTaking } from './state-view.ts';
 
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
-  readonly engine: FactSource & Pick<Queries, 'trace' | 'rewrittenAt'>;
+  readonly engine: FactSource &
+    Pick<Queries, 'trace' | 'rewrittenAt'> &
+    Partial<Pick<Queries, 'toolCopies'>>;
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
@@ -60,6 +62,7 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     ...(await withDecisions(present, audit, filters)),
     ...sitesNotTaking(sources.exportLinks()),
     question,
+    toolCopies: [...(engine.toolCopies?.() ?? [])],
     traces: tracesOf(engine, rows),
     rewritten: rewrittenTo(engine, question, rows),
     sites: isUnknown ? await askSites(sources, question, sites) : sites,

@@ -38,6 +38,7 @@ export function isReachable(code: string): boolean {
     'here',
     'unconfirmed',
     'registered-twice',
+    'other-tool',
     'kept-home',
     'paused-there',
     'refused-there',

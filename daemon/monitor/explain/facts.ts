@@ -3,6 +3,7 @@
 
 import type { SiteWay } from '../../../proto/site-state.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
+import type { ToolCopy } from '../../registry/other-writers.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';
 import type { InstanceRow, Rewritten, Trace } from '../../sync/types.ts';
 import type { Facts, SiteFacts } from '../../sync/views/facts.ts';
@@ -26,6 +27,8 @@ export interface WhyFacts extends Facts {
   readonly traces: ReadonlyMap<InstanceRow, Trace>;
   /** The endpoint that has the address of the question only at the other end of a rule. */
   readonly rewritten: Rewritten | undefined;
+  /** All that other sync tools have written here. */
+  readonly toolCopies?: readonly ToolCopy[];
   /** Sites where a person has paused the import from here. */
   readonly pausedThere: readonly { readonly cluster: string; readonly sinceMs?: number }[];
   /** Sites that have too little memory for our export. */

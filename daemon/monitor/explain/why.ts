@@ -7,11 +7,13 @@ import { answer, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerFromInstances, endpointOf } from './present.ts';
 import { addressOf, isAt, isNamed } from './question.ts';
+import { copiedByTool } from './tool-copies.ts';
 
 /** Returns the answer to `facts.question`. */
 export function answerWhy(facts: WhyFacts): Answer {
   return (
     registryProblem(facts) ??
+    copiedByTool(facts) ??
     rewrittenAddress(facts) ??
     wrongAddress(facts) ??
     answerFromInstances(facts) ??

@@ -75,6 +75,7 @@ function gapsOfPlan(
   for (const { contribution, code, reason } of desired.leftOut) {
     // Its twin is a native here, so nothing is lacking. At a third site, the reader must not count two copies.
     if (code === 'twin' && textArgument(reason, 'cluster') === here) continue;
+    if (code === 'other-tool') continue;
     const isLeftOut = code === 'import-rule' && !copied.has(contribution);
     note(contribution.peer.cluster, contribution.source.serviceId, isLeftOut);
   }

@@ -86,12 +86,12 @@ function kindOf({ code }: LeftOut): DifferenceKind | undefined {
     case 'import-rule':
       return 'excluded';
     case 'conflict':
+    case 'other-tool':
     case 'unreachable':
     case 'unreadable':
       return code;
     case 'expired':
     case 'echo':
-    case 'other-tool':
     case 'twin':
       return undefined;
   }

@@ -11,7 +11,7 @@ import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
 
 type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable'>;
-type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] };
+type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] } & { twice: number };
 
 interface Cached {
   readonly local: LocalService | undefined;
@@ -116,8 +116,11 @@ function countOrigins(
     if (wanted.isHostLocal || whyUnreachable(wanted) !== undefined) counts.unreachable += 1;
   }
   for (const leftOut of plan?.desired.leftOut ?? []) {
-    const counts = register(leftOut, statusAtOrigin(leftOut));
-    if (leftOut.code === 'import-rule') counts.leftOut += 1;
+    const { code } = leftOut;
+    const status = statusAtOrigin(leftOut);
+    const counts = register(leftOut, status);
+    if (code === 'import-rule') counts.leftOut += 1;
+    if ((code === 'twin' || code === 'other-tool') && status === 'UP') counts.twice += 1;
   }
   return [...origins.values()];
 }
@@ -147,7 +150,7 @@ function statusAtOrigin({ source, contribution }: DesiredInstance | LeftOut): In
   return payloadOf(source, contribution.source.serviceId).status;
 }
 
-const none: OriginCounts = {
+const none: Readonly<Counts> = {
   site: '',
   serviceIds: [],
   registered: 0,
@@ -157,5 +160,6 @@ const none: OriginCounts = {
   outdated: 0,
   unreachable: 0,
   leftOut: 0,
+  twice: 0,
   rule: '',
 };

@@ -69,8 +69,8 @@ function missingCopies(
   if (peer.withheld === undefined || peer.excess !== undefined) return undefined;
   if (withdrawn === true) return peer.instances + peer.withheld;
   let missing = peer.withheld;
-  // With a conflict, consumers find the same address in another instance.
-  const harmless = ['conflict', 'unreachable', 'held', 'dead-copy'];
+  // Consumers find these, under the same address at least.
+  const harmless = ['conflict', 'other-tool', 'unreachable', 'held', 'dead-copy'];
   for (const { kind } of engine.differences(other)) if (!harmless.includes(kind)) missing += 1;
   return missing;
 }
