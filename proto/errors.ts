@@ -311,6 +311,7 @@ export const errorTable = {
   'move.not-known': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.unreached': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.only-new': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'move.similar-name': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
 
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
