@@ -13,7 +13,7 @@ import { damageOf } from '../config/file-outline.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
 import {
   configFileOf,
-  isFileNamed,
+  areSettingsNamed,
   loadConfig,
   type ConfigInput,
   type LoadedConfig,
@@ -73,7 +73,7 @@ function damageProblem(input: ConfigInput, { entries }: LoadedConfig): ConfigPro
   const before = readRulesRecord(dataDir)?.settings;
   if (before === undefined || resolve(before.file) !== resolve(file)) return undefined;
   // Deleting the settings in a data directory is the way to start again. Their rules wait for a person.
-  if (!isFileNamed(input) && !existsSync(file)) return undefined;
+  if (!areSettingsNamed(input) && !existsSync(file)) return undefined;
   try {
     const damage = damageOf(input.readFile(file), before.outline);
     return damage && { code: 'config.damaged', parameters: { file, damage } };

@@ -134,9 +134,18 @@ function nameOf({ parts }: MoveRun, wanted: string, sites: readonly string[]): s
   const active = sites.filter((name) => !retired.includes(name));
   const taken = new Set([own, ...active, ...parts.poolAdmin.view().sites]);
   if (taken.has(wanted)) throw new SyncerError('move.name-taken', { site: wanted });
-  let name = wanted;
-  for (let number = 2; name === '' || taken.has(name); number += 1) name = `${own}-${number}`;
-  return name;
+  // A Go syncer removes the copies of one such site whenever it reads the other.
+  const hasGoSyncers = parts.membership.view.peers.some(({ replicates }) => !replicates);
+  const isAlike = (name: string): boolean => name.startsWith(own) || own.startsWith(name);
+  if (wanted !== '') {
+    if (hasGoSyncers && isAlike(wanted))
+      throw new SyncerError('move.similar-name', { site: wanted, own });
+    return wanted;
+  }
+  for (let number = 2; ; number += 1) {
+    const name = hasGoSyncers ? `${number}-${own}` : `${own}-${number}`;
+    if (!taken.has(name)) return name;
+  }
 }
 
 async function settingsFor({ context, parts }: MoveRun, request: StartMoveRequest, name: string) {
