@@ -77,7 +77,9 @@ describe('beside a registry that replicates', () => {
 
   it('does not bring back an instance whose removal the other end has not seen yet', async () => {
     const { engine, clock, registry, snapshot, copies } = await started({ replication });
-    const serviceId = registry.putService(service);
+    // The replication keeps the ids.
+    const { serviceId } = service;
+    registry.services.set(serviceId, { service, instances: new Map() });
     registry.register(serviceId, instanceOf(0));
     await clock.advanceAsync(1_000);
     snapshot(engine, 1);

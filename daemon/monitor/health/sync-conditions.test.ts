@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { renderText } from '../../../proto/health.ts';
+import { assess } from './assess.ts';
+import { english, input, nowMs } from './input.fixture.ts';
+
+function conditionsWith(findings: Record<string, string>, sync = {}, more = {}) {
+  const registry = { ...input({}).sync.registry, findings };
+  return assess(input({ ...sync, registry }, more));
+}
+
+it.for([
+  ['no', /^To take over without a gap, set registry.options.overlapTools/],
+  ['yes', /^Once “syncer diff” shows no difference, stop consul-k8s, and remove/],
+  ['never', /^To take over, stop consul-k8s, and remove/],
+] as const)('names a tool that has copies here, and the next step (%s)', ([overlap, remedy]) => {
+  const findings = { 'of-nacos-sync': '0', 'of-consul-k8s': '2', 'overlaps-tools': overlap };
+  const found = conditionsWith(findings);
+  expect(found).toMatchObject([{ code: 'other-tool', subject: 'consul-k8s' }]);
+  expect(renderText(found[0]!.remedy, english, nowMs)).toMatch(remedy);
+});
+
+it('explains equal registries by their replication, instead of asking to stop a syncer', () => {
+  const doubles = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
+  const view = { peers: [], conflicts: [], replicas: [], doubles };
+  const found = conditionsWith({ 'replicates-to': 'b:30105' }, { conflicts: 1 }, { view });
+  expect(found.map(({ code }) => code)).toEqual(['self-replication']);
+});
