@@ -7,7 +7,7 @@ import { differs, todo } from './setup.ts';
 import type { ImportOptions, Note, Setup, Site, Transfer } from './setup.ts';
 
 /** The name and the namespace of a Helm release, which its values do not contain. */
-export interface Release {
+interface Release {
   readonly name?: string | undefined;
   readonly namespace?: string | undefined;
 }

@@ -48,7 +48,7 @@ export function setupOfPolarisSync(tasks: readonly unknown[], { paused }: Import
 }
 
 function typeOf({ type }: Fields): string {
-  const text = textOf(type).toLowerCase();
+  const text = textOf(type).trim().toLowerCase();
   return types[Number(text)] ?? text;
 }
 

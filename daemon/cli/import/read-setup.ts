@@ -29,7 +29,11 @@ export async function readSetup(
   if (!isUrl || existsSync(given)) return setupIn(await readFile(given, interrupt), given, options);
   const url = URL.parse(given.includes('://') ? given : `http://${given}`);
   // The error does not repeat the address, whose password could be anywhere in it.
-  if (url === null || !/^https?:$/.test(url.protocol) || /@/.test(url.pathname + url.hash)) {
+  if (
+    url === null ||
+    !/^https?:$/.test(url.protocol) ||
+    (url.pathname + url.search + url.hash).includes('@')
+  ) {
     throw new SyncerError('import.wrong-url');
   }
   return /\.(?:sql|gz|json|ya?ml)$/i.test(url.pathname)

@@ -19,6 +19,7 @@ interface Insert extends Statement {
 interface Collected {
   readonly database: string;
   readonly name: string;
+  /** The columns of rows that name none. */
   readonly created: readonly string[];
   readonly inserts: Insert[];
 }
