@@ -202,8 +202,17 @@ export function movedSummary({ counts, from }: MoveReport): MoveService {
         ? ['unknown', movedUnknown < (counts?.moved ?? 0) ? 'some' : '']
         : ['unlikely', from?.callers === 'told' ? 'not-listed' : ''];
   return {
-    ...{ id: '', name: '', app: '', environment: '', state: 'moved', callers: undefined },
-    ...{ atOld: 0, atNew: movedInstances, onlyOld: 0, onlyOldAddresses: [], notUpAtNew: 0 },
+    id: '',
+    name: '',
+    app: '',
+    environment: '',
+    state: 'moved',
+    callers: undefined,
+    atOld: 0,
+    atNew: movedInstances,
+    onlyOld: 0,
+    onlyOldAddresses: [],
+    notUpAtNew: 0,
     asks,
     asksBasis,
     nextStep: movedWithStep > 0 ? 'see-each' : 'none',

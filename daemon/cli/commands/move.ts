@@ -113,7 +113,10 @@ function printSummary(session: Session, report: MoveReport): void {
       to: report.to?.site?.name ?? '',
       since: report.sinceMs === undefined ? 'none' : session.words.time(report.sinceMs),
       total: notMoved + moving + twice + moved,
-      ...{ notMoved, moving, twice, moved },
+      notMoved,
+      moving,
+      twice,
+      moved,
     }),
   );
   for (const check of moveChecks(report, t))

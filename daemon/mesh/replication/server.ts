@@ -81,8 +81,8 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     }
   };
   const getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts> = (call, callback) => {
-    if (options.moveFacts === undefined) return callback({ code: status.UNIMPLEMENTED });
-    options.moveFacts(call.request).then(
+    if (options.moveFacts === undefined) callback({ code: status.UNIMPLEMENTED });
+    options.moveFacts?.(call.request).then(
       (facts) => callback(null, facts),
       (error: unknown) => callback({ code: status.UNAVAILABLE, details: errorMessage(error) }),
     );

@@ -23,8 +23,15 @@ export function registered(
   const here = typeof service === 'string' ? serviceOf(service) : service;
   const providers = instances.map((each) =>
     providerOf({
-      ...{ serviceId: here.serviceId, instanceId: '', hostName: 'host', status: 'UP', version: '' },
-      ...{ endpoints: [], properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+      serviceId: here.serviceId,
+      instanceId: '',
+      hostName: 'host',
+      status: 'UP',
+      version: '',
+      endpoints: [],
+      properties: {},
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
       ...(typeof each === 'string' ? { endpoints: [`rest://${each}`] } : each),
     }),
   );
