@@ -376,6 +376,11 @@ describe('what goes wrong', () => {
     [['status', '--output', 'x'], exitCodes.usage, 'table, wide'],
     [['explain'], exitCodes.usage, 'syncer explain needs <subject>'],
     [['held', 'approve'], exitCodes.usage, '--cluster'],
+    [
+      ['--join=a:1', '--node', 'a', 'daemon', 'x'],
+      exitCodes.usage,
+      'syncer daemon does not take x',
+    ],
     [['daemon', '--sc-addr', '--node', 'a'], exitCodes.usage, 'syncer daemon needs --sc-addr <'],
     [['status', '--data-dir', '--json'], exitCodes.usage, 'syncer status needs --data-dir <'],
     [['pause', 'nowhere'], exitCodes.notFound, 'There is no site nowhere'],

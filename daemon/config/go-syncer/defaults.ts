@@ -114,7 +114,10 @@ function siteNameOf(version: GoVersion, layers: readonly Layer[]): string {
   const typed = layers
     .map(({ values }) => values.get('registry.addresses')?.value)
     .findLast((value) => value !== undefined);
-  const list = [typed ?? []].flat().join(',');
+  const list = [typed]
+    .flat()
+    .filter((part) => typeof part === 'string')
+    .join(',');
   if (version === '1.3') return hash('md5', list || '127.0.0.1:30100', 'hex');
   return originalName((list || 'http://127.0.0.1:30100').split(','));
 }

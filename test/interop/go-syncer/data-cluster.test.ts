@@ -1,0 +1,91 @@
+// Replaces the three Go syncers of a site by three of ours with the same command lines, while applications come and go.
+// Only version 1.3 can form a cluster.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import { it } from 'vitest';
+import { goSyncerUnavailable, startGoSyncer, type GoSyncer } from '../../support/go-syncer.ts';
+import { missingCommand } from '../../support/missing.ts';
+import { registryUnavailable } from '../../support/registry.ts';
+import { run, type Program } from './flags-program.ts';
+import { Observer } from './replace-observer.ts';
+import { startSite } from './replace-sites.ts';
+
+const missing =
+  goSyncerUnavailable('1.3') ??
+  registryUnavailable('servicecenter') ??
+  missingCommand('etcd', 'install etcd');
+
+/** A Go syncer reads its registry every 30 s, and a pull fails if it asks a member that has stopped. */
+const delayMs = 100_000;
+
+it.concurrent.for(['all at once', 'one by one'])(
+  'replaces a cluster %s',
+  { timeout: 600_000 },
+  async (order, { expect, skip }) => {
+    if (missing !== undefined) skip(missing);
+    await using stack = new AsyncDisposableStack();
+    const close = (part: { close(): Promise<void> }): Promise<void> => part.close();
+    const north = stack.adopt(await startSite('servicecenter', 'orders'), close);
+    const south = stack.adopt(await startSite('servicecenter', 'stock'), close);
+    const observer = new Observer([north, south], () => delayMs);
+    await observer.registerAll();
+    const version = '1.3';
+    const seed = stack.adopt(
+      await startGoSyncer({ version, cluster: 'south', registry: south.url }),
+      close,
+    );
+    const members: GoSyncer[] = [];
+    for (const number of [1, 2, 3]) {
+      const own = { node: `north-${number}`, host: `127.0.0.${number + 2}`, isReplica: true };
+      const options = {
+        version,
+        cluster: 'north',
+        registry: north.url,
+        join: seed.gossip,
+      } as const;
+      members.push(stack.adopt(await startGoSyncer({ ...options, ...own }), close));
+    }
+    const converged = (): Promise<void> =>
+      expect.poll(() => observer.differences(), { timeout: 120_000, interval: 500 }).toEqual([]);
+    await converged();
+    observer.start();
+    stack.defer(() => observer.stop());
+
+    const ours: Program[] = [];
+    const logs = (): string => ours.map(({ output }) => output).join('\n\n');
+    const logged = (text: string): Promise<void> =>
+      expect.poll(logs, { timeout: 90_000 }).toContain(text);
+    const startOurs = ({ args, directory }: GoSyncer): number =>
+      ours.push(stack.use(run('ours', args, directory)));
+    const [first, second, third] = members as [GoSyncer, GoSyncer, GoSyncer];
+    observer.step = order;
+    if (order === 'all at once') {
+      await Promise.all(members.map((member) => member.stop()));
+      members.forEach(startOurs);
+    } else {
+      await first.stop();
+      startOurs(first);
+      await logged('Go syncers of this site still run');
+      // The other two register copies that the mapping of the first lacks.
+      const pulls = (): number =>
+        (second.output() + third.output()).split('Registered instance').length;
+      const before = pulls();
+      await expect.poll(pulls, { timeout: 90_000 }).toBeGreaterThan(before);
+      await wait(3_000);
+      await second.stop();
+      startOurs(second);
+      await expect
+        .poll(() => ours[1]?.ask('cluster', 'status'), { timeout: 60_000, interval: 1_000 })
+        .toMatch(/Go syncers of this site still run\s+\(north-3\)/);
+      expect(logs()).not.toContain('are adopted');
+      await third.stop();
+      startOurs(third);
+      await logged('has a newer mapping');
+    }
+    await logged('the copies of the Go syncer are adopted');
+    await wait(35_000);
+    await observer.stop();
+    expect([...observer.faults], logs()).toEqual([]);
+    await converged();
+  },
+);
