@@ -11,8 +11,11 @@ describe('the rules for the values of consul-k8s', () => {
     expect(copiesOf('kubernetes', 'kube-system/dns')).toEqual([]);
     expect(copiesOf('consul', 'stock')).toEqual(['kubernetes: default/stock']);
     expect(registry('kubernetes').options).toMatchObject({
-      ...{ export: 'all', address: 'auto-or-pod', nodeAddress: 'external' },
-      ...{ consulAnnotations: true, headless: true },
+      export: 'all',
+      address: 'auto-or-pod',
+      nodeAddress: 'external',
+      consulAnnotations: true,
+      headless: true,
     });
   });
 
@@ -64,7 +67,12 @@ describe('the values of consul-k8s', () => {
     expect(registry('consul').addresses).toEqual(['https://consul.lan:443']);
     expect(registry('kubernetes').options).toMatchObject({ address: 'auto' });
     expect(notes.map((note) => note.split(':')[0]).sort()).toEqual([
-      ...['consul-ca', 'external-only', 'k8s-tag', 'kubeconfig', 'token', 'unknown-key'],
+      'consul-ca',
+      'external-only',
+      'k8s-tag',
+      'kubeconfig',
+      'token',
+      'unknown-key',
     ]);
   });
 

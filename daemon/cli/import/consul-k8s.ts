@@ -13,15 +13,39 @@ interface Release {
 }
 
 const translatedKeys = [
-  ...['enabled', 'default', 'toConsul', 'toK8S', 'k8sPrefix', 'consulPrefix', 'consulNamespaces'],
-  ...['k8sAllowNamespaces', 'k8sDenyNamespaces', 'k8sSourceNamespace', 'addK8SNamespaceSuffix'],
-  ...['syncClusterIPServices', 'syncLoadBalancerEndpoints', 'nodePortSyncType', 'ingress'],
-  ...['k8sTag', 'consulNodeName', 'aclSyncToken'],
+  'enabled',
+  'default',
+  'toConsul',
+  'toK8S',
+  'k8sPrefix',
+  'consulPrefix',
+  'consulNamespaces',
+  'k8sAllowNamespaces',
+  'k8sDenyNamespaces',
+  'k8sSourceNamespace',
+  'addK8SNamespaceSuffix',
+  'syncClusterIPServices',
+  'syncLoadBalancerEndpoints',
+  'nodePortSyncType',
+  'ingress',
+  'k8sTag',
+  'consulNodeName',
+  'aclSyncToken',
 ];
 /** These describe the pod of consul-k8s, and not what it copies. */
 const deploymentKeys = [
-  ...['image', 'priorityClassName', 'nodeSelector', 'affinity', 'tolerations', 'serviceAccount'],
-  ...['resources', 'logLevel', 'extraLabels', 'annotations', 'metrics', 'consulWriteInterval'],
+  'image',
+  'priorityClassName',
+  'nodeSelector',
+  'affinity',
+  'tolerations',
+  'serviceAccount',
+  'resources',
+  'logLevel',
+  'extraLabels',
+  'annotations',
+  'metrics',
+  'consulWriteInterval',
   'cleanupNodeOnRemoval',
 ];
 const nodePortTypes = ['ExternalFirst', 'ExternalOnly', 'InternalOnly'];

@@ -30,7 +30,7 @@ export function imported(content: string | Uint8Array, options: Partial<ImportOp
     notes: setup.notes.map(({ code, subject }) => `${code}: ${subject}`),
     registry: (site: string) => configOf(site).registry,
     /** Returns `site: app/name` for each copy of a native of `origin`. `native` is `name` or `app/name`. */
-    copiesOf(origin: string, native: string, { tags = {}, properties = {} }: Details = {}) {
+    copiesOf: (origin: string, native: string, { tags = {}, properties = {} }: Details = {}) => {
       const [name = '', app = defaultKey.app] = native.split('/').reverse();
       const service = { ...sampleService(), ...defaultKey, serviceId: 's', app, name, tags };
       const instance = { ...sampleInstance(), serviceId: 's', version: '', properties };

@@ -10,7 +10,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns all documents of a text. Throws `import.syntax`, which quotes nothing of the text. */
 export function documentsIn(text: string, source: string): readonly unknown[] {
-  const plain = withPlainBlanks(text);
+  const plain = withPlainBlanks(text.replaceAll('\r\n', '\n'));
   const isJson = /^(?:\s*(?:\/\/|#).*\n)*\s*(?:\{|\/\*)/.test(plain);
   const lineCounter = new LineCounter();
   const options = { lineCounter, prettyErrors: false, uniqueKeys: false, merge: true };
@@ -25,7 +25,7 @@ export function documentsIn(text: string, source: string): readonly unknown[] {
       line = lineCounter.linePos(error?.pos[0] ?? document.range[0]).line;
       if (error !== undefined) throw error;
       asTyped(document);
-      return document.toJS();
+      return document.toJS() as unknown;
     });
   } catch (thrown) {
     throw new SyncerError('import.syntax', { source, line, reason: yamlCause(thrown) });

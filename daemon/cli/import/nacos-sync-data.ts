@@ -8,12 +8,22 @@ import { DamagedDump } from './sql-statements.ts';
 
 /** The fields in the API. A column has the same name with underscores. */
 const clusterFields = [
-  ...['clusterId', 'clusterName', 'clusterType', 'connectKeyList'],
-  ...['namespace', 'userName', 'password', 'clusterLevel'],
+  'clusterId',
+  'clusterName',
+  'clusterType',
+  'connectKeyList',
+  'namespace',
+  'userName',
+  'password',
+  'clusterLevel',
 ] as const;
 const taskFields = [
-  ...['sourceClusterId', 'destClusterId', 'serviceName'],
-  ...['groupName', 'version', 'taskStatus'],
+  'sourceClusterId',
+  'destClusterId',
+  'serviceName',
+  'groupName',
+  'version',
+  'taskStatus',
 ] as const;
 
 /** Missing values are empty. */

@@ -4,8 +4,11 @@ import { imported } from './crossing.fixture.ts';
 type Row = Readonly<Record<string, string>>;
 
 const cluster = (name: string, type = 'NACOS', more: Row = {}): Row => ({
-  ...{ cluster_id: name, cluster_name: name, cluster_type: type },
-  ...{ connect_key_list: `["${name}.lan:1"]`, ...more },
+  cluster_id: name,
+  cluster_name: name,
+  cluster_type: type,
+  connect_key_list: `["${name}.lan:1"]`,
+  ...more,
 });
 
 /** `service` is `name` or `group/name`. */
@@ -146,7 +149,12 @@ describe('the sites for the clusters of nacos-sync', () => {
     const names = ['../../etc/x', 'a*', 'A', '', '2024', 'null'];
     const clusters = names.map((name, at) => cluster(`c${at}`, 'NACOS', { cluster_name: name }));
     expect(importOf(clusters, [task('c0', 'c1', 'x')]).sites).toEqual([
-      ...['etc-x', 'a', 'A-2', 'nacos', '2024', 'null'],
+      'etc-x',
+      'a',
+      'A-2',
+      'nacos',
+      '2024',
+      'null',
     ]);
   });
 

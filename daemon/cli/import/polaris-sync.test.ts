@@ -14,7 +14,10 @@ const otherNacos = { name: 'west', type: 'nacos', addresses: ['10.4.0.5:8848'] }
 const kubernetes = { name: 'k', type: 'kubernetes', addresses: ['10.5.0.1:6443'], token: 'jwt' };
 
 const task = (source: object, destination: object, ...match: readonly object[]) => ({
-  ...{ name: 'task', enable: true, source, destination },
+  name: 'task',
+  enable: true,
+  source,
+  destination,
   match: match.map((one) => ({ namespace: 'empty_ns', ...one })),
 });
 const fileOf = (...tasks: readonly object[]): string =>

@@ -95,7 +95,14 @@ function addMatch(source: Fields, destination: Fields, match: Fields, builder: S
     return;
   }
   const filters = filtersOf(match);
-  if (!builder.accepts(subject, [namespace, label, ...filters.flatMap(Object.values)])) return;
+  if (
+    !builder.accepts(subject, [
+      namespace,
+      label,
+      ...filters.flatMap((filter) => Object.values(filter)),
+    ])
+  )
+    return;
   if (filters.length > 0 && from.kind === 'kubernetes') {
     notes.push(differs('pod-labels', subject));
     return;

@@ -18,8 +18,14 @@ async function syncer(...words: readonly string[]) {
   let text = '';
   const print = (part: string): void => void (text += part);
   const code = await runCli(words, {
-    ...{ out: print, error: print, environment: {}, isTerminal: false, columns: 120, rows: 24 },
-    ...{ clock: systemClock, interrupt: new AbortController().signal },
+    out: print,
+    error: print,
+    environment: {},
+    isTerminal: false,
+    columns: 120,
+    rows: 24,
+    clock: systemClock,
+    interrupt: new AbortController().signal,
   });
   return { code, text };
 }
@@ -44,7 +50,9 @@ describe('syncer import', () => {
   it('writes nothing in a dry run, and has no password in its JSON', async () => {
     const { text } = await importing(dump, '--dry-run', '--json');
     expect(JSON.parse(text)).toMatchObject({
-      ...{ tool: 'nacos-sync', written: false, commands: [] },
+      tool: 'nacos-sync',
+      written: false,
+      commands: [],
       differences: [{ code: 'paused' }, { code: 'eureka-names' }],
     });
     expect(text).not.toContain("s3'c");
@@ -95,12 +103,20 @@ describe('syncer import', () => {
 describe('syncer import from a running nacos-sync', () => {
   const lists = {
     cluster: ['a', 'b'].map((name) => ({
-      ...{ clusterId: name, clusterName: name, clusterType: 'NACOS', namespace: null },
-      ...{ connectKeyList: `["${name}.lan:8848"]`, userName: name === 'b' ? 'mover' : null },
+      clusterId: name,
+      clusterName: name,
+      clusterType: 'NACOS',
+      namespace: null,
+      connectKeyList: `["${name}.lan:8848"]`,
+      userName: name === 'b' ? 'mover' : null,
     })),
     task: Array.from({ length: 7 }, (_, at) => ({
-      ...{ taskId: `t${at}`, sourceClusterId: 'a', destClusterId: 'b' },
-      ...{ serviceName: `s${at}`, groupName: '', taskStatus: 'SYNC' },
+      taskId: `t${at}`,
+      sourceClusterId: 'a',
+      destClusterId: 'b',
+      serviceName: `s${at}`,
+      groupName: '',
+      taskStatus: 'SYNC',
     })),
   };
   let server: Server;
@@ -125,7 +141,9 @@ describe('syncer import from a running nacos-sync', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   });
-  afterEach(() => void server.close().closeAllConnections());
+  afterEach(() => {
+    server.close().closeAllConnections();
+  });
 
   it.each([
     'http://HOST/sync',

@@ -8,8 +8,8 @@ import type { Site, Transfer } from './setup.ts';
 export function exportRulesOf(site: Site, all: readonly Transfer[]): readonly Rule[] {
   const transfers = all.filter(({ from }) => from === site);
   const byMatch = Map.groupBy(transfers, ({ match }) => keyOf(match));
-  const rules = Array.from(byMatch.values(), (same): Rule => {
-    const { match, label } = same[0] as Transfer;
+  const firsts = [...byMatch.values()].flatMap((same) => same.slice(0, 1));
+  const rules = firsts.map(({ match, label }): Rule => {
     // Only the first matching rule counts, so it must also name the sites of wider rules.
     const covering = [match, { ...match, service: undefined }, {}].flatMap(
       (wider) => byMatch.get(keyOf(wider)) ?? [],

@@ -37,10 +37,15 @@ export async function runImported(
         `127.0.0.1:${await freePort()}`,
       ];
       const daemon = await startDaemon({
-        ...{ cluster: command, registries: [], dataDir: words.at(-1) ?? '', env: variables },
+        cluster: command,
+        registries: [],
+        dataDir: words.at(-1) ?? '',
+        env: variables,
         wrap: () => [process.execPath, syncerProgram, ...words, ...binds, '--log-format', 'json'],
       });
-      onTestFinished(async () => void (await daemon.stop()));
+      onTestFinished(async () => {
+        await daemon.stop();
+      });
     } else if (words[0] !== 'status') await syncer(words);
   }
 }
