@@ -23,7 +23,7 @@
   import Loading from '../components/Loading.svelte';
   import { hostOf, leaveOut } from './leave-out.ts';
   import Properties from './Properties.svelte';
-  import { isSettled, statusLabel, statusTone } from './status.ts';
+  import { isSettled, statusLabel, statusTone, syncState } from './status.ts';
 
   interface Props {
     instanceId: string;
@@ -78,8 +78,8 @@
           word={statusLabel(row.status, t)}
           chip
         />
-        {#if isSettled(row.state)}
-          <span class="tag">{stateLabel(row.state)}</span>
+        {#if isSettled(syncState(row))}
+          <span class="tag">{stateLabel(syncState(row))}</span>
         {:else}
           <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} chip />
         {/if}

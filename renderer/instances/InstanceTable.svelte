@@ -11,7 +11,7 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { isSettled, statusLabel, statusTone } from './status.ts';
+  import { isSettled, statusLabel, statusTone, syncState } from './status.ts';
 
   const table: Omit<ComponentProps<typeof DataTable<InstanceRow>>, 'columns'> = $props();
   const { t } = language;
@@ -60,7 +60,7 @@
       sizedBy: ({ originCluster }: InstanceRow) => originCluster,
       rank: 1,
     },
-    { id: 'state', title: t('ui.instances.sync'), min: 114, cell: stateCell, rank: 2 },
+    { id: 'state', title: t('ui.instances.sync'), min: 118, cell: stateCell, rank: 2 },
     { id: 'since', title: t('ui.column.since'), min: 80, cell: sinceCell, rank: 4, spare: true },
     {
       id: 'lease_until',
@@ -81,8 +81,9 @@
 {#snippet statusCell(instance: InstanceRow)}
   <StateBadge tone={statusTone(instance, isKnown)} word={statusLabel(instance.status, t)} calm />
 {/snippet}
-{#snippet stateCell({ state, unreachable }: InstanceRow)}
-  {@const word = unreachable === undefined ? state : 'unreachable'}
+{#snippet stateCell(row: InstanceRow)}
+  {@const { unreachable } = row}
+  {@const word = unreachable === undefined ? syncState(row) : 'unreachable'}
   {#if isSettled(word)}
     <!-- A tick here would read as the health of the instance. -->
     <span class="quiet">{stateLabel(word)}</span>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { statusTone } from './status.ts';
+import { statusTone, syncState } from './status.ts';
 
 const up = { status: 'UP', state: 'in-sync', unreachable: undefined };
 
@@ -13,4 +13,10 @@ it('gives a tick only to an instance that is known to be usable', () => {
     { ...up, unreachable: { key: 'reason', arguments: [] } },
   ];
   expect(others.map((row) => statusTone(row, true))).not.toContain('good');
+});
+
+it('does not call an instance left out that is registered twice during a move', () => {
+  const stateOf = (key: string) =>
+    syncState({ state: 'left-out', stateReason: { key, arguments: [] } });
+  expect(['reason.registered-twice', 'reason.absent'].map(stateOf)).toEqual(['twice', 'left-out']);
 });

@@ -20,9 +20,17 @@ export function statusTone(
   return isRegistryRead && isSettled(state) && unreachable === undefined ? 'good' : 'unknown';
 }
 
+/** During a move, an instance that is left out because it also registers here is as it should be. */
+export function syncState({
+  state,
+  stateReason,
+}: Pick<InstanceRow, 'state' | 'stateReason'>): string {
+  return state === 'left-out' && stateReason?.key === 'reason.registered-twice' ? 'twice' : state;
+}
+
 /** Whether the synchronisation has nothing to say about an instance. */
 export function isSettled(state: string): boolean {
-  return state === 'native' || state === 'in-sync';
+  return state === 'native' || state === 'in-sync' || state === 'twice';
 }
 
 /** A status that this version does not know is shown as it is. */

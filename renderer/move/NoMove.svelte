@@ -58,7 +58,7 @@
 {/if}
 <div class="ways">
   {#if canStart}
-    <Card title={t('ui.move.way.new')} padded>
+    <Card title={t(finished ? 'ui.move.way.again' : 'ui.move.way.new')} padded>
       <p class="second">{t('ui.move.way.new-about')}</p>
       {#if access.may('startMove')}
         <div class="tools">
