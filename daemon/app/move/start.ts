@@ -16,11 +16,13 @@ import { holdDataDir } from '../../config/data-dir.ts';
 import { configErrorOf, noFile } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { withRulesInForce } from '../../ha/guide/site-settings.ts';
-import { registryIdentity } from '../../mesh/membership/tags.ts';
+import { readTags, registryIdentity } from '../../mesh/membership/tags.ts';
 import { joinPool } from '../../mesh/trust/join.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
+import { likenessOf } from '../../model/registry-sample.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
+import { isOwnAddress } from '../../support/host-addresses.ts';
 import { goBack } from './cancel.ts';
 import { identifyRegistry, isSameRegistry, readRegistry } from './check-registry.ts';
 import { step } from './plan.ts';
@@ -183,14 +185,16 @@ async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void>
   if (await isSameRegistry(own, { registry, sample })) {
     throw new SyncerError('move.same-registry', { address, site: config.clusterName });
   }
-  // Its identity does not say which namespace a site uses.
-  if (Object.keys(registry.options).length > 0) return;
-  const identity = registryIdentity(registry.addresses, hostname());
-  const served = parts.membership.view.peers.find(
-    (peer) => peer.registry === identity && run.isConnected(peer.cluster),
-  );
-  if (served !== undefined)
-    throw new SyncerError('move.has-site', { address, site: served.cluster });
+  const served = parts.pool.members().flatMap((member) => {
+    const tags = readTags(member);
+    if (tags === undefined || member.status !== 'alive' || tags.cluster === config.clusterName) return [];
+    if (likenessOf(tags.  holds: 'syncer-holds', ?? '', sample) === 'same') return [tags.cluster];
+    // An identity does not say which namespace a site uses, and has another host in place of loopback.
+    const hosts = isOwnAddress(member.address) ? [hostname(), member.address] : [hostname()];
+    const isAtAddress = hosts.some((host) => registryIdentity(registry.addresses, host) === tags.registry);
+    return isAtAddress && Object.keys(registry.options).length === 0 ? [tags.cluster] : [];
+  });
+  if (served[0] !== undefined) throw new SyncerError('move.has-site', { address, site: served[0] });
 }
 
 async function prepareDirectory(run: MoveRun, second: Config, text: string): Promise<void> {

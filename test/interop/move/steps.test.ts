@@ -172,7 +172,7 @@ describe('a move', { timeout: 300_000 }, () => {
   });
 
   it.each(['open', 'closed'])(
-    'finishes in an %s pool, and nobody misses an instance',
+    'finishes while the pool is %s, and nobody misses an instance',
     async (pool) => {
       const [old, next, far] = [await lab(), await lab(), await lab()];
       const deregister = await old.register('orders', '10.1.0.1');
