@@ -12,7 +12,7 @@ import { PeerState } from '../../sync/peers/peer-state.ts';
 import type { PoolEvent } from '../gossip/pool.ts';
 import type { PeerCluster } from '../membership/peers.ts';
 import { GoAdapter, type GoAdapterOptions } from './adapter.ts';
-import { nativesIn, type Native } from './decode.ts';
+import { nativesIn } from './decode.ts';
 import type { Dialect } from './dialect.ts';
 
 const file = new URL('../../../test/fixtures/go-sync-vectors.json', import.meta.url);
@@ -24,7 +24,7 @@ export function recorded(dialect: Dialect): SyncData {
 }
 
 /** The service `orders` of the recordings, and its instance. */
-export const orders = nativesIn(recorded('1.4'))[1] as Native;
+export const orders = nativesIn(recorded('1.4'))[1]!;
 
 export function goSite(
   cluster: string,

@@ -55,7 +55,9 @@ function stage({ onTestFinished }: TestContext) {
     },
     async ours(options: DaemonOptions) {
       const daemon = await startDaemon(options);
-      onTestFinished(async () => void (await daemon.stop()));
+      onTestFinished(async () => {
+        await daemon.stop();
+      });
       return daemon;
     },
     async directory() {
