@@ -187,11 +187,14 @@ async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void>
   }
   const served = parts.pool.members().flatMap((member) => {
     const tags = readTags(member);
-    if (tags === undefined || member.status !== 'alive' || tags.cluster === config.clusterName) return [];
-    if (likenessOf(tags.  holds: 'syncer-holds', ?? '', sample) === 'same') return [tags.cluster];
+    if (tags === undefined || member.status !== 'alive' || tags.cluster === config.clusterName)
+      return [];
+    if (likenessOf(tags.holds ?? '', sample) === 'same') return [tags.cluster];
     // An identity does not say which namespace a site uses, and has another host in place of loopback.
     const hosts = isOwnAddress(member.address) ? [hostname(), member.address] : [hostname()];
-    const isAtAddress = hosts.some((host) => registryIdentity(registry.addresses, host) === tags.registry);
+    const isAtAddress = hosts.some(
+      (host) => registryIdentity(registry.addresses, host) === tags.registry,
+    );
     return isAtAddress && Object.keys(registry.options).length === 0 ? [tags.cluster] : [];
   });
   if (served[0] !== undefined) throw new SyncerError('move.has-site', { address, site: served[0] });
