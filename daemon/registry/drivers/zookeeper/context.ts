@@ -11,7 +11,7 @@ import { Tree } from './tree.ts';
 
 export interface ContextOptions {
   readonly client: Calls;
-  readonly tools?: Tools;
+  readonly tools: Pick<Tools, 'of'>;
   readonly roots: Roots;
   /** If empty, copies are written in the layouts that applications here use. */
   readonly layouts: readonly LayoutName[];

@@ -12,6 +12,7 @@ import { consumersOf } from './consumers.ts';
 import { createContext } from './context.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
 import { createReconciler } from './reconciler.ts';
+import { consumerNameOf } from './service-id.ts';
 import { Session } from './session.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
@@ -37,7 +38,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
 
   return assembleDriver<Instance, Instance>(
     environment,
-    { ...settings, kind: zookeeper.kind },
+    { ...settings, kind: zookeeper.kind, placeOf: consumerNameOf },
     ({ informer, tools }) => {
       const session: Session = new Session(settings, {
         onEvent: (event) => context.tree.onEvent(event),

@@ -33,7 +33,7 @@ export class NodeIndex {
   readonly #others = new Set<Node>();
   /** What other sync tools have written, by service. */
   readonly #toolCopies = new Map<string, Map<Native, string>>();
-  readonly #tools: Pick<Tools, 'of'> | undefined;
+  readonly #tools: Pick<Tools, 'of'>;
   /** Grows when applications change. */
   nativeChanges = 0;
   /**
@@ -44,7 +44,7 @@ export class NodeIndex {
   /** Natives of which only the names were read, so that this is unknown (creation-ids.ts). */
   readonly undated = new Set<Node>();
 
-  constructor(tools?: Pick<Tools, 'of'>) {
+  constructor(tools: Pick<Tools, 'of'>) {
     this.#tools = tools;
   }
 
@@ -56,7 +56,7 @@ export class NodeIndex {
     if (value.is === 'projection') this.#projections.set(node.path, node);
     if (value.is !== 'native') return;
     // The nodes of our copies are projections.
-    const tool = this.#tools?.of(value.native.instance.properties, () => false);
+    const tool = this.#tools.of(value.native.instance.properties, () => false);
     if (tool !== undefined) this.#setToolCopy(value.native, tool);
     else {
       if (node.created > 0n) this.#created.set(value.native.instance, node.created);

@@ -2,7 +2,8 @@
 // such as `orders:1.2.0:shop` (registry/codec/service-ids.ts). This keeps ids short, because other
 // registries store them as the origin of a copy.
 
-import type { ServiceKey } from '../../../model/service.ts';
+import type { ServiceKey, StringMap } from '../../../model/service.ts';
+import { dubboServiceKey } from '../../codec/dubbo.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 
@@ -30,4 +31,15 @@ const refusedInNames = /[/\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/
 /** Returns true if the text can be the name of a node without encoding. */
 export function isNodeName(text: string): boolean {
   return text !== '' && text !== '.' && text !== '..' && !refusedInNames.test(text);
+}
+
+/** Returns what consumers ask for. A Nacos has a Dubbo service under the name `providers:interface:version:group`. */
+export function consumerNameOf({
+  name,
+  properties,
+}: {
+  readonly name: string;
+  readonly properties?: StringMap;
+}): string {
+  return properties?.[dubboServiceKey] ?? name.replace(/^providers:/, '');
 }

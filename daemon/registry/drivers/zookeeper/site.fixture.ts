@@ -7,6 +7,7 @@ import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { assembleDriver } from '../../assemble.ts';
 import { BackgroundWrites } from '../../background-writes.ts';
+import { toolOf } from '../../codec/other-tools.ts';
 import { createContext } from './context.ts';
 import type { FakeServer } from './fake-server.fixture.ts';
 import type { LayoutName } from './projection.ts';
@@ -32,6 +33,7 @@ export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []
   const environment = { clock, background, random: seededRandom(1), logger: silentLogger };
   const context = createContext({
     client: server,
+    tools: { of: (metadata) => toolOf(metadata) },
     roots,
     layouts,
     user: undefined,

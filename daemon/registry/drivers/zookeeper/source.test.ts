@@ -3,7 +3,16 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../../driver.ts';
 import { FakeServer } from './fake-server.fixture.ts';
-import { plain, restInstance, springInstance, syncerAt } from './site.fixture.ts';
+import { consumerNameOf } from './service-id.ts';
+import {
+  orderApi,
+  plain,
+  providers,
+  restInstance,
+  springInstance,
+  syncerAt,
+  url,
+} from './site.fixture.ts';
 
 const application = (name: string, id: string): readonly [string, string] => [
   `/services/${name}/${id}`,
@@ -71,4 +80,17 @@ it('reports missing permissions if the last run exported an instance that is den
   await syncer.clock.advanceAsync(31_000);
   expect(await next()).toEqual(['+secret', '+2']);
   expect(conditions.at(-1)).toEqual({ state: 'answering' });
+});
+
+it('keeps a provider of nacos-sync apart, under the name that it has at its Nacos', async () => {
+  const server = new FakeServer();
+  const path = `${providers}/${url(20_880, '&syncSource=NACOS&sourceClusterId=c1')}`;
+  server.put(path, '');
+  const { syncer, first, next } = await start(server, { known: 0 });
+  const place = consumerNameOf({ name: `providers:${orderApi}:1.0.0:` });
+  expect(first).toEqual([]);
+  expect([...(syncer.toolCopies?.at(place) ?? [])]).toMatchObject([{ tool: 'nacos-sync' }]);
+  server.remove(path);
+  expect(await next()).toEqual([]);
+  expect(syncer.toolCopies?.isEmpty).toBe(true);
 });

@@ -24,6 +24,7 @@ import { readMarkedCreationIds, readSomeCreationIds } from './creation-ids.ts';
 import { lostPermission, markLostSince } from './denied-paths.ts';
 import { readErrorOf } from './failures.ts';
 import type { Reconciler } from './reconciler.ts';
+import { consumerNameOf } from './service-id.ts';
 import type { SessionState } from './session.ts';
 
 /** Watches report changes at once, so a poll only checks that the server answers. */
@@ -199,8 +200,8 @@ export class ZooKeeperSource implements Source<Instance> {
       const hash = cached?.data === instance ? cached.hash : hashOf(instance);
       yield { instance, hash, registration: index.creationIdOf(instance), data: instance };
     }
-    for (const [{ instance, key }, tool] of index.toolCopiesOf(serviceId)) {
-      yield { instance, serviceKey: key, tool };
+    for (const [{ instance, key, service }, tool] of index.toolCopiesOf(serviceId)) {
+      yield { instance, serviceKey: key, place: consumerNameOf({ ...key, ...service }), tool };
     }
   }
 }
