@@ -136,6 +136,8 @@ export async function startServiceCenter(
       env: {
         PATH: process.env.PATH,
         APP_ROOT: home,
+        // 2.x would look for chassis.yaml beside its binary.
+        ...(settings.files?.['chassis.yaml'] === undefined ? {} : { CHASSIS_HOME: home }),
         SSL_ROOT: join(home, 'ssl'),
         ...(withLogin ? { SC_INIT_ROOT_PASSWORD: settings.rootPassword } : {}),
         ...settings.env,
