@@ -128,6 +128,8 @@ const clauseCodes = [
   'config-too-new',
   'state-lost',
   'notify-failing',
+  'second-daemon-down',
+  'second-daemon-trouble',
   'certificate-ending',
   'certificate-ended',
   'certificate-early',
