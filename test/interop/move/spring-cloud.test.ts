@@ -110,6 +110,7 @@ it.skipIf(skipped !== '')(
           ? [
               `--eureka.client.serviceUrl.defaultZone=${eureka.url}/`,
               '--eureka.instance.hostname=127.0.0.1',
+              '--eureka.instance.ipAddress=127.0.0.1',
             ]
           : ['--spring.cloud.nacos.discovery.ip=127.0.0.1'];
       const started = await startJavaProcess(
