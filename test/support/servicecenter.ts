@@ -77,7 +77,11 @@ export async function startServiceCenter(
   const home = await mkdtemp(join(tmpdir(), 'servicecenter-'));
   const [httpPort, peerPort] = [await freePort(), await freePort()];
   await mkdir(join(home, 'conf'));
-  for (const [name, text] of Object.entries(settings.files ?? {})) {
+  // 2.2.0 does not start without this file.
+  const required: Record<string, string> = is2x
+    ? { 'syncer.yaml': stringify({ sync: { enableOnStart: false } }) }
+    : {};
+  for (const [name, text] of Object.entries({ ...required, ...settings.files })) {
     await writeFile(join(home, 'conf', name), text);
   }
   const { tls } = settings;
