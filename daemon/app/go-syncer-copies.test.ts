@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readInstanceStamp } from '../model/stamp.ts';
+import { readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
 import { scriptedDriver } from '../registry/adoption.fixture.ts';
 import { native } from '../registry/writer/writer.fixture.ts';
 import { silentLogger } from '../support/logger.ts';
@@ -27,15 +27,15 @@ function setUp() {
     const { driver: inner, report } = scriptedDriver(kind, serviceId);
     const parts = { dataDir, clock, logger: silentLogger };
     const driver = adoptGoSyncerCopies(inner, { mappings: [mapping], writtenAtMs }, parts);
-    let stamp;
+    const stamps: (InstanceStamp | undefined)[] = [];
     driver.start({
-      changed: ({ instances }) => (stamp = readInstanceStamp(instances[0]!.properties)),
+      changed: ({ instances }) => stamps.push(readInstanceStamp(instances[0]!.properties)),
       condition: () => undefined,
     });
     report({ instances: [{ ...native, serviceId }] });
     await clock.advanceAsync(120_000);
     await driver.stop();
-    return stamp;
+    return stamps[0];
   };
   return { clock, run };
 }

@@ -20,8 +20,16 @@ describe('the plan of finishing', () => {
     to: MoveSide.fromPartial({ state: sites.includes('new') ? 'registry-away' : 'current' }),
   });
   const ready: FinishFacts = {
-    ...{ from: 'old', to: 'new', own: 'old', report: report('yes'), backup: '/backup' },
-    ...{ isOtherConnected: true, copiesHere: 3, copiesAtNew: 0, thirdSites: [], unreached: [] },
+    from: 'old',
+    to: 'new',
+    own: 'old',
+    report: report('yes'),
+    backup: '/backup',
+    isOtherConnected: true,
+    copiesHere: 3,
+    copiesAtNew: 0,
+    thirdSites: [],
+    unreached: [],
   };
   const off = { report: report('unknown', 'registry-away', ['old']), copiesHere: undefined };
 

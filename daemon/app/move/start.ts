@@ -159,7 +159,8 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
     throw wrongArgument('settings', refused.key, 'registry.…, rules.…, gossip.…, rpc.…');
   }
   const { kind, addresses } = await identifyRegistry({ ...request, addresses: request.registry });
-  const { listen } = parts.site.security;
+  const { security } = parts.site;
+  const listen: typeof security.listen = (address) => security.listen(address);
   const values = withRulesInForce(configAccess.view().values, rules?.values);
   const first = {
     config,
@@ -231,5 +232,6 @@ async function pair(run: MoveRun, to: string): Promise<void> {
   if (isPaired) return;
   const text = second.health.trouble?.text;
   const reason = text && renderText(text, createTranslator('en'), run.context.clock.nowMs());
-  throw fail(reason ?? (run.peer(to)?.linkReason || 'ETIMEDOUT'));
+  const linkReason = run.peer(to)?.linkReason ?? '';
+  throw fail(reason ?? (linkReason === '' ? 'ETIMEDOUT' : linkReason));
 }

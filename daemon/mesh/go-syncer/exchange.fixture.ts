@@ -1,5 +1,6 @@
 // Recorded answers of real Go syncers, and an adapter on a virtual clock with played Go syncers around it.
 
+import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { SyncData } from '../../../proto/gen/syncer/go/v1/sync.ts';
 import { encodeInstance, encodeService } from '../../model/record-codec.ts';
@@ -24,7 +25,7 @@ export function recorded(dialect: Dialect): SyncData {
 }
 
 /** The service `orders` of the recordings, and its instance. */
-export const orders = nativesIn(recorded('1.4'))[1]!;
+export const orders = nativesIn(recorded('1.4'))[1] ?? assert.fail('the recording lacks orders');
 
 export function goSite(
   cluster: string,

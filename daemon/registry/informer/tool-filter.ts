@@ -63,7 +63,10 @@ export class ToolFilter {
   /** Passes a page on to `apply`, without the entries that have a `tool`. */
   sift<Data>(page: Page<Data>, apply: (page: Page<Data>) => void): void {
     const { group = '', entries, complete = false } = page;
-    if (entries === undefined && page.deleted === undefined && !complete) return apply(page);
+    if (entries === undefined && page.deleted === undefined && !complete) {
+      apply(page);
+      return;
+    }
     const found: Entry<Data>[] = [];
     /** In a delta, an entry replaces whatever had its key, whoever wrote that. */
     const known = complete ? undefined : this.#groups.get(group);

@@ -141,7 +141,7 @@ export class InstanceWriter<Raw> {
     signal.throwIfAborted();
     if (!this.#hasService(ref)) return done;
     return this.lock(ref, async () => {
-      let hasMoved = false;
+      const moved: Raw[] = [];
       const result = await this.#withExisting(ref, 'delete', signal, async (found, confirmed) => {
         for (const raw of found) {
           const existing = { instanceId: ref.instanceId, stamp: stampIn(this.#sink, raw) };
@@ -150,7 +150,7 @@ export class InstanceWriter<Raw> {
           // Where services share instance ids, the put into another service has replaced this copy.
           if ((this.#sink.decode(raw)?.serviceId ?? ref.serviceId) !== ref.serviceId) {
             if (!confirmed) return 'overtaken';
-            hasMoved = true;
+            moved.push(raw);
             continue;
           }
           const deleted = await this.#delete(ref, raw, signal);
@@ -158,7 +158,7 @@ export class InstanceWriter<Raw> {
         }
         return done;
       });
-      if (result.ok && !hasMoved) this.#options.events.removed(ref, originCluster);
+      if (result.ok && moved.length === 0) this.#options.events.removed(ref, originCluster);
       return result;
     });
   }

@@ -47,7 +47,9 @@ describe.skipIf(missing !== '')(`a Consul with the copies of consul-k8s${missing
       join: [south.gossip],
       flags: ['--sc-plugin', 'consul'],
     });
-    onTestFinished(async () => void (await Promise.all([south.stop(), north.stop()])));
+    onTestFinished(async () => {
+      await Promise.all([south.stop(), north.stop()]);
+    });
     const ask = (...words: string[]) => askSyncer(north.dataDir, words);
 
     await expect

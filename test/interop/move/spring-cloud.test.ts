@@ -98,9 +98,9 @@ it.skipIf(skipped !== '')(
     const run = async (block = 'false'): Promise<string> =>
       (await promisify(exec)(`set -e; ${syncer}; ${sleep}\n${block}`, { env })).stdout;
     const succeeds = (block?: string) => run(block).catch(() => undefined);
-    onTestFinished(
-      async () => void (await succeeds('syncer leave; while syncer members; do :; done')),
-    );
+    onTestFinished(async () => {
+      await succeeds('syncer leave; while syncer members; do :; done');
+    });
 
     const application = async (kind: 'eureka' | 'nacos', name: string, port: number) => {
       const file = join(folder, `${kind}-${name}.yaml`);

@@ -55,7 +55,9 @@ async function switchOff(center: RealServiceCenter): Promise<void> {
 
 async function daemon(options: DaemonOptions): Promise<TestDaemon> {
   const started = await startDaemon(options);
-  onTestFinished(async () => void (await started.stop()));
+  onTestFinished(async () => {
+    await started.stop();
+  });
   return started;
 }
 
