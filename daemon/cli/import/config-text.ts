@@ -7,7 +7,7 @@ import { describeOption } from '../../registry/plugin/definition.ts';
 import type { Session } from '../session.ts';
 import { wrap } from '../width.ts';
 import { keyOfNote, type Setup, type Site } from './setup.ts';
-import { exportRulesOf, importRulesOf } from './site-rules.ts';
+import { exportRulesOf, importRulesOf, inactiveRulesOf } from './site-rules.ts';
 
 /** Apart from the default ports, which a syncer that already runs on this machine may use. */
 const firstPort = 30_290;
@@ -24,6 +24,7 @@ export function configText(site: Site, setup: Setup, language: Language): string
     .filter(({ kind, subject }) => kind === 'todo' && subject === site.name)
     .map((note) => `TODO: ${t(keyOfNote(note), note.parameters)}`);
   const imports = importRulesOf(site, transfers);
+  const inactive = ruleLines(inactiveRulesOf(site, transfers), t).map((line) => `# ${line}`);
   const lines = [
     ...say('cli.import.comment.head'),
     ...[...new Set(todos)].flatMap((text) => comment(text)),
@@ -43,10 +44,13 @@ export function configText(site: Site, setup: Setup, language: Language): string
     ...indented([
       ...say('cli.import.comment.export'),
       'export:',
-      ...ruleLines(exportRulesOf(site, transfers), t),
+      ...indented([
+        ...(inactive.length === 0 ? [] : [...say('cli.import.comment.inactive'), ...inactive]),
+        ...ruleLines(exportRulesOf(site, transfers), t),
+      ]),
       ...(imports.length === 0
         ? []
-        : [...say('cli.import.comment.import'), 'import:', ...ruleLines(imports, t)]),
+        : [...say('cli.import.comment.import'), 'import:', ...indented(ruleLines(imports, t))]),
     ]),
   ];
   return `${lines.join('\n')}\n`;
@@ -74,15 +78,13 @@ function registryLines(site: Site, { t, locale }: Language): readonly string[] {
 }
 
 function ruleLines(rules: readonly Rule[], t: Translate): readonly string[] {
-  return indented(
-    rules.flatMap((rule) => {
-      const key = explanationOf(rule);
-      const fields = Object.entries(rule).map(
-        ([name, value], index) => `${index === 0 ? '-' : ' '} ${name}: ${flow(value)}`,
-      );
-      return key === undefined ? fields : [...comment(t(key)), ...fields];
-    }),
-  );
+  return rules.flatMap((rule) => {
+    const key = explanationOf(rule);
+    const fields = Object.entries(rule).map(
+      ([name, value], index) => `${index === 0 ? '-' : ' '} ${name}: ${flow(value)}`,
+    );
+    return key === undefined ? fields : [...comment(t(key)), ...fields];
+  });
 }
 
 /** Returns a comment for the rules whose purpose is not obvious. */

@@ -14,13 +14,18 @@ import { loadSiteFile, siteFiles } from './site-files.ts';
 /** The tags of a service, and the properties of its instance. */
 type Details = Partial<Pick<Service, 'tags' | 'properties'>>;
 
-export function imported(content: string | Uint8Array, options: Partial<ImportOptions> = {}) {
+/** `edit` changes the text of each file before it is loaded. */
+export function imported(
+  content: string | Uint8Array,
+  options: Partial<ImportOptions> = {},
+  edit = (text: string): string => text,
+) {
   const bytes = typeof content === 'string' ? Buffer.from(content) : content;
   const setup = setupIn(bytes, 'input', { paused: false, ...options });
   const files = siteFiles(setup, '.', { t: createTranslator('en'), locale: 'en' });
   const configs = new Map<string, Config>();
   for (const file of files) {
-    const { config, problems } = loadSiteFile(file);
+    const { config, problems } = loadSiteFile({ ...file, text: edit(file.text) });
     expect(problems).toEqual([]);
     if (config !== undefined) configs.set(config.clusterName, config);
   }

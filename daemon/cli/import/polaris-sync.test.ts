@@ -76,6 +76,24 @@ describe('the rules for the tasks of polaris-sync', () => {
     expect(notes).toContain('pod-labels: stock (k → south)');
   });
 
+  it('are comments where polaris-sync writes nothing, and work without the comment signs', () => {
+    const file = fileOf(
+      task(nacos, otherNacos, { service: 'orders' }),
+      task(nacos, consul, { service: 'orders' }, { service: 'stock' }),
+    );
+    const { copiesOf, notes } = imported(file);
+    expect(copiesOf('south', 'orders')).toEqual(['west: default/orders']);
+    expect(copiesOf('south', 'stock')).toEqual([]);
+    expect(notes).toContain('never-wrote: stock (south → north)');
+
+    const edited = imported(file, {}, (text) => text.replaceAll(/^( {4})# (?=[- ] )/gm, '$1'));
+    expect(edited.copiesOf('south', 'orders')).toEqual([
+      'west: default/orders',
+      'north: default/orders',
+    ]);
+    expect(edited.copiesOf('south', 'stock')).toEqual(['north: default/stock']);
+  });
+
   it('leave out tasks that are not enabled, or name a registry without a driver', () => {
     const { notes, sites } = imported(
       fileOf(

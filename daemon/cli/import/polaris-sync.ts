@@ -108,7 +108,8 @@ function addMatch(source: Fields, destination: Fields, match: Fields, builder: S
     return;
   }
   if (filters.length > 0 && from.kind === 'consul') notes.push(differs('consul-tags', subject));
-  if (to.kind !== 'nacos') notes.push(differs('never-wrote', subject));
+  const inactive = to.kind !== 'nacos';
+  if (inactive) notes.push(differs('never-wrote', subject));
   const [group = '', name = label] = label.includes('__') ? label.split('__') : [];
   if (group !== '' && from.kind !== 'nacos') {
     notes.push(differs('whole-name', subject, { whole: label, name }));
@@ -119,8 +120,15 @@ function addMatch(source: Fields, destination: Fields, match: Fields, builder: S
       ...((selected.app ?? appOf('')) === app ? {} : { app }),
       ...(selected.service === name ? {} : { service: name }),
     };
-    const isRenamed = to.kind === 'nacos' && Object.keys(rename).length > 0;
-    const transfer = { from, to, label, match: selected, ...(isRenamed ? { rename } : {}) };
+    const isRenamed = !inactive && Object.keys(rename).length > 0;
+    const transfer = {
+      from,
+      to,
+      label,
+      match: selected,
+      inactive,
+      ...(isRenamed ? { rename } : {}),
+    };
     if (filters.length === 0) builder.transfer(transfer);
     for (const only of filters) builder.transfer({ ...transfer, only });
   }

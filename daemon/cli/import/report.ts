@@ -12,8 +12,9 @@ export function printReport(
   written: boolean,
 ): void {
   const { t } = session;
-  const { tool, transfers } = setup;
-  const used = new Set(transfers.flatMap(({ from, to }) => [from, to]));
+  const { tool } = setup;
+  const transfers = setup.transfers.filter(({ inactive }) => inactive !== true);
+  const used = new Set(setup.transfers.flatMap(({ from, to }) => [from, to]));
   const steps = written ? stepsFor(files.filter(({ site }) => used.has(site))) : [];
   const [differences, todos] = [
     notesOf(session, setup, 'differs'),

@@ -40,6 +40,8 @@ export interface Transfer {
   readonly rename?: Pick<ServiceRename, 'app' | 'service'>;
   /** Services that `rename` does not apply to. */
   readonly keepsName?: ServiceMatch;
+  /** The old tool has this task, but never carried it out. Its export rule is written as a comment. */
+  readonly inactive?: boolean;
 }
 
 type CodeOf<Key, Area extends string> = Key extends `cli.import.${Area}.${infer Code}`

@@ -6,7 +6,19 @@ import type { Site, Transfer } from './setup.ts';
 
 /** Ends with a rule that excludes all other services, unless all are offered. */
 export function exportRulesOf(site: Site, all: readonly Transfer[]): readonly Rule[] {
+  return rulesFor(all.filter(({ from, inactive }) => from === site && inactive !== true));
+}
+
+/** Returns the rules that add the inactive transfers if they are put before the other export rules. */
+export function inactiveRulesOf(site: Site, all: readonly Transfer[]): readonly Rule[] {
   const transfers = all.filter(({ from }) => from === site);
+  const keys = new Set(
+    transfers.filter(({ inactive }) => inactive === true).map(({ match }) => keyOf(match)),
+  );
+  return rulesFor(transfers).filter(({ match }) => keys.has(keyOf(match)));
+}
+
+function rulesFor(transfers: readonly Transfer[]): readonly Rule[] {
   const byMatch = Map.groupBy(transfers, ({ match }) => keyOf(match));
   const firsts = [...byMatch.values()].flatMap((same) => same.slice(0, 1));
   const rules = firsts.map(({ match, label }): Rule => {
