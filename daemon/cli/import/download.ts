@@ -5,6 +5,7 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { fieldsOf, listOf, textOf, type Fields } from './documents.ts';
 import { dataOfModels, type NacosSyncData } from './nacos-sync-data.ts';
+import { bytesOf } from './size-limit.ts';
 
 const timeoutMs = 30_000;
 const pageSize = 200;
@@ -23,7 +24,7 @@ export async function download(url: URL, interrupt: AbortSignal): Promise<Uint8A
       headers: url.username === '' ? {} : { authorization: `Basic ${login.toString('base64')}` },
       signal: AbortSignal.any([interrupt, AbortSignal.timeout(timeoutMs)]),
     });
-    const body = new Uint8Array(await answer.arrayBuffer());
+    const body = answer.body === null ? new Uint8Array() : await bytesOf(answer.body, source);
     if (!answer.ok) throw new SyncerError('import.refused', { source, status: answer.status });
     return body;
   } catch (thrown) {

@@ -14,10 +14,7 @@ import { dataOfDump, dataOfModels } from './nacos-sync-data.ts';
 import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import type { ImportOptions, Setup } from './setup.ts';
-
-/** Half of the longest string that Node can hold. */
-const maxMib = 256;
-const maxBytes = maxMib * 1024 * 1024;
+import { bytesOf, maxBytes, tooLarge } from './size-limit.ts';
 
 /** `given` is a path, `-` for standard input, or a URL. Throws `SyncerError`. */
 export async function readSetup(
@@ -25,7 +22,10 @@ export async function readSetup(
   options: ImportOptions,
   interrupt: AbortSignal,
 ): Promise<Setup> {
-  const isUrl = /^[a-z][\w+:]+:\/\/|^[^/\\]{2,}:.*@|^[\w.[\]:-]+:\d+(?:[/#]|$)/i.test(given);
+  // A scheme, a login, or a host with a port. `C:\` begins a path.
+  const isUrl = /^[a-z][\w+:]+:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@|^[\w.[\]:-]+:\d+(?:[/#]|$)/i.test(
+    given,
+  );
   if (!isUrl || existsSync(given)) return setupIn(await readFile(given, interrupt), given, options);
   const url = URL.parse(given.includes('://') ? given : `http://${given}`);
   // The error does not repeat the address, whose password could be anywhere in it.
@@ -42,21 +42,14 @@ export async function readSetup(
 }
 
 async function readFile(file: string, interrupt: AbortSignal): Promise<Uint8Array> {
-  const chunks: Buffer[] = [];
-  let length = 0;
   try {
     const stream = file === '-' ? process.stdin : createReadStream(file);
-    for await (const chunk of addAbortSignal(interrupt, stream) as AsyncIterable<Buffer>) {
-      length += chunk.length;
-      if (length > maxBytes) break;
-      chunks.push(chunk);
-    }
+    return await bytesOf(addAbortSignal(interrupt, stream) as AsyncIterable<Buffer>, file);
   } catch (thrown) {
+    if (thrown instanceof SyncerError) throw thrown;
     if (interrupt.aborted) throw new SyncerError('request.cancelled');
     throw new SyncerError('request.file-unreadable', { file, reason: errorMessage(thrown) });
   }
-  if (length > maxBytes) throw new SyncerError('import.too-large', { source: file, maxMib });
-  return Buffer.concat(chunks);
 }
 
 /** Returns the setup in the content of a file. Throws `SyncerError`. */
@@ -109,7 +102,7 @@ function unpacked(bytes: Uint8Array, source: string): Uint8Array {
     return gunzipSync(bytes, { maxOutputLength: maxBytes });
   } catch (thrown) {
     throw errorCode(thrown) === 'ERR_BUFFER_TOO_LARGE'
-      ? new SyncerError('import.too-large', { source, maxMib })
+      ? tooLarge(source)
       : new SyncerError('request.file-unreadable', { file: source, reason: errorMessage(thrown) });
   }
 }

@@ -93,6 +93,7 @@ describe('syncer import', () => {
     'mysql://root:hunter2@127.0.0.1/db',
     'http://u:hun/ter2@127.0.0.1',
     'u:1#hunter2@127.0.0.1',
+    'u:hun/ter2@127.0.0.1',
   ])('does not repeat the address %s', async (address) => {
     const { code, text } = await importing(address, '--json');
     expect(code).toBe(64);
