@@ -12,6 +12,7 @@ it.for([
   ['no', /^To take over without a gap, set registry.options.overlapTools/],
   ['yes', /^Once “syncer diff” shows no difference, stop consul-k8s, and remove/],
   ['never', /^To take over, stop consul-k8s, and remove/],
+  ['no', /keep consul-k8s running.*exportCopiesOf/],
 ] as const)('names a tool that has copies here, and the next step (%s)', ([overlap, remedy]) => {
   const findings = { 'of-nacos-sync': '0', 'of-consul-k8s': '2', 'overlaps-tools': overlap };
   const found = conditionsWith(findings);
