@@ -126,6 +126,20 @@ describe('one instance at two registries', () => {
     expect(states(reportOf(side(atOld), side(atNew)))).toEqual([`orders ${state}`]);
   });
 
+  it.each([
+    ['DOWN', 'UP', 1],
+    ['DOWN', 'DOWN', 0],
+    ['UP', 'UP', 0],
+  ] as const)(
+    'is %s at the old one and %s at the new one: going back loses %i',
+    (atOld, atNew, lost) => {
+      const side = (status: Instance['status']) => ({
+        services: [registered('orders', { endpoints: ['rest://10.0.0.1:80'], status })],
+      });
+      expect(reportOf(side(atOld), side(atNew)).counts?.onlyNew).toBe(lost);
+    },
+  );
+
   it('is not concluded from an address that two containers have', () => {
     const other = { ...named, endpoints: ['rest://b.example.com:80'] };
     expect(

@@ -77,13 +77,17 @@ function countInstances(match: Match) {
   }
   const old = providersOf(match.old);
   const twins = twinsOf(old, providersOf(match.new));
+  // An instance that is up at the new registry only would be lost by going back.
+  const safeAtOld = [...twins].flatMap(([one, others]) =>
+    others.filter(({ isUp }) => one.isUp || !isUp),
+  );
   // Whatever its status at the old registry, an instance is only safe once consumers at the new one get it.
   const unsafe = old.filter((each) => twins.get(each)?.some(({ isUp }) => isUp) !== true);
   return {
     atOld,
     atNew,
     onlyOld: unsafe.length,
-    onlyNew: atNew - new Set([...twins.values()].flat()).size,
+    onlyNew: atNew - new Set(safeAtOld).size,
     notUpAtNew: unsafe.filter((each) => twins.has(each)).length,
     onlyOldAddresses: unsafe
       .flatMap(({ addresses }) => addresses.slice(0, 1))
