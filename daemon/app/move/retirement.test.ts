@@ -11,15 +11,39 @@ const peer = (cluster: string, link: Peer['link'], move?: Move): Peer => ({
   link,
   move,
   isWhole: true,
+  copies: 1,
 });
 
 it.each<[string, Peer[], string[]]>([
-  ['the new site says so', [peer('old', 'silent'), peer('new', 'connected', finished)], ['old']],
+  [
+    'the new site says so',
+    [peer('old', 'silent', running), peer('new', 'connected', finished)],
+    ['old'],
+  ],
+  ['it never named the move', [peer('old', 'silent'), peer('new', 'connected', finished)], []],
+  [
+    'it named another move',
+    [peer('old', 'silent', { from: 'old', to: 'other' }), peer('new', 'connected', finished)],
+    [],
+  ],
+  [
+    'it has no copies to lose',
+    [{ ...peer('old', 'silent'), copies: 0 }, peer('new', 'connected', finished)],
+    ['old'],
+  ],
   ['it has left with these words', [peer('old', 'left', finished)], ['old']],
-  ['it is connected', [peer('old', 'connected'), peer('new', 'connected', finished)], []],
+  ['it is connected', [peer('old', 'connected', running), peer('new', 'connected', finished)], []],
   ['the move goes on', [peer('old', 'left', running), peer('new', 'connected', running)], []],
-  ['only a silent site has said so', [peer('old', 'silent'), peer('new', 'silent', finished)], []],
-  ['only a third site says so', [peer('old', 'silent'), peer('other', 'connected', finished)], []],
+  [
+    'only a silent site has said so',
+    [peer('old', 'silent', running), peer('new', 'silent', finished)],
+    [],
+  ],
+  [
+    'only a third site says so',
+    [peer('old', 'silent', running), peer('other', 'connected', finished)],
+    [],
+  ],
   ['it was never known here', [peer('new', 'connected', finished)], []],
 ])('decides about the old site at a third one if %s', (_, peers, close) => {
   expect(retirementOf({ cluster: 'far', peers })).toEqual({

@@ -1,13 +1,13 @@
 // What a syncer does when it learns that a move has ended, and one of its two sites is retired (`move.retired`). Pure.
 
-import type { Move } from '../../model/move.ts';
+import { isBetween, type Move } from '../../model/move.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 
 export interface RetirementFacts {
   readonly cluster: string;
   /** The setting of this site. */
   readonly move?: Move | undefined;
-  readonly peers: readonly Pick<PeerStatus, 'cluster' | 'link' | 'move' | 'isWhole'>[];
+  readonly peers: readonly Pick<PeerStatus, 'cluster' | 'link' | 'move' | 'isWhole' | 'copies'>[];
 }
 
 export interface Retirement {
@@ -25,11 +25,16 @@ export function retirementOf({ cluster: own, move, peers }: RetirementFacts): Re
     (retired === from || retired === to) &&
     retired !== own &&
     peerOf(retired)?.link !== 'connected';
+  // Anybody can announce a move. So a site loses copies on the word of another only if it has named that move, too.
+  const hasAgreed = ({ from, to, retired }: Move): boolean => {
+    const peer = peerOf(retired);
+    return peer?.copies === 0 || (peer?.move !== undefined && isBetween(peer.move, from, to));
+  };
   // Only the two sites of a move decide. What a site said before it went away counts only for itself.
   const told = peers.flatMap(({ cluster, link, move: theirs }) => {
     if (theirs === undefined || ![theirs.from, theirs.to].includes(cluster)) return [];
     const counts = link === (theirs.retired === cluster ? 'left' : 'connected');
-    return counts && isGone(theirs) && peerOf(theirs.retired) !== undefined ? [theirs] : [];
+    return counts && isGone(theirs) && hasAgreed(theirs) ? [theirs] : [];
   });
   const ended = move !== undefined && isGone(move) ? [move, ...told] : told;
   const close = [...new Set(ended.flatMap(({ retired }) => retired ?? []))];

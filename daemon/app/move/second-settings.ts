@@ -50,6 +50,9 @@ export async function secondEdits(
     // The data of a Go syncer in the working directory is that of the old site.
     'goSyncer.dataDir': 'none',
     'log.file': true,
+    // Other sites only retire a site that has named the move itself.
+    'move.from': config.clusterName,
+    'move.to': name,
   };
   return [
     ...values.filter(

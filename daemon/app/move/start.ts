@@ -170,6 +170,7 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
   };
   return secondSettings(input, config.dataDir, [
     ...(await secondEdits(first, name)),
+    { key: 'move.since', value: new Date(context.clock.nowMs()).toISOString() },
     { key: 'registry.kind', value: kind },
     ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
     ...given,
