@@ -9,7 +9,7 @@ import type { ReadReport } from '../../api/control/move/ports.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import { cancelPlan, stepOf } from './plan.ts';
-import type { RunningMove } from './record.ts';
+import { isSecondDirectory, type RunningMove } from './record.ts';
 import type { MoveRun } from './run.ts';
 import { removeSecondDirectory } from './switch-site.ts';
 import { isAway, withdrawAtSecond } from './withdraw.ts';
@@ -25,14 +25,21 @@ export async function cancelMove(
   report: ReadReport,
 ): Promise<CancelMoveResponse> {
   const { from, to } = run.move();
-  const { current } = run.record;
+  const { record } = run;
+  const { current } = record;
   if (run.ending === 'finishing') throw new SyncerError('move.finishing', { from, to });
+  if (isSecondDirectory(run.context.config.dataDir)) {
+    throw new SyncerError('move.elsewhere', { site: from, command: 'cancel' });
+  }
   if (current === undefined && run.setting()?.from !== from) {
     const site = run.parts.engine.status().peers.find(({ move }) => move?.from === from)?.cluster;
     throw new SyncerError('move.elsewhere', { site: site ?? from, command: 'cancel' });
   }
   const state = await run.second?.state();
-  const onlyNew = (await report(from, to)).counts?.onlyNew ?? 0;
+  const { counts, to: side } = await report(from, to);
+  // A syncer that has started without its registry knows none of its instances, but their copies are still here.
+  const copies = side?.state === 'current' ? 0 : (run.peer(to)?.copies ?? 0);
+  const onlyNew = Math.max(counts?.onlyNew ?? 0, copies);
   const { steps, refusal } = cancelPlan({
     from,
     to,
@@ -44,6 +51,7 @@ export async function cancelMove(
   const answer = { steps, onlyNew, refusal: refusal && stepOf(refusal) };
   if (request.dryRun) return answer;
   if (refusal !== undefined && !request.force) throw refusal;
+  run.requireUnchanged(record);
   if (current === undefined) await run.exclusively(() => run.changeSetting(undefined));
   else await run.begin(() => goBack(run, current));
   run.audit(by, because('move-cancelled', { from, to }));

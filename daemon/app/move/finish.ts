@@ -33,6 +33,7 @@ export async function finishMove(
   const { from, to } = run.move();
   // Going back has withdrawn the copies from the new registry.
   if (run.ending === 'cancelling') throw new SyncerError('move.busy');
+  const { record } = run;
   const { engine, site } = run.parts;
   const report = await reportOf(from, to);
   const state = await run.second?.state();
@@ -48,6 +49,7 @@ export async function finishMove(
     backup: run.second && backupOf(run, from),
     isOtherConnected: run.isConnected(site.cluster === from ? to : from),
     copiesHere: isAway(ownRegistryReason(run)) ? undefined : engine.status().foreignInstances,
+    isOldOff: site.cluster === from && ownRegistryReason(run) === 'unreachable',
     copiesAtNew: atNew.find(({ cluster }) => cluster === from)?.copies ?? 0,
     thirdSites,
     unreached: thirdSites.filter((name) => !isHeard(name)),
@@ -57,8 +59,9 @@ export async function finishMove(
   const answer = { report, steps: plan.steps, refusal: refusal && stepOf(refusal) };
   if (request.dryRun) return answer;
   if (refusal !== undefined && !request.force) throw refusal;
+  run.requireUnchanged(record);
   requireWritableSettings(run);
-  const move = run.record.current ?? {
+  const move = record.current ?? {
     from: { name: from, kind: report.from?.site?.kind ?? '' },
     to: { name: to, kind: report.to?.site?.kind ?? '' },
     hasSecond: false,

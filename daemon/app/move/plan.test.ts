@@ -30,14 +30,36 @@ describe('the plan of finishing', () => {
     copiesAtNew: 0,
     thirdSites: [],
     unreached: [],
+    isOldOff: false,
   };
-  const off = { report: report('unknown', 'registry-away', ['old']), copiesHere: undefined };
+  const off = {
+    report: report('unknown', 'registry-away', ['old']),
+    copiesHere: undefined,
+    isOldOff: true,
+  };
 
   it.each<[string, Partial<FinishFacts>, string, string?]>([
     ['everything has moved', {}, 'withdraw retire switch'],
     ['the verdict is no', { report: report('no') }, 'withdraw retire switch', 'move.not-ready'],
     ['it is unknown', { report: report('unknown') }, 'withdraw retire switch', 'move.not-known'],
     ['the old registry is off', off, 'away retire switch'],
+    [
+      'it answers, but may have lost its data',
+      { report: off.report },
+      'withdraw retire switch',
+      'move.not-known',
+    ],
+    [
+      'only its syncer is silent',
+      {
+        own: 'new',
+        backup: undefined,
+        isOtherConnected: false,
+        report: report('unknown', 'silent', ['old']),
+      },
+      'retire',
+      'move.not-known',
+    ],
     [
       'it is off, but its copies are in use',
       { ...off, copiesAtNew: 2 },

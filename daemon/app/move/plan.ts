@@ -30,6 +30,8 @@ export interface FinishFacts {
   readonly isOtherConnected: boolean;
   /** The copies in the registry of this daemon; `undefined` if it does not answer. */
   readonly copiesHere: number | undefined;
+  /** Whether nothing answers at the address of the old registry. Only the old site can know that. */
+  readonly isOldOff: boolean;
   /** The copies from the old site in the new registry. */
   readonly copiesAtNew: number;
   /** The other connected sites, and those of them that the new site does not hear. */
@@ -65,15 +67,16 @@ export function finishPlan(facts: FinishFacts): Plan {
     ...(backup !== undefined ? [step('switch', { from, to, backup })] : []),
     ...(backup === undefined && own === from ? [step('stop', { from })] : []),
   ];
-  return { steps, refusal: refusalOf(facts, lost, isOldAway) };
+  return { steps, refusal: refusalOf(facts, lost) };
 }
 
-function refusalOf(facts: FinishFacts, lost: number, isOldAway: boolean): SyncerError | undefined {
+function refusalOf(facts: FinishFacts, lost: number): SyncerError | undefined {
   const { from, to, report, unreached } = facts;
   if (lost > 0 || report.verdict === 'no') return new SyncerError('move.not-ready', { from });
-  // Nobody can ask a registry that is off, so doubts about it no longer count.
+  // Nobody can ask a registry that is off, so doubts about it no longer count. One whose syncer is silent, or that has
+  // lost its data, may well be in use.
   const isOff =
-    isOldAway &&
+    facts.isOldOff &&
     report.to?.state === 'current' &&
     report.obstacles.every(({ site }) => site !== to);
   if (report.verdict !== 'yes' && !isOff) return new SyncerError('move.not-known', { from });

@@ -61,3 +61,9 @@ export function secondDirectory(dataDir: string): string {
 export function secondSettingsFile(dataDir: string): string {
   return path.join(secondDirectory(dataDir), 'settings.yaml');
 }
+
+/** Whether this is the data directory of a second daemon, whose move only the first one can end. */
+export function isSecondDirectory(dataDir: string): boolean {
+  const first = path.dirname(path.resolve(dataDir));
+  return secondDirectory(first) === path.resolve(dataDir) && existsSync(path.join(first, fileName));
+}

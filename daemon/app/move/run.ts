@@ -59,6 +59,11 @@ export class MoveRun {
     this.#record = updateMoveRecord(this.context.config.dataDir, { ...more, current });
   }
 
+  /** A plan takes time, during which somebody else may end the move. Throws `move.busy`. */
+  requireUnchanged(planned: MoveRecord): void {
+    if (this.#record !== planned) throw new SyncerError('move.busy');
+  }
+
   /** The keys `move.*` as they are in force. */
   setting(): Move | undefined {
     return this.parts.engine.status().move;
