@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -8,6 +8,7 @@ import {
   writeGoSyncerData,
 } from '../../store/go-syncer/directory.fixture.ts';
 import { converted } from './convert.ts';
+import { takeOverGoSyncer } from './record.ts';
 import { goSite } from './site.fixture.ts';
 
 const [of13, of14] = ['syncer-data/north-1', 'syncer-data'];
@@ -23,6 +24,14 @@ describe('the name of the site', () => {
     [of14, { cluster: 'north' }, 'north'],
   ])('stays that of the Go syncer in %s with %j', (data, flags, name) => {
     expect(goSite(data).load(flags).config).toMatchObject({ clusterName: name, node: 'north-1' });
+  });
+
+  it('stays after a first start that has failed halfway', () => {
+    const site = goSite(of14);
+    const config = site.load().config!;
+    mkdirSync(config.dataDir, { recursive: true });
+    takeOverGoSyncer(config);
+    expect(site.load().config?.clusterName).toBe(config.clusterName);
   });
 
   it('is ours without its data, or with `none`', () => {

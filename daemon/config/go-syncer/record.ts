@@ -10,6 +10,7 @@ import { fieldsOf } from '../../store/go-syncer/fields.ts';
 import { openGoSyncerData } from '../../store/go-syncer/saved-data.ts';
 import { writeJson } from '../../support/write-json.ts';
 import type { Config } from '../schema.ts';
+import { rememberName } from '../site-name.ts';
 import type { ReplacedSyncer } from './types.ts';
 
 const fileName = 'go-syncer.json';
@@ -60,6 +61,8 @@ export function takeOverGoSyncer(config: Config): GoSyncerData | undefined {
     const contents = contentsOf(data, before);
     const { version } = goSyncer;
     writeJson(dataDir, fileName, { directory, version, node, ...contents, writtenAtMs });
+    // With the record, later starts take the name from the data directory, even if this start fails.
+    rememberName(dataDir, config.clusterName);
   }
   return data;
 }
