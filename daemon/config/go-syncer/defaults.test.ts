@@ -2,13 +2,14 @@ import { hash } from 'node:crypto';
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readEtcdDirectory } from '../../store/go-syncer/data.ts';
 import {
   pretendRunning,
   temporaryDirectory,
   writeGoSyncerData,
 } from '../../store/go-syncer/directory.fixture.ts';
 import { converted } from './convert.ts';
-import { takeOverGoSyncer } from './record.ts';
+import { contentsOf, takeOverGoSyncer } from './record.ts';
 import { goSite } from './site.fixture.ts';
 
 const [of13, of14] = ['syncer-data/north-1', 'syncer-data'];
@@ -82,6 +83,15 @@ it('keeps the tenants, and the names of the services from a Eureka', () => {
   expect(config?.rules.import).toEqual([
     { match: { cluster: 'west' }, action: 'include', rename: { app: 'eureka', version: '0.0.1' } },
   ]);
+});
+
+it.each(['', '::::1.2.3'])('knows a Eureka whose syncer was replaced first, by `APP%s`', (rest) => {
+  const data = readEtcdDirectory(path.join(goSite(of14).home, of14));
+  const mappings = data.mappings.map((mapping) => ({
+    ...mapping,
+    originServiceId: mapping.originServiceId.toUpperCase() + rest,
+  }));
+  expect(contentsOf({ ...data, mappings }).eurekaSites).toEqual(['west']);
 });
 
 it('has the same settings at later starts, from any directory and without the data', () => {

@@ -82,8 +82,12 @@ export function contentsOf({ mappings, exported }: GoSyncerData, before?: Conten
   };
 }
 
-/** ServiceCenter hashes the index key of a service. The Go syncer puts Eureka's services into the app `eureka`. */
-function eurekaServiceId(name: string): string {
+/**
+ * ServiceCenter hashes the index key of a service. The Go syncer puts Eureka's services into the app `eureka`. The id at
+ * the origin is `orders` at a Go site, and `ORDERS` or `ORDERS:…` at one of ours.
+ */
+function eurekaServiceId(originServiceId: string): string {
+  const name = originServiceId.replace(/:.*/, '').toLowerCase();
   return hash('sha1', `/cse-sr/ms/indexes/default/default//eureka/${name}/0.0.1`, 'hex');
 }
 
