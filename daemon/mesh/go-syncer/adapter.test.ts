@@ -86,6 +86,21 @@ describe('the import from a Go site', () => {
     expect(peer).toMatchObject({ linkState: presence, instanceCount: 6, isClosed: false });
   });
 
+  it.each([
+    ['a stop', [{ ...site, presence: 'left' }]],
+    ['a syncer of ours', []],
+  ] as const)('takes no old answer of a Go syncer that is back after %s', async (_, between) => {
+    const { peer, adapter, go, clock, announce } = await connected('abc');
+    adapter.follow(between);
+    go.answer = answerWith('z');
+    adapter.follow([site]);
+    await clock.advanceAsync(29_000);
+    expect(peer).toMatchObject({ linkState: 'connecting', instanceCount: 3 });
+    go.answer = answerWith('abcd');
+    await announce();
+    expect(peer).toMatchObject({ linkState: 'connected', instanceCount: 4 });
+  });
+
   it('pulls only on `discovered`, and takes nothing from version 2.0', async () => {
     const { adapter, go, announce, clock, peer } = playedPool();
     adapter.follow([site]);

@@ -15,7 +15,7 @@ import { formatOf, type Format } from './dialect.ts';
 import { goTickMs } from './limits.ts';
 import type { GoClient } from './rpc.ts';
 
-/** A Go syncer that has just started answers with old data or none. It has announced new data by this time. */
+/** A Go syncer that has just started answers with old data or none. It has usually announced new data by this time. */
 const firstPullAfterMs = 3_000;
 /** Without an announcement we pull anyway, because gossip may lose one. */
 const pullEveryMs = goTickMs + 5_000;
@@ -155,11 +155,14 @@ export class GoImporter {
     const client = this.#options.connect(address, this.#site.tls);
     this.isVersion2 ??= await client.isVersion2();
     if (this.isVersion2) return;
+    // Until it announces, a Go syncer that has come back may answer with what it stored before its stop.
+    const mayBeOlder = this.announcedMs === undefined && this.#options.sink.position !== undefined;
     const bytes = await client.pull();
     if (this.#isStopped || this.#site.presence !== 'live' || this.#isMute) return;
     const data = SyncData.decode(bytes);
     const natives = nativesIn(data);
     this.format = formatOf(data) ?? this.format;
+    if (mayBeOlder) return;
     this.#address = address;
     this.#answeredMs = clock.monotonicMs();
     this.#figures.bytesIn += bytes.length;
