@@ -5,9 +5,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import { readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
 import { scriptedDriver } from '../registry/adoption.fixture.ts';
 import { native } from '../registry/writer/writer.fixture.ts';
+import { overrideKeys } from '../store/overrides.ts';
+import type { StateStore } from '../store/ports.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { adoptGoSyncerCopies } from './go-syncer-copies.ts';
+import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 
 const mapping = {
   cluster: 'south',
@@ -61,4 +63,20 @@ it('believes the mapping at a Eureka only while its copies can be alive', async 
   expect(await run('eureka', 'ORDERS', clock.nowMs() - 360_000)).toBeUndefined();
   const stamp = await run('eureka', 'ORDERS', clock.nowMs() - 60_000);
   expect(stamp).toMatchObject({ originService: 'ORDERS' });
+});
+
+it('keeps a withdrawal over restarts, until the Go syncer has run again', async () => {
+  const state = new Map<string, string>();
+  const store: StateStore = {
+    loadState: () => Promise.resolve(state),
+    putState: (key, value) => void state.set(key, value),
+    deleteState: (key) => void state.delete(key),
+  };
+  await endWithdrawalAfterGoSyncer(store, { writtenAtMs: 1 });
+  state.set(overrideKeys.withdrawn, 'true');
+  await endWithdrawalAfterGoSyncer(store, { writtenAtMs: 1 });
+  await endWithdrawalAfterGoSyncer(store, undefined);
+  expect(state.has(overrideKeys.withdrawn)).toBe(true);
+  await endWithdrawalAfterGoSyncer(store, { writtenAtMs: 2 });
+  expect(state.has(overrideKeys.withdrawn)).toBe(false);
 });

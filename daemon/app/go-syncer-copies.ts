@@ -10,9 +10,13 @@ import { adoptCopies } from '../registry/adoption.ts';
 import type { DriverEnvironment, RegistryDriver } from '../registry/driver.ts';
 import { parseServiceId } from '../registry/drivers/eureka/service-id.ts';
 import type { GoSyncerData, GoSyncerMapping } from '../store/go-syncer/data.ts';
+import { overrideKeys } from '../store/overrides.ts';
+import type { StateStore } from '../store/ports.ts';
 import { writeJson } from '../support/write-json.ts';
 
 const fileName = 'go-syncer-adopted.json';
+/** In the state of the store: `writtenAtMs` of the Go syncer's data at our last start. */
+const writtenKey = 'go-syncer-written';
 
 /**
  * At a Eureka, a copy has an id that an application may use as well, so the mapping only counts while the copies can
@@ -60,6 +64,18 @@ export function adoptGoSyncerCopies(
       }
     },
   });
+}
+
+/** Going back begins with a withdrawal. It ends once the Go syncer has run, or it would remove the adopted copies. */
+export async function endWithdrawalAfterGoSyncer(
+  store: StateStore,
+  data: Pick<GoSyncerData, 'writtenAtMs'> | undefined,
+): Promise<void> {
+  if (data === undefined) return;
+  const written = String(data.writtenAtMs);
+  if ((await store.loadState()).get(writtenKey) === written) return;
+  store.deleteState(overrideKeys.withdrawn);
+  store.putState(writtenKey, written);
 }
 
 /** Returns `writtenAtMs` of the mapping that was adopted. A Go syncer that has run again since has a newer one. */

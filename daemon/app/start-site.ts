@@ -25,7 +25,7 @@ import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
-import { adoptGoSyncerCopies } from './go-syncer-copies.ts';
+import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 import type { StartContext } from './start-context.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
@@ -96,6 +96,7 @@ async function createCoordinator(
   modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
   if (config.mode === 'single') {
+    await endWithdrawalAfterGoSyncer(sqlite, goSyncer);
     return awaitingReplicas(createStandalone(sqlite), { clock, logger: loggerOf('cluster') });
   }
   // Loaded only for a cluster: the client for etcd is large.
