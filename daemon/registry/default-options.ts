@@ -57,6 +57,7 @@ export const toolOptions = {
   exportCopiesOf: {
     type: 'list',
     words: ['polaris-sync', 'consul-k8s'],
+    onlyWords: true,
     default: [],
     about: {
       en: 'Tools whose copies are exported like applications (polaris-sync, consul-k8s). Name one only if no other site exports the originals',

@@ -16,8 +16,10 @@ export interface DriverOption {
   readonly secret?: boolean | undefined;
   /** The text is the path of a file. */
   readonly file?: boolean | undefined;
-  /** The allowed values of a text, or of the items of a list. */
+  /** The allowed values of a text, or the usual items of a list. */
   readonly words?: readonly string[] | undefined;
+  /** A list accepts only its `words`. Otherwise they are suggestions. */
+  readonly onlyWords?: boolean | undefined;
   readonly minimum?: number | undefined;
   readonly maximum?: number | undefined;
 }

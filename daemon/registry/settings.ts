@@ -55,7 +55,7 @@ function typeOf(option: DriverOption): z.ZodType {
     case 'boolean':
       return z.boolean();
     case 'list':
-      return z.array(typeOf({ ...option, type: 'text' }));
+      return z.array(option.onlyWords === true ? typeOf({ ...option, type: 'text' }) : z.string());
     case 'number':
     case 'whole-number':
       return (type === 'number' ? z.number() : z.int())
