@@ -113,6 +113,7 @@ function providersCheck(report: MoveReport, t: Translate): MoveCheck {
     'hidden-unknown',
     'maybe-hidden',
     'blind-spots',
+    'no-facts',
   ];
   const isSure = report.obstacles.some(({ code }) => code === 'only-old');
   if (!isSure && report.obstacles.some(({ code }) => doubts.includes(code))) {

@@ -65,9 +65,10 @@ export function reportOf(
   request: Partial<MoveRequest> = {},
 ) {
   const side = { services: [], own: false, state: 'current', hidden: 0, facts: undefined };
+  const facts = MoveFacts.create({ answering: true, callers: 'never' });
   return buildReport(
     {
-      old: { ...side, site: 'old', kind: 'eureka', ...old },
+      old: { ...side, site: 'old', kind: 'eureka', facts, ...old },
       fresh: { ...side, site: 'new', kind: 'nacos', ...fresh },
       move: { from: 'old', to: 'new' },
       nowMs: 0,

@@ -41,6 +41,7 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...when(from.hidden === undefined, from, 'hidden-unknown'),
     ...(mayBeTwins ? about(to, 'maybe-hidden', counts.onlyOld) : []),
     ...about(from, 'blind-spots', oldFacts?.blindSpots ?? 0),
+    ...when(oldFacts === undefined && from.callers !== 'not-asked', from, 'no-facts'),
     ...when(from.callers === 'failed', from, 'callers-failed'),
     ...when(from.callers === 'not-asked', from, 'callers-not-asked'),
     ...about(from, 'may-ask', counts.maybeAsking),

@@ -120,7 +120,7 @@ export interface MoveObstacle {
   /**
    * Makes the verdict `no`: only-old (instances), asked (applications and addresses).
    * Makes it `unknown`: silent, registry-away, incomplete, hidden (instances), hidden-unknown,
-   * maybe-hidden (instances), blind-spots,
+   * maybe-hidden (instances), blind-spots, no-facts,
    * callers-failed, callers-not-asked, may-ask (services), empty.
    */
   code: string;
