@@ -282,6 +282,10 @@ describe('every command that reads', () => {
     [['status', '--lang', 'fr'], '--lang cannot be fr. Expected: en, zh-CN.'],
     [['completion', 'powershell'], '<shell> cannot be powershell. Expected: bash, zsh, fish.'],
     [['move'], 'No move is recorded'],
+    [
+      ['move', 'start', '--from', 'a:1', '--to', 'b:2', 'from.log.level=debug'],
+      'would have no effect',
+    ],
     [['move', '--from', 'beijing', '--to', 'beijing'], 'cannot be both'],
     [['pause', '--for', '0h'], '--for cannot be 0h.'],
     [['leave', '--for', '99999999d'], '--for cannot be 99999999d.'],

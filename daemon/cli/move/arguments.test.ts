@@ -1,4 +1,7 @@
-import { expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { readStartArguments } from './arguments.ts';
 
 it('tells addresses from the names of sites', () => {
@@ -24,4 +27,18 @@ it('gives each setting to its daemon, and refuses one that has none', () => {
   ]);
   expect(() => readStartArguments(words, { to: 'b:2' })).toThrow('would have no effect');
   expect(() => readStartArguments(['prod'], { to: 'b:2' })).toThrow('KEY=VALUE');
+});
+
+it('reads the password of the old registry from a file', () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'move-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const fromPasswordFile = path.join(directory, 'password');
+  writeFileSync(fromPasswordFile, 'secret\n');
+  const options = { from: 'a:1', to: 'b:2', fromAccount: 'me', fromPasswordFile };
+  const { request, old } = readStartArguments([], options);
+  expect(request.settings).toEqual([]);
+  expect(old?.edits).toEqual([
+    { key: 'registry.credentials.account', value: 'me' },
+    { key: 'registry.credentials.password', value: 'secret' },
+  ]);
 });

@@ -29,8 +29,18 @@ export function readStartArguments(
     });
   }
   const edits = words.map(editOf);
-  const ofOld = edits.filter(({ key }) => key.startsWith(oldPrefix));
-  const ofNew = [...edits.filter((edit) => !ofOld.includes(edit)), ...loginOf(options)];
+  const ofOld = [
+    ...edits.filter(({ key }) => key.startsWith(oldPrefix)),
+    ...loginOf(
+      oldPrefix,
+      textOption(options, 'fromAccount'),
+      textOption(options, 'fromPasswordFile'),
+    ),
+  ];
+  const ofNew = [
+    ...edits.filter((edit) => !ofOld.includes(edit)),
+    ...loginOf('', textOption(options, 'account'), textOption(options, 'passwordFile')),
+  ];
   const isNew = isAddress(to) || kind !== '';
   const isOld = isAddress(from) || fromKind !== '';
   const [stray] = [...(isNew ? [] : ofNew), ...(isOld ? [] : ofOld)];
@@ -65,11 +75,13 @@ function editOf(word: string): ConfigEdit {
   return { key, value };
 }
 
-function loginOf(options: OptionValues): readonly ConfigEdit[] {
-  const account = textOption(options, 'account');
-  const file = textOption(options, 'passwordFile');
+function loginOf(
+  prefix: string,
+  account: string | undefined,
+  file: string | undefined,
+): readonly ConfigEdit[] {
   const password = file === undefined ? undefined : readGiven(file).replace(/\r?\n$/, '');
   return Object.entries({ account, password }).flatMap(([name, value]) =>
-    value === undefined ? [] : [{ key: `registry.credentials.${name}`, value }],
+    value === undefined ? [] : [{ key: `${prefix}registry.credentials.${name}`, value }],
   );
 }

@@ -25,6 +25,8 @@ export const moveStepCommands: readonly CommandSpec[] = [
       { flags: '--from-kind <name>', about: 'cli.option.move-from-kind' },
       { flags: '--account <name>', about: 'cli.option.move-account' },
       { flags: '--password-file <file>', about: 'cli.option.move-password-file' },
+      { flags: '--from-account <name>', about: 'cli.option.move-from-account' },
+      { flags: '--from-password-file <file>', about: 'cli.option.move-from-password-file' },
       dryRun,
     ],
     exits: ['notFound', 'config'],

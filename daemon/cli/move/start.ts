@@ -29,6 +29,9 @@ export async function runStart(session: Session, words: readonly string[], optio
     if (options.socket !== undefined || session.isElsewhere) throw error;
   });
   if (running !== undefined) {
+    const stray = old?.edits[0];
+    if (stray !== undefined)
+      throw new SyncerError('move.stray-setting', { key: `from.${stray.key}` });
     if (old !== undefined) await requireRegistryOf(running, old);
     return watch(session, running, await begin(session, running, request));
   }
