@@ -366,6 +366,8 @@ export interface Queries {
   knownServices(): Iterable<KnownService>;
   /** What applications have registered at this site, or what another site exports to it. */
   siteServices(cluster: string): Iterable<SiteService>;
+  /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
+  knowsMove(): boolean;
   /** What other sync tools have written into the registry. */
   toolCopies(): Iterable<ToolCopy>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */

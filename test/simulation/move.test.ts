@@ -124,9 +124,11 @@ describe('at a third site', () => {
   const move = { from: 'b', to: 'c' };
 
   it('keeps the copy that is there, until only the other one is up', async () => {
-    const { offer, noise, found } = await site();
+    const { engine, offer, noise, found } = await site();
     await offer('c');
+    expect(engine.knowsMove()).toBe(false);
     await offer('b', {}, {}, move);
+    expect(engine.knowsMove()).toBe(true);
     expect([found(), noise()]).toEqual([['c'], quiet]);
     await offer('c', { status: 'DOWN' });
     expect([found(), noise()]).toEqual([['b'], quiet]);

@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import type { MoveSteps } from '../../api/control/move/ports.ts';
-import { every } from '../../support/clock.ts';
 import type { ControlParts } from '../control-backend.ts';
 import type { StartContext } from '../start-context.ts';
 import { cancelMove, goBack } from './cancel.ts';
@@ -11,8 +10,7 @@ import { secondSettingsFile } from './record.ts';
 import { retirementOf } from './retirement.ts';
 import { MoveRun } from './run.ts';
 import { startMove } from './start.ts';
-
-const watchIntervalMs = 5_000;
+import { whileMoving } from './while-moving.ts';
 
 /** `sites` returns the other sites that this daemon knows. Throws `data-dir.unusable`. */
 export function startMoves(
@@ -95,7 +93,7 @@ function watchRetirements(run: MoveRun): void {
     }
     hasAnnounced = leaves;
   };
-  const timer = every(context.clock, watchIntervalMs, check);
+  const timer = whileMoving(parts.engine, context.clock, check);
   context.onStop('retirements', () => timer.cancel());
-  check();
+  if (parts.engine.knowsMove()) check();
 }

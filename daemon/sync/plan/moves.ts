@@ -22,6 +22,8 @@ const nothing: ReadonlyMap<string, Reason> = new Map();
 export class Moves {
   /** The move in the settings of this site, even if it is over. */
   own: Move | undefined;
+  /** Whether this site or another one names a move, even one that is over. */
+  isAnyKnown = false;
   readonly #state: SyncState;
   readonly #driver: Driver;
   readonly #naming: Naming;
@@ -50,6 +52,7 @@ export class Moves {
       if (move === undefined || ![move.from, move.to].includes(cluster)) continue;
       if (closed !== 'retired') told.push({ move, isFresh: linkState === 'connected' });
     }
+    this.isAnyKnown = told.length > 0;
     const active: Move[] = [];
     for (const { move, isFresh } of told) {
       const isSame = (other: Move): boolean => isBetween(other, move.from, move.to);

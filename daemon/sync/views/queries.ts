@@ -79,6 +79,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     servicesDown: () => countServicesDown(state),
     knownServices: () => knownServices(state),
     siteServices: (cluster) => siteServices(state, cluster),
+    knowsMove: () => state.moves.isAnyKnown,
     toolCopies: () => state.driver.toolCopies?.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
