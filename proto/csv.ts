@@ -3,6 +3,16 @@
 /** A string stays text in a spreadsheet, a `Date` is written in UTC, and `undefined` is unknown. */
 export type CsvValue = string | number | boolean | Date | readonly string[] | undefined;
 
+export interface ExportColumn<Row> {
+  /** The key in JSON, which is the same in all languages. */
+  readonly id: string;
+  /** The heading in CSV. */
+  readonly title: string;
+  readonly value: (row: Row) => CsvValue;
+  /** The value in JSON, if `value` is translated. */
+  readonly json?: (row: Row) => CsvValue;
+}
+
 /** The options of csv-stringify. */
 export const csvOptions = { record_delimiter: 'windows', quoted_match: /[\r\n\t;]/ } as const;
 /** Without it, Excel reads a CSV file in the encoding of the system. */

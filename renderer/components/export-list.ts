@@ -1,18 +1,12 @@
 // Turns a list into a CSV or JSON file.
 
-import { byteOrderMark, csvCell, csvOptions, type CsvValue } from '../../proto/csv.ts';
+import { byteOrderMark, csvCell, csvOptions, type ExportColumn } from '../../proto/csv.ts';
 import { loadPart } from '../lib/load-part.ts';
 import type { RowPage } from './data-table.ts';
 
 export type ExportFormat = 'csv' | 'json';
 
-export interface ExportColumn<Row> {
-  /** The key in JSON, which is the same in all languages. */
-  readonly id: string;
-  /** The heading in CSV. */
-  readonly title: string;
-  readonly value: (row: Row) => CsvValue;
-}
+export type { ExportColumn };
 
 /** Receives the share of the work that is done, 0 to 1. */
 export type Progress = (share: number) => void;
@@ -56,7 +50,7 @@ async function csvWriter<Row>(columns: readonly ExportColumn<Row>[]) {
 
 function jsonWriter<Row>(columns: readonly ExportColumn<Row>[]) {
   const objectOf = (row: Row): object =>
-    Object.fromEntries(columns.map(({ id, value }) => [id, value(row) ?? null]));
+    Object.fromEntries(columns.map(({ id, value, json = value }) => [id, json(row) ?? null]));
   return {
     head: '[',
     body: (rows: readonly Row[]) =>

@@ -1,9 +1,10 @@
 // `syncer move`: how far a move from one registry to another is, and whether the old one can be switched off.
 
 import { stringify } from 'csv-stringify/sync';
-import { byteOrderMark, csvCell, csvOptions, type CsvValue } from '../../../proto/csv.ts';
+import { byteOrderMark, csvCell, csvOptions } from '../../../proto/csv.ts';
 import { exitCodes, wrongArgument } from '../../../proto/errors.ts';
 import type { MoveReport, MoveService } from '../../../proto/gen/syncer/control/v1/move.ts';
+import { callersText, moveColumns } from '../../../proto/move-columns.ts';
 import {
   asksText,
   blindSpotText,
@@ -147,18 +148,12 @@ function printServices(session: Session, report: MoveReport): void {
     { title: t('cli.column.move-new'), align: 'right', cell: ({ atNew }) => words.count(atNew) },
     { title: t('cli.column.move-asks'), cell: (row) => asksText(row, report, t).answer },
     { title: t('cli.column.reason'), wide: true, cell: (row) => asksText(row, report, t).basis },
-    { title: t('cli.column.callers'), wide: true, cell: (row) => callersText(session, row) },
+    { title: t('cli.column.callers'), wide: true, cell: (row) => callersText(row, t) },
     {
       title: t('cli.column.move-next'),
       cell: (row) => nextStepText(row, report, t, !session.wide),
     },
   ]);
-}
-
-function callersText({ t }: Session, { callers }: MoveService): string {
-  if (callers === undefined) return t('cli.say.unknown');
-  const more = callers.total > callers.names.length ? ['…'] : [];
-  return [...callers.names, ...more].join(t('ui.app.list-separator')) || '–';
 }
 
 function printNotes(session: Session, report: MoveReport): void {
@@ -176,24 +171,10 @@ function printNotes(session: Session, report: MoveReport): void {
 }
 
 function csvOf(session: Session, report: MoveReport, rows: readonly MoveService[]): string {
-  const { t } = session;
-  const [old, fresh] = [sideName(report, 'from', t), sideName(report, 'to', t)];
-  const columns: readonly (readonly [string, (row: MoveService) => CsvValue])[] = [
-    [t('move.column.service'), ({ name }) => name],
-    [t('move.column.app'), ({ app }) => app],
-    [t('move.column.environment'), ({ environment }) => environment],
-    [t('move.column.state'), ({ state }) => moveStateText(state, t)],
-    [t('move.column.at', { registry: old }), ({ atOld }) => atOld],
-    [t('move.column.at', { registry: fresh }), ({ atNew }) => atNew],
-    [t('move.column.only-at', { registry: old }), ({ onlyOld }) => onlyOld],
-    [t('move.column.asks', { registry: old }), (row) => asksText(row, report, t).answer],
-    [t('move.column.basis'), (row) => asksText(row, report, t).basis],
-    [t('move.column.callers', { registry: old }), (row) => callersText(session, row)],
-    [t('move.column.next'), (row) => nextStepText(row, report, t)],
-  ];
+  const columns = moveColumns(report, session.t);
   const records = [
-    columns.map(([title]) => csvCell(title)),
-    ...rows.map((row) => columns.map(([, value]) => csvCell(value(row)))),
+    columns.map(({ title }) => csvCell(title)),
+    ...rows.map((row) => columns.map(({ value }) => csvCell(value(row)))),
   ];
   return byteOrderMark + stringify(records, csvOptions);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MoveReport } from '../../../../proto/gen/syncer/control/v1/move.ts';
 import { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import { moveColumns } from '../../../../proto/move-columns.ts';
 import * as words from '../../../../proto/move-text.ts';
 import { createTranslator, locales } from '../../../../proto/translate.ts';
 import type { Instance } from '../../../model/service.ts';
@@ -83,6 +84,12 @@ describe('a move from Eureka to Nacos', () => {
     });
     expect(report.counts).toMatchObject({ onlyOld: 3, onlyNew: 2 });
     expect(textsOf(report)).not.toMatch(/[{}%]/);
+  });
+
+  it('is saved with words in CSV, and with codes in JSON', () => {
+    const state = moveColumns(report, createTranslator('en')).find(({ id }) => id === 'state');
+    const row = report.services[0]!;
+    expect([state?.value(row), state?.json?.(row)]).toEqual(['Not moved', 'not-moved']);
   });
 
   it('ends with a yes that says what it cannot see', () => {
