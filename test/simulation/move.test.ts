@@ -9,8 +9,9 @@ import { Application } from './application.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 /** The engine serves the site `a`. Every instance is the provider at 10.0.0.1:80. */
-async function site() {
-  const { clock, registry, start } = setUp();
+async function site(kind = 'model') {
+  const { clock, registry, start, driverExtras } = setUp();
+  Object.assign(driverExtras, { kind });
   const engine = await start();
   onTestFinished(async () => {
     void engine.stop(0);
@@ -110,6 +111,23 @@ describe('at a site of the move', () => {
     application.stop();
     await clock.advanceAsync(1_000);
     expect([found(), noise()]).toEqual([['b'], quiet]);
+  });
+
+  it.each([
+    ['eureka', ['a', 'b']],
+    ['nacos', ['a']],
+  ])('gives consumers at %s the twin of a native that is down: %j', async (kind, expected) => {
+    const { clock, offer, register, found, noise } = await site(kind);
+    const application = await register();
+    await offer('b', {}, {}, { from: 'a', to: 'b' });
+    // Every third version of the application is down.
+    application.change();
+    application.change();
+    await clock.advanceAsync(3_000);
+    expect([found(), noise()]).toEqual([expected, quiet]);
+    application.change();
+    await clock.advanceAsync(3_000);
+    expect([found(), noise()]).toEqual([['a'], quiet]);
   });
 
   it('keeps a copy that consumers find under another name', async () => {

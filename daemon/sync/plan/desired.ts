@@ -241,6 +241,7 @@ export class DesiredState {
     const nativeEndpoints = new Set<string>();
     for (const native of natives?.values() ?? []) {
       if (local !== undefined && this.#moves.isLost(local.service, native)) continue;
+      if (this.#moves.hasStandIn(native, instances)) continue;
       for (const endpoint of endpointKeys(native)) nativeEndpoints.add(endpoint);
     }
     const lost = losingClaims(

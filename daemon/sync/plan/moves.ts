@@ -18,6 +18,8 @@ type Driver = Pick<RegistryDriver, 'kind' | 'lastListedMs'>;
 type Candidate = Provider & { readonly wanted: DesiredInstance };
 
 const nothing: ReadonlyMap<string, Reason> = new Map();
+/** These registries identify an instance by its id alone, so a copy leaves a native with the same address untouched. */
+const kindsWithIds: ReadonlySet<string> = new Set(['eureka', 'consul']);
 
 export class Moves {
   /** The move in the settings of this site, even if it is over. */
@@ -101,6 +103,19 @@ export class Moves {
     return this.#driver.lastListedMs?.({ domain, project, serviceId, instanceId }) !== undefined;
   }
 
+  /** Whether a native is not up, and the copy of its twin, which is, may be written beside it. */
+  hasStandIn(native: Instance, wanted: readonly DesiredInstance[]): boolean {
+    if (this.#active.length === 0 || !kindsWithIds.has(this.#driver.kind)) return false;
+    const provider = providerOf(native);
+    if (provider.isUp) return false;
+    const partners = this.#partnersOf(this.#state.cluster);
+    const living = wanted
+      .filter((each) => partners.includes(clusterOf(each)) && !each.quarantined)
+      .map(candidateOf)
+      .filter(({ isUp }) => isUp);
+    return twinsOf(living, [provider]).size > 0;
+  }
+
   /**
    * Returns those of `wanted` that consumers get through their twin, by the id of the copy. `wantedIn` returns the copies
    * that are offered for another key of the same service.
@@ -141,7 +156,12 @@ export class Moves {
         if (!this.isLost(local.service, native)) natives.push(providerOf(native));
       }
     }
-    return natives.length === 0 ? [] : twinsOf(wanted.map(candidateOf), natives).keys();
+    if (natives.length === 0) return [];
+    const mayStandIn = ({ isUp, wanted: copy }: Candidate): boolean =>
+      isUp && !copy.quarantined && kindsWithIds.has(this.#driver.kind);
+    return [...twinsOf(wanted.map(candidateOf), natives)]
+      .filter(([one, twins]) => !mayStandIn(one) || twins.some(({ isUp }) => isUp))
+      .map(([one]) => one);
   }
 
   /** At a third site, both twins are copies. */
