@@ -52,6 +52,8 @@ export interface SiteService {
   readonly here: Service;
   readonly exported: Service;
   readonly instances: number;
+  /** Export rules keep this service of our own site from some or all other sites. */
+  readonly isRestricted?: boolean;
   /** Decodes the instances, which takes time. */
   providers(): Iterable<Provider>;
 }

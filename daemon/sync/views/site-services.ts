@@ -16,12 +16,13 @@ export function siteServices(state: SyncState, cluster: string): Iterable<SiteSe
 function* ownServices({ view, rules }: SyncState): Iterable<SiteService> {
   for (const { service, natives } of view.services()) {
     if (natives.size === 0) continue;
-    const { rename, endpoints } = rules.exportVerdict(service);
+    const { rename, endpoints, included, offeredTo } = rules.exportVerdict(service);
     yield {
       serviceId: service.serviceId,
       here: service,
       exported: rename?.(service, '') ?? service,
       instances: natives.size,
+      isRestricted: !included || offeredTo !== undefined,
       *providers() {
         for (const native of natives.values()) yield providerUnder(endpoints, native);
       },

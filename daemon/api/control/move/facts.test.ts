@@ -10,6 +10,7 @@ function siteOf(
   kind: string,
   consumersOf: FactSources['consumersOf'],
   more: Partial<SyncStatus> = {},
+  isRestricted = false,
 ) {
   const registry = { ...syncStatus().registry, kind, address: 'http://10.0.0.5:8761/eureka' };
   const clock = { ms: 0, nowMs: () => 0, monotonicMs: () => clock.ms };
@@ -27,7 +28,10 @@ function siteOf(
         })),
       siteServices: (site) =>
         site === 'old'
-          ? [registered('orders', '10.0.0.1:8761'), registered('server', '10.0.0.5:8761')]
+          ? [
+              { ...registered('orders', '10.0.0.1:8761'), isRestricted },
+              registered('server', '10.0.0.5:8761'),
+            ]
           : [],
       differences: () => [],
     },
@@ -37,13 +41,24 @@ function siteOf(
 
 describe('the facts of a site', () => {
   const shop = () => Promise.resolve([{ name: 'shop' }]);
+  const move = { from: 'old', to: 'new' };
+
+  it('tell another site nothing about a service that export rules restrict', async () => {
+    const site = siteOf('nacos', shop, { move }, true);
+    const { callers, services } = await site.ask('peer');
+    expect(callers).toBe('not-asked');
+    expect(services.flatMap(({ origins }) => origins)).toEqual([originDigest('old', 'server')]);
+    expect(await site.ask()).toMatchObject({ callers: 'told', services: { length: 2 } });
+  });
 
   it('name callers to another site only during a recorded move', async () => {
     expect(await siteOf('nacos', shop).ask('peer')).toMatchObject({
       callers: 'not-asked',
       callerNames: [],
     });
-    const moving = siteOf('nacos', shop, { moves: [{ from: 'old', to: 'new' }] });
+    const announced = siteOf('nacos', shop, { moves: [move] });
+    expect(await announced.ask('peer')).toMatchObject({ callers: 'not-asked', callerNames: [] });
+    const moving = siteOf('nacos', shop, { move });
     expect(await moving.ask('peer')).toMatchObject({ callers: 'told', callerNames: ['shop'] });
   });
 

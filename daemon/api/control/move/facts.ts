@@ -30,8 +30,8 @@ export function originDigest(site: string, serviceId: string): number {
 }
 
 /**
- * Returns the function that answers for this site. Another site learns who asks the registry only while the move is
- * recorded.
+ * Returns the function that answers for this site. Another site learns who asks the registry only while this site itself
+ * has recorded the move, because any site can announce one. It learns nothing about services that export rules restrict.
  */
 export function createMoveFacts(
   sources: FactSources,
@@ -39,21 +39,30 @@ export function createMoveFacts(
   const { engine, clock } = sources;
   const survey = new CallerSurvey(sources);
   return async ({ other }, asker) => {
-    const { cluster, registry, moves = [] } = engine.status();
-    const isAllowed = asker === 'here' || moves.some((move) => isBetween(move, cluster, other));
+    const { cluster, registry, move } = engine.status();
+    const isRecorded = move !== undefined && move.retired === undefined;
+    const isAllowed = asker === 'here' || (isRecorded && isBetween(move, cluster, other));
     const isTold = tellsCallers(registry.kind);
     const answer = isTold && isAllowed ? await survey.read() : undefined;
     const status = engine.status();
     const { unreadable = [], unreachable = [] } = status.blindSpots ?? {};
     const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
+    const { services, callerNames, isCut } = servicesOf(
+      engine,
+      status,
+      other,
+      answer?.consumers ?? new Map(),
+      asker,
+    );
     return {
       answering: status.condition.state === 'answering',
       instances: status.nativeInstances,
       blindSpots: unreadable.length + unreachable.length,
       missingCopies: missingCopies(engine, status, other),
       provenAgoMs: provenMs === undefined ? undefined : Math.max(0, clock.nowMs() - provenMs),
-      callers: answer?.coverage ?? (isTold ? 'not-asked' : 'never'),
-      ...servicesOf(engine, status, other, answer?.consumers ?? new Map()),
+      callers: isCut ? 'not-asked' : (answer?.coverage ?? (isTold ? 'not-asked' : 'never')),
+      services,
+      callerNames,
     };
   };
 }
@@ -80,7 +89,10 @@ function servicesOf(
   { cluster, registry }: SyncStatus,
   other: string,
   consumers: ReadonlyMap<string, readonly Consumer[]>,
-): Pick<MoveFacts, 'services' | 'callerNames'> {
+  asker: 'here' | 'peer',
+): Pick<MoveFacts, 'services' | 'callerNames'> & { readonly isCut: boolean } {
+  const hiddenNames = new Set<string>();
+  let isCut = false;
   const naming = namingOf(registry.kind);
   const isServer = serverTest(registry.address);
   const byName = new Map<string, MoveServiceFacts>();
@@ -92,6 +104,10 @@ function servicesOf(
   };
   for (const site of [cluster, other]) {
     for (const service of engine.siteServices(site)) {
+      if (asker === 'peer' && service.isRestricted === true) {
+        hiddenNames.add(service.here.name.toLowerCase());
+        continue;
+      }
       const facts = entry(lookupName(service.here, naming));
       byKey.set(withoutVersion(serviceKeyText(service.here)), facts);
       facts.origins.push(originDigest(site, service.serviceId));
@@ -101,7 +117,12 @@ function servicesOf(
   const indexes = new Map<string, number>();
   for (const row of consumers.size === 0 ? [] : engine.services()) {
     const key = withoutVersion(serviceKeyText(row));
-    const callers = (consumers.get(row.serviceId) ?? []).map(({ name }) => {
+    const all = consumers.get(row.serviceId) ?? [];
+    const told = all.filter(
+      ({ name }) => ![name, row.name].some((each) => hiddenNames.has(each.toLowerCase())),
+    );
+    isCut ||= told.length < all.length;
+    const callers = told.map(({ name }) => {
       if (!indexes.has(name)) indexes.set(name, indexes.size);
       return indexes.get(name) ?? 0;
     });
@@ -115,7 +136,7 @@ function servicesOf(
   const services = [...byName.values()].filter(
     ({ origins, callers, isRegistry }) => origins.length > 1 || callers.length > 0 || isRegistry,
   );
-  return { services, callerNames: [...indexes.keys()] };
+  return { services, callerNames: [...indexes.keys()], isCut };
 }
 
 /** Returns whether a service has an instance at the address of the registry. Servers of Eureka register by default. */
