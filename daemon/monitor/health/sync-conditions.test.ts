@@ -26,3 +26,10 @@ it('explains equal registries by their replication, instead of asking to stop a 
   const found = conditionsWith({ 'replicates-to': 'b:30105' }, { conflicts: 1 }, { view });
   expect(found.map(({ code }) => code)).toEqual(['self-replication']);
 });
+
+it('does not claim a replication that the registry has not confirmed', () => {
+  const textOf = (peers: string) =>
+    renderText(conditionsWith({ 'replicates-to': peers })[0]!.text, english, nowMs);
+  expect(textOf('?')).toMatch(/^It is unknown whether/);
+  expect(textOf('b:30105')).toContain('(to b:30105)');
+});

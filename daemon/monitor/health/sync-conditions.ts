@@ -51,7 +51,10 @@ export function selfReplication({ findings }: SyncStatus['registry']): Condition
   const peers = findings['replicates-to'];
   return peers === undefined
     ? undefined
-    : condition('self-replication', { subject: '', values: { peers } });
+    : condition('self-replication', {
+        subject: '',
+        values: { peers, known: String(peers !== '?') },
+      });
 }
 
 /** Returns a condition for each other sync tool that has copies in the registry. */
