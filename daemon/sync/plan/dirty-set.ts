@@ -20,6 +20,8 @@ export class DirtySet {
   readonly #clock: Clock;
   readonly #dirty = new Set<string>();
   readonly #written = new Set<string>();
+  /** Built when another tool's copy changes, and dropped by `markAll`, so that outdated entries do not pile up. */
+  #keysByPlace: Map<string, Set<string>> | undefined;
   #reconcile: (() => void) | undefined;
   #timer: Timer | undefined;
   #writtenTimer: Timer | undefined;
@@ -80,12 +82,11 @@ export class DirtySet {
   }
   /** Marks the services whose consumers look in one of these places (`ToolCopies.placeOf`). */
   markPlaces(places: ReadonlySet<string>): void {
-    const { desired, driver } = this.#state;
-    for (const keyText of desired.keys()) {
-      for (const { service } of desired.contributions(keyText)) {
-        if (places.has(driver.toolCopies?.placeOf(service) ?? '')) this.mark(keyText);
-      }
+    if (this.#keysByPlace === undefined) {
+      this.#keysByPlace = new Map();
+      for (const keyText of this.#state.desired.keys()) this.#notePlaces(keyText);
     }
+    for (const place of places) this.#markEach(this.#keysByPlace.get(place) ?? []);
   }
   /** Marks the services in which an instance of a peer gets no copy because another one has its address. */
   markYielding(): void {
@@ -97,6 +98,7 @@ export class DirtySet {
     }
   }
   markAll(): void {
+    this.#keysByPlace = undefined;
     const { view, desired, lost } = this.#state;
     for (const { keyText } of view.services()) this.mark(keyText);
     for (const keys of [desired.keys(), this.#plans.keys(), lost.keys()]) this.#markEach(keys);
@@ -107,8 +109,21 @@ export class DirtySet {
     const untilMs = this.#clock.monotonicMs() + sliceMs;
     for (const keyText of this.#dirty) {
       this.#dirty.delete(keyText);
+      this.#notePlaces(keyText);
       yield keyText;
       if (this.#clock.monotonicMs() >= untilMs) return;
+    }
+  }
+
+  #notePlaces(keyText: string): void {
+    const { desired, driver } = this.#state;
+    if (this.#keysByPlace === undefined || driver.toolCopies === undefined) return;
+    for (const { service } of desired.contributions(keyText)) {
+      const place = driver.toolCopies.placeOf(service);
+      this.#keysByPlace.set(
+        place,
+        (this.#keysByPlace.get(place) ?? new Set<string>()).add(keyText),
+      );
     }
   }
 

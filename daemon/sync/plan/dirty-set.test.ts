@@ -1,0 +1,21 @@
+import { expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { DirtySet } from './dirty-set.ts';
+import type { Plans } from './plans.ts';
+import type { SyncState } from './state.ts';
+
+it('finds the services of a place without looking at all services again', () => {
+  const keys = vi.fn(() => ['orders', 'stock']);
+  const state = {
+    desired: { keys, contributions: (name: string) => [{ service: { name } }] },
+    driver: { toolCopies: { placeOf: ({ name }: { name: string }) => name } },
+    moves: { noteChange: () => [] },
+  };
+  const dirty = new DirtySet(state as unknown as SyncState, {} as Plans, new VirtualClock());
+  dirty.markPlaces(new Set(['orders']));
+  dirty.mark('added');
+  expect([...dirty.take()]).toEqual(['orders', 'added']);
+  dirty.markPlaces(new Set(['added', 'other']));
+  expect([...dirty.take()]).toEqual(['added']);
+  expect(keys).toHaveBeenCalledOnce();
+});
