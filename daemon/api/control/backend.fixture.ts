@@ -310,6 +310,7 @@ function engineOf(
     differences: () => [],
     trace: () => ({}),
     rewrittenAt: () => [],
+    knowsMove: () => false,
     toolCopies: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(

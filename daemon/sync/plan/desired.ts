@@ -115,7 +115,7 @@ export interface DesiredOptions {
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly view: Pick<LocalView, 'adopted'>;
-  readonly moves: Pick<Moves, 'twinsIn' | 'isLost'>;
+  readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
 
 /** The desired content of the registry under one set of rules. */
@@ -238,10 +238,11 @@ export class DesiredState {
     if (clusters.size < 2 && (natives === undefined || natives.size === 0)) {
       return { instances, leftOut };
     }
+    const replaced = new Set(this.#moves.withStandIn(natives?.values() ?? [], instances));
     const nativeEndpoints = new Set<string>();
     for (const native of natives?.values() ?? []) {
       if (local !== undefined && this.#moves.isLost(local.service, native)) continue;
-      if (this.#moves.hasStandIn(native, instances)) continue;
+      if (replaced.has(native)) continue;
       for (const endpoint of endpointKeys(native)) nativeEndpoints.add(endpoint);
     }
     const lost = losingClaims(

@@ -103,17 +103,22 @@ export class Moves {
     return this.#driver.lastListedMs?.({ domain, project, serviceId, instanceId }) !== undefined;
   }
 
-  /** Whether a native is not up, and the copy of its twin, which is, may be written beside it. */
-  hasStandIn(native: Instance, wanted: readonly DesiredInstance[]): boolean {
-    if (this.#active.length === 0 || !kindsWithIds.has(this.#driver.kind)) return false;
-    const provider = providerOf(native);
-    if (provider.isUp) return false;
+  /** Returns the natives that are not up, and beside which the copy of a twin that is up may be written. */
+  withStandIn(
+    natives: Iterable<Instance>,
+    wanted: readonly DesiredInstance[],
+  ): readonly Instance[] {
+    if (this.#active.length === 0 || !kindsWithIds.has(this.#driver.kind)) return [];
+    const down = [...natives]
+      .map((native) => ({ ...providerOf(native), native }))
+      .filter(({ isUp }) => !isUp);
+    if (down.length === 0) return [];
     const partners = this.#partnersOf(this.#state.cluster);
     const living = wanted
       .filter((each) => partners.includes(clusterOf(each)) && !each.quarantined)
       .map(candidateOf)
       .filter(({ isUp }) => isUp);
-    return twinsOf(living, [provider]).size > 0;
+    return Array.from(twinsOf(down, living).keys(), ({ native }) => native);
   }
 
   /**
