@@ -54,17 +54,17 @@ export function siteSettingsOf(values: Values, config: Config): Setting[] {
   });
 }
 
-/** Returns all rules, including those at their defaults. */
+/** Returns all rules, including those at their defaults. One without a value is `null`. */
 export function ruleSettingsOf(values: Values): Setting[] {
   return values
     .filter(({ key }) => isOfRules(key))
-    .map(({ key, value }) => ({ key, valueJson: JSON.stringify(value) }));
+    .map(({ key, value }) => ({ key, valueJson: JSON.stringify(value ?? null) }));
 }
 
 /** Returns the edits that give this machine exactly these rules, in its file and at the site. */
 export function ruleEdits(rules: readonly Setting[], values: Values): readonly ConfigEdit[] {
   return rules.flatMap(({ key, valueJson }) => {
-    const value: unknown = JSON.parse(valueJson);
+    const value: unknown = JSON.parse(valueJson) ?? undefined;
     const own = values.find((one) => one.key === key);
     const isSame = own?.source !== 'site' && isDeepStrictEqual(own?.value, value);
     return isOfRules(key) && !isSame ? [{ key, value }] : [];
