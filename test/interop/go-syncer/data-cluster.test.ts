@@ -36,7 +36,7 @@ it.concurrent.for(['all at once', 'one by one'])(
     );
     const members: GoSyncer[] = [];
     for (const number of [1, 2, 3]) {
-      const own = { node: `north-${number}`, host: `127.0.0.${number + 2}`, isReplica: true };
+      const own = { node: `north-${number}`, host: '127.0.0.3', isReplica: true };
       const options = {
         version,
         cluster: 'north',
