@@ -96,6 +96,7 @@ describe('each command in the manual', () => {
       spec = next;
       among = next.subcommands ?? [];
     }
+    spec = among.find(({ name }) => name === spec?.defaultSubcommand) ?? spec;
     expect(spec?.name).toBe(spec === undefined ? 'a command' : spec.name);
     const known = [
       ...(spec?.options ?? []).map(({ flags }) => flags),
@@ -121,8 +122,13 @@ describe('each command in the manual', () => {
 });
 
 it.each(
-  /* Rules and the desktop's policy have tests of their own. */ blocks('yaml').filter(
-    ([page]) => !page.endsWith('rules.md') && !page.endsWith('desktop.md'),
+  /* Rules, the desktop's policy and the settings of applications have tests of their own. */ blocks(
+    'yaml',
+  ).filter(
+    ([page, text]) =>
+      !page.endsWith('rules.md') &&
+      !page.endsWith('desktop.md') &&
+      !text.startsWith('# application.yml'),
   ),
 )('%s: the daemon takes the settings\n%s', (_page, text) => {
   const flags = { config: 'syncer.yaml' };
