@@ -12,9 +12,9 @@ import {
   printSetup,
   setupOf,
   switchCommand,
-} from './cluster-guide.ts';
-import { migrateCommand } from './cluster-migrate.ts';
-import { upgradeCommand } from './cluster-upgrade.ts';
+} from '../cluster/guide.ts';
+import { migrateCommand } from '../cluster/migrate.ts';
+import { upgradeCommand } from '../cluster/upgrade.ts';
 
 const statusCommand: CommandSpec = {
   name: 'status',

@@ -17,7 +17,7 @@ import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
-import { joinedAsReplica } from './cluster-guide.ts';
+import { joinedAsReplica } from '../cluster/guide.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
