@@ -10,6 +10,7 @@ import type {
   MoveStep,
   RecordedMove,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
+import { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
 import { RemoteError } from '../../../proto/ipc/verbs.ts';
 import { moveCountsOf, moveServicesOf } from './move-services.ts';
@@ -60,7 +61,14 @@ export function fakeMove(scenario: Scenario, now: () => number): Handlers {
         (states.length === 0 || states.includes(state)),
     );
     return {
-      ...judgeMove({ from, to, counts, clients: 0, oldFacts: undefined, knownAtOld: 0 }),
+      ...judgeMove({
+        from,
+        to,
+        counts,
+        clients: 0,
+        oldFacts: MoveFacts.fromPartial({}),
+        knownAtOld: 0,
+      }),
       from,
       to,
       recorded,
