@@ -4,11 +4,12 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
 import { scriptedDriver } from '../registry/adoption.fixture.ts';
-import { native } from '../registry/writer/writer.fixture.ts';
+import { copyOf, native } from '../registry/writer/writer.fixture.ts';
 import { overrideKeys } from '../store/overrides.ts';
 import type { StateStore } from '../store/ports.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
+import { copyInstanceId } from '../sync/rules/copy.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 
 const mapping = {
@@ -39,8 +40,22 @@ function setUp() {
     await driver.stop();
     return stamps[0];
   };
-  return { clock, run };
+  return { clock, dataDir, run };
 }
+
+it('adopts a copy with our stamp that the mapping lacks, but none that we have written', async () => {
+  const { clock, dataDir } = setUp();
+  const { driver: inner, registry, report, writes } = scriptedDriver();
+  const parts = { dataDir, clock, logger: silentLogger };
+  const driver = adoptGoSyncerCopies(inner, { mappings: [mapping], writtenAtMs: 1 }, parts);
+  driver.start({ changed: () => undefined, condition: () => undefined });
+  const own = copyInstanceId({ cluster: 'south', serviceId: 's', instanceId: 'i' });
+  for (const id of ['random', own, `next-${own}`]) registry.set(id, copyOf({ id }));
+  report({ instances: [...registry.values()] });
+  await clock.advanceAsync(1_000);
+  await driver.stop();
+  expect(writes).toEqual(['adopt random']);
+});
 
 it('believes a mapping once, and again after the Go syncer has run again', async () => {
   const { run } = setUp();

@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
 import { isOfferedId } from '../mesh/go-syncer/offered-ids.ts';
+import { isCanary } from '../model/canary.ts';
 import type { Instance, ServiceKey } from '../model/service.ts';
-import type { InstanceStamp } from '../model/stamp.ts';
+import { readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
 import { adoptCopies } from '../registry/adoption.ts';
 import type { DriverEnvironment, RegistryDriver } from '../registry/driver.ts';
 import { parseServiceId } from '../registry/drivers/eureka/service-id.ts';
@@ -13,6 +14,7 @@ import type { GoSyncerData, GoSyncerMapping } from '../store/go-syncer/data.ts';
 import { overrideKeys } from '../store/overrides.ts';
 import type { StateStore } from '../store/ports.ts';
 import { writeJson } from '../support/write-json.ts';
+import { copyIdOf } from '../sync/rules/copy.ts';
 
 const fileName = 'go-syncer-adopted.json';
 /** In the state of the store: `writtenAtMs` of the Go syncer's data at our last start. */
@@ -54,7 +56,7 @@ export function adoptGoSyncerCopies(
       byId
         .get(instance.instanceId)
         ?.map((mapping) => originIn(mapping, instance, key))
-        .find((origin) => origin !== undefined),
+        .find((origin) => origin !== undefined) ?? originInStamp(instance),
     finished(copies) {
       logger.info({ copies }, 'the copies of the Go syncer are adopted');
       try {
@@ -86,6 +88,18 @@ function adoptedAtMs(dataDir: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * A Go syncer stores its mapping after a whole round, so one that was killed may have registered more. What came from a
+ * syncer of ours has our stamp, but not the id that we would have given it.
+ */
+function originInStamp(instance: Instance): InstanceStamp | undefined {
+  const stamp = readInstanceStamp(instance.properties);
+  if (stamp === undefined || isCanary(instance)) return undefined;
+  return instance.instanceId.endsWith(copyIdOf(instance, stamp))
+    ? undefined
+    : { ...stamp, epoch: 0 };
 }
 
 function originAtServiceCenter(

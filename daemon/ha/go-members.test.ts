@@ -68,8 +68,9 @@ it('leads at once with the newest mapping', async () => {
 });
 
 it('lets a replica with a newer mapping lead first, but does not wait for ever', async () => {
-  const { go, clock } = replica([member('n2', 'ours')], 70, [95]);
+  const { go, clock, state } = replica([member('n2', 'ours')], 70, [95]);
   go.mayLead();
+  state.hasBeenLed = true;
   await clock.advanceAsync(19_000);
   expect(go.mayLead()).toBe(false);
   await clock.advanceAsync(2_000);

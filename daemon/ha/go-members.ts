@@ -56,7 +56,8 @@ export class GoMembers {
   mayLead(): boolean {
     const { goRevision, hasBeenLed } = this.#options;
     if (this.#running.length > 0) return false;
-    if (goRevision === undefined || hasBeenLed()) return true;
+    // The first leader may lose its term before it has stamped the copies, so a wait that has begun runs to its end.
+    if (goRevision === undefined || (this.#turn === 'unknown' && hasBeenLed())) return true;
     if (this.#turn === 'unknown') void this.#awaitTurn(goRevision);
     return this.#turn === 'come';
   }
