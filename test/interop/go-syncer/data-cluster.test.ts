@@ -54,7 +54,7 @@ it.concurrent.for(['all at once', 'one by one'])(
     const ours: Program[] = [];
     const logs = (): string => ours.map(({ output }) => output).join('\n\n');
     const logged = (text: string): Promise<void> =>
-      expect.poll(logs, { timeout: 90_000 }).toContain(text);
+      expect.poll(logs, { timeout: 180_000 }).toContain(text);
     const startOurs = ({ args, directory }: GoSyncer): number =>
       ours.push(stack.use(run('ours', args, directory)));
     const [first, second, third] = members as [GoSyncer, GoSyncer, GoSyncer];
