@@ -30,8 +30,11 @@ export async function runStart(session: Session, words: readonly string[], optio
   });
   if (running !== undefined) {
     const stray = old?.edits[0];
-    if (stray !== undefined)
+    if (stray !== undefined) {
+      // Somebody who repeats the command should first learn that the move is under way.
+      await running.call('startMove', { ...request, dryRun: true });
       throw new SyncerError('move.stray-setting', { key: `from.${stray.key}` });
+    }
     if (old !== undefined) await requireRegistryOf(running, old);
     return watch(session, running, await begin(session, running, request));
   }
