@@ -32,7 +32,11 @@ export async function runStart(session: Session, words: readonly string[], optio
     const stray = old?.edits[0];
     if (stray !== undefined) {
       // Somebody who repeats the command should first learn that the move is under way.
-      await running.call('startMove', { ...request, dryRun: true });
+      const { moves, secondDaemon } = await running.call('listMoves', {});
+      const [move] = moves;
+      if (move !== undefined && secondDaemon !== undefined) {
+        throw new SyncerError('move.running', { from: move.from, to: move.to });
+      }
       throw new SyncerError('move.stray-setting', { key: `from.${stray.key}` });
     }
     if (old !== undefined) await requireRegistryOf(running, old);
