@@ -5,7 +5,7 @@ import { whileMoving } from './while-moving.ts';
 
 it('checks only while a move is known', async () => {
   const clock = new VirtualClock();
-  const changes = new Emitter<[]>();
+  const changes = new Emitter();
   const knowsMove = vi.fn(() => false);
   const check = vi.fn();
   whileMoving({ knowsMove, onChange: changes.on }, clock, check);

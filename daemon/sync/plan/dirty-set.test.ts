@@ -11,7 +11,11 @@ it('finds the services of a place without looking at all services again', () => 
     driver: { toolCopies: { placeOf: ({ name }: { name: string }) => name } },
     moves: { noteChange: () => [] },
   };
-  const dirty = new DirtySet(state as unknown as SyncState, {} as Plans, new VirtualClock());
+  const dirty = new DirtySet(
+    state as unknown as SyncState,
+    {} as unknown as Plans,
+    new VirtualClock(),
+  );
   dirty.markPlaces(new Set(['orders']));
   dirty.mark('added');
   expect([...dirty.take()]).toEqual(['orders', 'added']);
