@@ -78,7 +78,7 @@ describe('the values of consul-k8s', () => {
 
   it('are read from the output of helm, with the names of the release', () => {
     const { registry } = imported(
-      'WARNING: Kubernetes configuration file is group-readable. Location: /root/.kube/config\n' +
+      'WARNING: Kubernetes configuration file is group-readable. Location: .kube/config\n' +
         'NAME: mesh\nLAST DEPLOYED: Mon Jan  5 10:00:00 2026\nNAMESPACE: infra\n' +
         'USER-SUPPLIED VALUES:\r\nsyncCatalog:\r\n  enabled: true\r\n\r\n' +
         'COMPUTED VALUES:\nsyncCatalog: {}\nNOTES:\nThank you: a: b',
