@@ -1,8 +1,14 @@
 // Builds a driver from a source and a sink. This is the only way in which a driver reaches the informer and the writer.
 
 import { BackgroundWrites } from './background-writes.ts';
-import type { Service } from '../model/service.ts';
-import type { Consumer, DriverEnvironment, InstanceRef, RegistryDriver } from './driver.ts';
+import type { Service, ServiceKey } from '../model/service.ts';
+import type {
+  Consumer,
+  DriverEnvironment,
+  InstanceRef,
+  RegistryDriver,
+  RegistryObserver,
+} from './driver.ts';
 import { Informer } from './informer/informer.ts';
 import type { Cached, InformerContext, Source } from './informer/source.ts';
 import { ToolFilter, type Tools, type ToolSettings } from './informer/tool-filter.ts';
@@ -34,10 +40,12 @@ export interface DriverContext<Raw, Data = undefined> {
   readonly tools: Tools;
   /** Whether the cache is current, and shows that this instance does not exist. For `Sink.peek`. */
   readonly lacks: (ref: InstanceRef) => boolean;
+  /** Tells the engine that `consumerView` answers differently for copies of this service. */
+  readonly consumerViewChanged: (key: ServiceKey) => void;
 }
 
 export interface DriverParts<Raw, Data = undefined> extends Partial<
-  Pick<RegistryDriver, 'normalise' | 'losses' | 'blindSpots' | 'replication'>
+  Pick<RegistryDriver, 'normalise' | 'losses' | 'consumerView' | 'blindSpots' | 'replication'>
 > {
   readonly source: Source<Data>;
   readonly sink: Sink<Raw>;
@@ -67,6 +75,7 @@ export function assembleDriver<Raw, Data = undefined>(
   const { kind, pollMinMs, ownersWaitMs } = settings;
   const tools = new ToolFilter(settings);
   let parts!: DriverParts<Raw, Data>;
+  let engine: RegistryObserver | undefined;
   const informer = new Informer<Data>(
     { clock, random, logger, pollMinMs, ownersWaitMs, tools },
     (context) => {
@@ -83,6 +92,7 @@ export function assembleDriver<Raw, Data = undefined>(
           context.current &&
           context.cacheOf(ref).find(ref) === undefined &&
           !context.hasUnreadWrite(ref),
+        consumerViewChanged: (key) => engine?.consumerViewChanged?.(key),
       });
       return parts.source;
     },
@@ -98,6 +108,7 @@ export function assembleDriver<Raw, Data = undefined>(
     ...writer.calls,
     ...(normalise && { normalise }),
     ...(losses && { losses }),
+    consumerView: parts.consumerView,
     blindSpots,
     toolCopies: tools.copies,
     replication: parts.replication,
@@ -117,6 +128,7 @@ export function assembleDriver<Raw, Data = undefined>(
       intervalMs: informer.intervalMs,
     }),
     start(observer, memory) {
+      engine = observer;
       informer.start(observer, memory);
       writer.start();
     },

@@ -1,5 +1,7 @@
 // The port between the syncer and one kind of registry. README.md lists what the engine relies on.
 
+import type { ConsumerView, UnexportedService } from '../model/consumer-view.ts';
+import type { Reason } from '../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RemovalProof } from '../model/records.ts';
 import type { InstanceStamp } from '../model/stamp.ts';
@@ -99,6 +101,8 @@ export interface RegistryObserver {
   /** The first call carries the whole view, also when it is empty. */
   changed(change: RegistryChange): void;
   condition(condition: RegistryCondition): void;
+  /** `consumerView` answers differently for copies of this service, although no instance has changed. */
+  consumerViewChanged?(key: ServiceKey): void;
 }
 
 /** What is known of a registry before it is read. */
@@ -176,6 +180,8 @@ export interface RegistryFacts {
   readonly version: string;
   /** What the driver has detected, by name (`batch-heartbeat: 1.x`). */
   readonly findings: Readonly<Record<string, string>>;
+  /** Built-in drivers only. Settings here or at the registry that can harm applications, each with its remedy. */
+  readonly warnings?: readonly Reason[] | undefined;
   /** The cost of the last poll. */
   readonly roundMs: number | undefined;
   /** The poll interval that follows from that cost. */
@@ -278,6 +284,11 @@ export interface RegistryDriver {
    * `service`, which has the content of its origin.
    */
   losses(copy: Instance, service: Service): readonly Loss[];
+  /**
+   * Returns what a consumer here gets for `copy` (not normalised, with its stamp) under `service`, which has its local
+   * key and the content of its origin. It is called for every copy, so it must be fast and must not wait.
+   */
+  readonly consumerView?: ((copy: Instance, service: Service) => ConsumerView) | undefined;
   /** Largest number of leases worth putting in one `renew`. */
   readonly renewBatchSize: number;
   /** The registry keeps no copy for longer without a renewal, whatever lease that carries. */
@@ -313,4 +324,6 @@ export interface BlindSpots {
   readonly unreadable?: readonly string[];
   /** The instances of these have no address that other sites can call. */
   readonly unreachable?: readonly string[];
+  /** Services that cannot be exported for any other reason. */
+  readonly unexported?: readonly UnexportedService[];
 }

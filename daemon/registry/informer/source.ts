@@ -32,7 +32,7 @@ export interface Source<Data = undefined> {
   pacing?(): Pacing;
   /** Asked around every read, so it must be cheap. */
   status(): SourceStatus;
-  facts(): Pick<RegistryFacts, 'version' | 'findings' | 'identity'>;
+  facts(): Pick<RegistryFacts, 'version' | 'findings' | 'identity' | 'warnings'>;
   /** Replaces the cache's continuity markers for a later run. `undefined`: they are not known yet. */
   markers?(): readonly string[] | undefined;
   /** Starts watches. A source sends nothing before this. */

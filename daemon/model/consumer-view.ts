@@ -1,0 +1,41 @@
+// What a consumer at one registry gets for an instance. The engine compares it with what a consumer at the origin gets.
+
+import type { Reason } from './reason.ts';
+
+/** What a consumer connects to. */
+export interface Target {
+  /** Without the brackets of an IPv6 address. */
+  readonly host: string;
+  readonly port: number;
+  /** Lower case: `http` (also for `rest`), `https`, `dubbo`, `tri`, `grpc`, `highway`, `udp`. */
+  readonly protocol: string;
+}
+
+/** Something that only the driver knows, and that affects calls. */
+export interface Defect {
+  /** `unusable`: no call arrives. `changed`: calls may arrive, but not as at the origin. */
+  readonly effect: 'unusable' | 'changed';
+  /** What happened, with the remedy if there is one. */
+  readonly reason: Reason;
+}
+
+export interface ConsumerView {
+  /**
+   * What consumers ask for, as people write it: `orders`, `PROD@@orders`, `orders.imports`. Consumers get all instances
+   * with an equal name together. Versions are not part of it, unless a consumer must name one.
+   */
+  readonly name: string;
+  /** Set if this is not the name that people would expect from the service's own: `s-3d-render` for `3d-render`. */
+  readonly isRenamed?: boolean | undefined;
+  /** `undefined` if consumers get no address. */
+  readonly target: Target | undefined;
+  readonly defects?: readonly Defect[] | undefined;
+}
+
+/** A service that consumers find at its own registry, and that cannot be exported. */
+export interface UnexportedService {
+  /** What consumers there ask for, with its namespace or group in front if it has one: `shop/legacy`. */
+  readonly name: string;
+  /** Why, with the remedy if there is one. */
+  readonly reason: Reason;
+}
