@@ -22,10 +22,25 @@ export interface ApiServer {
   close(): Promise<void>;
 }
 
+export interface ApiServerOptions {
+  /** Also runs the real controllers for endpoints, slices, garbage, namespaces, quotas and Deployments. */
+  readonly controllers?: boolean;
+  /** Options of kube-apiserver, which override those of the script. */
+  readonly flags?: readonly string[];
+}
+
 /** Starts a server. */
-export async function startApiServer(): Promise<ApiServer> {
+export async function startApiServer({
+  controllers = false,
+  flags = [],
+}: ApiServerOptions = {}): Promise<ApiServer> {
   const port = await freePortRange(3);
-  const [program, ...words] = serverCommand('kubernetes', port);
+  const [program, ...words] = serverCommand(
+    'kubernetes',
+    port,
+    ...(controllers ? ['--controllers'] : []),
+    ...flags,
+  );
   let child: ChildProcess | undefined;
   // The script stops everything that it has started.
   const end = (): void => void child?.kill('SIGTERM');

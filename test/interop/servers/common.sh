@@ -51,13 +51,18 @@ launch() {
   pids=("$!" "${pids[@]}")
 }
 
-# serve CHECK…: prints READY once CHECK succeeds, and returns when the last process started ends.
-serve() {
+# await_success CHECK…: returns once CHECK succeeds. Exits if the last process started ends before.
+await_success() {
   until "$@" >/dev/null 2>&1; do
     kill -0 "${pids[0]}" 2>/dev/null || exit 1
     # Each check starts a process, which takes processor time from the servers that are starting.
     sleep 0.3
   done
+}
+
+# serve CHECK…: prints READY once CHECK succeeds, and returns when the last process started ends.
+serve() {
+  await_success "$@"
   echo READY
   wait "${pids[0]}"
 }

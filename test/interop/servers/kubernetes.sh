@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Usage: kubernetes.sh PORT [options of kube-apiserver]    runs an API server, without nodes and controllers
-#        kubernetes.sh --install                           prints the path of the program
+# Usage: kubernetes.sh PORT [--controllers] [options of kube-apiserver]    runs an API server, without nodes
+#        kubernetes.sh --install [kubectl|helm|coredns|kube-proxy]         prints the path of the server, or of that program
+# --controllers also runs kube-controller-manager, with the controllers that handle Services, namespaces and Deployments.
 # Its etcd (from the PATH) listens on PORT+1 and PORT+2. The certificate is self-signed. The token `syncer-admin` may do
 # everything, and `syncer-none` nothing.
 # KUBE_APISERVER_BIN names an installed release. Without it, micromamba installs conda-forge's build.
@@ -8,13 +9,33 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 version=1.34.3
 
 download() {
-  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge \
-    "kubernetes-server=$version"
+  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge "$package"
 }
-server=${KUBE_APISERVER_BIN:-$(cached "kubernetes/kubernetes-$version" download)/bin/kube-apiserver}
+# installed NAME PACKAGE PROGRAM: prints the path of a program from conda-forge.
+installed() {
+  local folder
+  folder=$(package=$2 cached "kubernetes/$1" download) && echo "$folder/bin/$3"
+}
+if [ "${1:-}" = --install ]; then
+  case ${2:-} in
+    kubectl) installed "kubectl-$version" "kubernetes-client=$version" kubectl && exit ;;
+    helm) installed helm-4.2.0 kubernetes-helm=4.2.0 helm && exit ;;
+    coredns) installed coredns-1.8.4 coredns=1.8.4 coredns && exit ;;
+    kube-proxy) installed "kubernetes-$version" "kubernetes-server=$version" kube-proxy && exit ;;
+  esac
+  if [ -n "${2:-}" ]; then echo "$2 could not be installed" >&2 && exit 1; fi
+fi
+server=${KUBE_APISERVER_BIN:-$(installed "kubernetes-$version" "kubernetes-server=$version" kube-apiserver)}
 if [ "${1:-}" = --install ]; then echo "$server" && exit; fi
 
-port=${1:?usage: kubernetes.sh PORT [options of kube-apiserver]}
+port=${1:?usage: kubernetes.sh PORT [--controllers] [options of kube-apiserver]}
+shift
+controllers=
+if [ "${1:-}" = --controllers ]; then
+  controllers=endpoint,endpointslice,endpointslicemirroring,garbagecollector,namespace,resourcequota,serviceaccount
+  controllers+=,deployment,replicaset
+  shift
+fi
 clients=http://127.0.0.1:$((port + 1))
 peers=http://127.0.0.1:$((port + 2))
 make_scratch
@@ -26,5 +47,21 @@ launch "$server" --etcd-servers="$clients" --secure-port="$port" --bind-address=
   --advertise-address=127.0.0.1 --endpoint-reconciler-type=none --cert-dir="$scratch/certs" \
   --token-auth-file="$scratch/tokens.csv" --authorization-mode=RBAC --service-cluster-ip-range=10.96.0.0/16 \
   --service-account-issuer=https://peer.invalid --service-account-key-file="$scratch/sa.key" \
-  --service-account-signing-key-file="$scratch/sa.key" --disable-admission-plugins=ServiceAccount -v=0 "${@:2}"
-serve curl --silent --fail --noproxy '*' --insecure -H 'Authorization: Bearer syncer-admin' "https://127.0.0.1:$port/readyz"
+  --service-account-signing-key-file="$scratch/sa.key" --disable-admission-plugins=ServiceAccount -v=0 "$@"
+ready=(curl --silent --fail --noproxy '*' --insecure -H 'Authorization: Bearer syncer-admin')
+if [ -z "$controllers" ]; then
+  serve "${ready[@]}" "https://127.0.0.1:$port/readyz"
+  exit
+fi
+
+await_success "${ready[@]}" "https://127.0.0.1:$port/readyz"
+cat >"$scratch/kubeconfig" <<EOF
+current-context: local
+clusters: [{ name: local, cluster: { server: 'https://127.0.0.1:$port', insecure-skip-tls-verify: true } }]
+users: [{ name: local, user: { token: syncer-admin } }]
+contexts: [{ name: local, context: { cluster: local, user: local } }]
+EOF
+launch "$(dirname "$server")/kube-controller-manager" --kubeconfig="$scratch/kubeconfig" --controllers="$controllers" \
+  --leader-elect=false --secure-port=0 --kube-api-qps=200 --kube-api-burst=400 -v=0
+# A controller creates this account.
+serve "${ready[@]}" "https://127.0.0.1:$port/api/v1/namespaces/default/serviceaccounts/default"
