@@ -46,7 +46,7 @@ export interface PeerInstance {
   unproven: boolean;
   /** The snapshot that last contained it. */
   generation: number;
-  /** Cache of `sync/plan/desired.ts` for what it worked out from the payload. */
+  /** Cache of `sync/plan/derived-copies.ts` for what it worked out from the payload. */
   derived: unknown;
 }
 

@@ -1,5 +1,5 @@
 // What we know of one peer cluster: its records, the position in its log, whether its registry answers, and how long it
-// has been silent. Replication fills it through `ImportSink`; `sync/plan/desired.ts` and `sync/plan/evidence.ts` read it.
+// has been silent. Replication fills it through `ImportSink`; `sync/plan/desired-state.ts` and `sync/plan/evidence.ts` read it.
 
 import { isDeepStrictEqual } from 'node:util';
 import { decodeHealthReason } from '../../model/health-reason.ts';

@@ -5,13 +5,8 @@ import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
-import {
-  isConfirmed,
-  type Contribution,
-  type DesiredService,
-  type DesiredState,
-  type LeftOut,
-} from './desired.ts';
+import { isConfirmed, type Contribution, type DesiredService, type LeftOut } from './desired.ts';
+import type { DesiredState } from './desired-state.ts';
 import { removalCause, type RemovalEvidence, type RemovalCause } from './guard.ts';
 import type { SyncState } from './state.ts';
 import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';

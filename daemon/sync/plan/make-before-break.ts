@@ -1,7 +1,7 @@
 // Makes sure that consumers always have a provider: the last copy of a service waits for the copies that replace it,
 // even if these belong to another version, whose service has to be created first.
 
-import type { DesiredState } from './desired.ts';
+import type { DesiredState } from './desired-state.ts';
 import type { LocalView } from '../local/local-view.ts';
 
 /**

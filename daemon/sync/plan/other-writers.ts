@@ -7,7 +7,8 @@ import type { ToolCopies, ToolCopy } from '../../registry/other-writers.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { refOf, type LocalService, type LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
-import type { DesiredInstance, DesiredService, DesiredState, LeftOut } from './desired.ts';
+import type { DesiredState } from './desired-state.ts';
+import type { DesiredInstance, DesiredService, LeftOut } from './desired.ts';
 import type { SyncState } from './state.ts';
 
 /** An alias provides every address of its service. */

@@ -6,7 +6,7 @@ import type { GuardLimits, Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
-import { DesiredState, type DesiredOptions } from './desired.ts';
+import { DesiredState, type DesiredOptions } from './desired-state.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
 import { Moves } from './moves.ts';
 import { LocalView } from '../local/local-view.ts';

@@ -2,7 +2,7 @@
 
 import type { Rules } from '../../model/rules.ts';
 import type { Steps } from '../../support/steps.ts';
-import type { DesiredState } from '../plan/desired.ts';
+import type { DesiredState } from '../plan/desired-state.ts';
 import { planOf, type ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';

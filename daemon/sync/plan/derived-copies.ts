@@ -1,0 +1,166 @@
+// Derives the copy of one instance of a peer under one set of rules: its id, its content, or why there is none.
+
+import { because, verbatim, type Reason } from '../../model/reason.ts';
+import { RecordError } from '../../model/record-codec.ts';
+import type { Instance } from '../../model/service.ts';
+import { readInstanceStamp } from '../../model/stamp.ts';
+import { ownText } from '../../support/compact-strings.ts';
+import type { LocalView } from '../local/local-view.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import { leaseSecondsFor } from '../rules/absence.ts';
+import { hostLocalReason } from '../rules/address-scope.ts';
+import {
+  asAdopted,
+  buildCopy,
+  copyHash,
+  copyInstanceId,
+  endpointKeys,
+  type CopyOptions,
+} from '../rules/copy.ts';
+import { choiceFor } from '../rules/rules.ts';
+import type { Contribution, DesiredInstance } from './desired.ts';
+
+/** Derived from the payload of a peer's instance, and cached with it until the payload or the rules change. */
+export interface Derived {
+  readonly rulesVersion: number;
+  readonly quarantined: boolean;
+  readonly adopted: Instance | undefined;
+  readonly copyId: string;
+  readonly hash: number;
+  readonly endpoints: readonly string[];
+  readonly isHostLocal: boolean;
+  readonly problem:
+    { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason } | undefined;
+}
+
+type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'>;
+
+let rulesVersions = 0;
+
+export interface DerivedOptions {
+  readonly normalise: (instance: Instance) => Instance;
+  /** Copies get at least this lease, even if their policy is shorter. */
+  readonly minLeaseSeconds: number;
+  readonly view: Pick<LocalView, 'adopted'>;
+}
+
+export class DerivedCopies {
+  readonly #version = ++rulesVersions;
+  readonly #normalise: DerivedOptions['normalise'];
+  readonly #minLeaseSeconds: number;
+  readonly #view: DerivedOptions['view'];
+
+  constructor({ normalise, minLeaseSeconds, view }: DerivedOptions) {
+    this.#normalise = normalise;
+    this.#minLeaseSeconds = minLeaseSeconds;
+    this.#view = view;
+  }
+
+  copyId(contribution: Contribution, source: PeerInstance): string {
+    const { cluster } = contribution.peer;
+    const { serviceId } = contribution.source;
+    return (
+      this.#adoptedOf(contribution, source)?.instanceId ??
+      copyInstanceId({ cluster, serviceId, instanceId: source.instanceId })
+    );
+  }
+
+  cached(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
+    const known = source.derived as Derived | undefined;
+    const isCurrent =
+      known?.rulesVersion === this.#version &&
+      known.quarantined === quarantined &&
+      known.adopted === this.#adoptedOf(contribution, source);
+    if (isCurrent) return known;
+    const derived = this.read(contribution, source, quarantined);
+    source.derived = derived;
+    return derived;
+  }
+
+  read(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
+    const rulesVersion = this.#version;
+    const adopted = this.#adoptedOf(contribution, source);
+    const copyId = this.copyId(contribution, source);
+    const unusable = (code: NonNullable<Derived['problem']>['code'], reason: Reason): Derived => {
+      const nothing = { hash: 0, endpoints: [], isHostLocal: false };
+      return { rulesVersion, quarantined, adopted, copyId, ...nothing, problem: { code, reason } };
+    };
+    try {
+      const original = originalOf(source);
+      if (original.instanceId !== source.instanceId) {
+        return unusable('unreadable', because('other-id'));
+      }
+      const stamp = readInstanceStamp(original.properties);
+      if (stamp !== undefined) {
+        return unusable('echo', because('echo', { cluster: stamp.originCluster }));
+      }
+      const { verdict, exported } = contribution;
+      const choice = choiceFor(verdict, original, exported);
+      if (!choice.included) {
+        return unusable('import-rule', because('excluded', { rule: choice.ruleName }));
+      }
+      const options = { quarantined, epoch: 0, localServiceId: '', copyId };
+      const copy = this.#copy(contribution, original, options, adopted);
+      const endpoints = endpointKeys(copy).map(ownText);
+      const isHostLocal = hostLocalReason(endpoints) !== undefined;
+      const hash = copyHash(copy);
+      const problem = undefined;
+      return { rulesVersion, quarantined, adopted, copyId, hash, endpoints, isHostLocal, problem };
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+      return unusable('unreadable', verbatim(error.message));
+    }
+  }
+
+  /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */
+  build(wanted: DesiredInstance, epoch: number, localServiceId: string): Instance {
+    const { contribution, source, quarantined, copyId, adopted } = wanted;
+    const options = { quarantined, epoch, localServiceId, copyId };
+    // With the id that is in memory already.
+    const original = { ...originalOf(source), instanceId: source.instanceId };
+    const copy = this.#copy(contribution, original, options, adopted);
+    // The same for endpoints. Also, a list that a driver has filtered keeps room for 17 entries, and this one does not.
+    const endpoints = copy.endpoints.map((endpoint, index) => {
+      const cached = wanted.endpoints[index];
+      return cached === endpoint ? cached : endpoint;
+    });
+    return { ...copy, endpoints };
+  }
+
+  #copy(
+    contribution: Contribution,
+    original: Instance,
+    options: CopyContent,
+    adopted: Instance | undefined,
+  ): Instance {
+    const copy = copyOf(contribution, original, options, this.#minLeaseSeconds);
+    if (adopted === undefined) return this.#normalise(copy);
+    // An announced absence needs the longer lease.
+    const check = this.#minLeaseSeconds === 0 ? adopted.healthCheck : undefined;
+    return this.#normalise(asAdopted(copy, adopted.instanceId, check));
+  }
+
+  #adoptedOf({ peer, source }: Contribution, { instanceId }: PeerInstance): Instance | undefined {
+    const copy = this.#view.adopted(peer.cluster, instanceId);
+    if (copy === undefined) return undefined;
+    // The Go syncer has its own ids for the services of a Eureka, so an unknown id proves nothing.
+    const named = peer.service(copy.stamp.originService);
+    const isOfOther = named !== source && named?.instances.has(instanceId) === true;
+    return isOfOther ? undefined : copy.instance;
+  }
+}
+
+/** Returns the copy of `original` under the rules of its service, before the driver normalises it. */
+export function copyOf(
+  { peer, verdict }: Contribution,
+  original: Instance,
+  options: CopyContent,
+  minLeaseSeconds = 0,
+): Instance {
+  return buildCopy(original, {
+    ...options,
+    cluster: peer.cluster,
+    endpoints: verdict.endpoints,
+    leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
+  });
+}

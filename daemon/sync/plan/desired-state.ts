@@ -1,0 +1,170 @@
+// Collects what the local registry should contain, service by service: the instances that peers export, after import
+// rules, absence policies and conflict rules.
+
+import { because, type Reason } from '../../model/reason.ts';
+import type { Instance } from '../../model/service.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { LocalView } from '../local/local-view.ts';
+import type { PeerInstance } from '../peers/peer-records.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import { absencePhase, type AbsencePhase } from '../rules/absence.ts';
+import { hostLocalReason } from '../rules/address-scope.ts';
+import type { CompiledRules } from '../rules/rules.ts';
+import { Contributions } from './contributions.ts';
+import { DerivedCopies, type Derived, type DerivedOptions } from './derived-copies.ts';
+import type {
+  Contribution,
+  DesiredInstance,
+  DesiredService,
+  LeftOut,
+  ProbedCopy,
+} from './desired.ts';
+import { Fallbacks } from './fallback.ts';
+import type { Moves } from './moves.ts';
+import { conflictsIn, without } from './resolve.ts';
+
+export interface DesiredOptions extends DerivedOptions {
+  /** Returns why a copy cannot be reached, if connecting to it has failed. */
+  readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
+}
+
+/** The desired content of the registry under one set of rules. */
+export class DesiredState extends Contributions {
+  readonly #copies: DerivedCopies;
+  readonly #fallbacks: Fallbacks;
+  readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly #moves: DesiredOptions['moves'];
+
+  constructor(rules: CompiledRules, options: DesiredOptions) {
+    super(rules);
+    this.#copies = new DerivedCopies(options);
+    this.#fallbacks = new Fallbacks(options.clock);
+    this.#whyUnreachable = options.whyUnreachable;
+    this.#moves = options.moves;
+  }
+
+  /** Yields the ids of all copies that a service may get, before conflicts are resolved. */
+  *copyIds(keyText: string): Iterable<string> {
+    for (const contribution of this.contributions(keyText)) {
+      const { peer, source, verdict } = contribution;
+      if (!verdict.included || peer.isClosed) continue;
+      for (const instance of source.instances.values()) {
+        if (instance.unproven) continue;
+        yield (
+          (instance.derived as Derived | undefined)?.copyId ?? this.copyId(contribution, instance)
+        );
+      }
+    }
+  }
+  copyId(contribution: Contribution, source: PeerInstance): string {
+    return this.#copies.copyId(contribution, source);
+  }
+
+  /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */
+  build(wanted: DesiredInstance, epoch: number, localServiceId: string): Instance {
+    return this.#copies.build(wanted, epoch, localServiceId);
+  }
+
+  /** Returns what should be in the service `keyText`; `view` is what is there now. */
+  desired(keyText: string, view: Pick<LocalView, 'byKey' | 'versionsOf'>): DesiredService {
+    const local = view.byKey(keyText);
+    const { instances: offered, leftOut, clusters } = this.#offered(keyText, view);
+    const twins = this.#moves.twinsIn(
+      keyText,
+      offered,
+      (key) => this.#offered(key, view).instances,
+    );
+    const instances = without(offered, twins, 'twin', leftOut);
+    if (clusters.size < 2 && (local?.natives.size ?? 0) === 0) return { instances, leftOut };
+    const lost = conflictsIn(instances, local, this.#moves);
+    return { instances: without(instances, lost, 'conflict', leftOut), leftOut };
+  }
+
+  /** Returns what peers offer for a service under the rules, before instances with the same address are compared. */
+  #offered(keyText: string, view: Pick<LocalView, 'versionsOf'>) {
+    const instances: DesiredInstance[] = [];
+    const leftOut: LeftOut[] = [];
+    const clusters = new Set<string>();
+    for (const contribution of this.contributions(keyText)) {
+      clusters.add(contribution.peer.cluster);
+      const { reserve } = contribution.verdict;
+      const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
+      this.#collect(contribution, enough, instances, leftOut);
+    }
+    return { instances, leftOut, clusters };
+  }
+
+  #collect(
+    contribution: Contribution,
+    enough: number | undefined,
+    instances: DesiredInstance[],
+    leftOut: LeftOut[],
+  ): void {
+    const { peer, source, verdict } = contribution;
+    if (peer.isClosed) return;
+    const phase = absencePhase(verdict.absence, peer);
+    const quarantined = phase.phase === 'quarantined';
+    for (const instance of source.instances.values()) {
+      const derived = this.#copies.cached(contribution, instance, quarantined);
+      const { copyId, adopted, problem, endpoints, isHostLocal } = derived;
+      const out = (code: LeftOut['code'], reason: Reason): void => {
+        const left = { contribution, source: instance, copyId, endpoints, isHostLocal };
+        leftOut.push({ ...left, code, reason });
+      };
+      const marked =
+        verdict.unreachable === 'show' ? undefined : this.#unreachableReason(derived, instance);
+      if (!verdict.included) out('import-rule', because('excluded', { rule: verdict.ruleName }));
+      else if (problem !== undefined) out(problem.code, problem.reason);
+      else if (phase.phase === 'expired') {
+        const { cluster } = peer;
+        out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
+      } else if (enough !== undefined) {
+        out('import-rule', because('reserve', { natives: enough, rule: verdict.ruleName }));
+      } else if (marked !== undefined && verdict.unreachable === 'leave-out') {
+        out('unreachable', marked);
+      } else {
+        const kept = keptBecause(phase, instance, peer);
+        const isOut = quarantined || marked !== undefined;
+        const { hash } =
+          isOut === quarantined ? derived : this.#copies.read(contribution, instance, isOut);
+        // Without a spread, which would take more memory and time for each of 150,000 copies.
+        instances.push({
+          contribution,
+          source: instance,
+          copyId,
+          hash,
+          adopted,
+          quarantined: isOut,
+          kept,
+          marked,
+          endpoints,
+          isHostLocal,
+        });
+      }
+    }
+  }
+
+  #unreachableReason(
+    { copyId, endpoints, isHostLocal }: Derived,
+    source: PeerInstance,
+  ): Reason | undefined {
+    return isHostLocal
+      ? hostLocalReason(endpoints)
+      : this.#whyUnreachable({ copyId, endpoints, source });
+  }
+}
+
+function keptBecause(
+  phase: AbsencePhase,
+  instance: PeerInstance,
+  peer: PeerState,
+): Reason | undefined {
+  if (phase.phase !== 'present') {
+    const endless = phase.phase === 'expired' || phase.remainingMs === undefined;
+    const { cluster, linkState: state } = peer;
+    return because(endless ? 'kept-endless' : 'kept', { cluster, state });
+  }
+  return instance.unproven ? because('unproven-snapshot') : undefined;
+}
