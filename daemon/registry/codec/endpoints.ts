@@ -20,15 +20,17 @@ export interface EndpointParts extends Dial {
 /** The HTTP schemes. Only consumers of ServiceCenter use other protocols. */
 const http = new Set(['http', 'https', 'rest']);
 
+/** Marks the endpoint that consumers at home use, where `dialOf` would choose another one without it. */
+const primaryMark = 'primary=true';
+const primaryPattern = /[?&]primary=true(?:&|#|$)/;
+
 /**
- * Returns the addresses at which consumers can call an instance, in the order of its endpoints. If any of them use
- * HTTP, only these are returned. Endpoints without a host or a port are left out.
+ * Returns the addresses at which consumers can call an instance, in the order of its endpoints. If one is marked as
+ * primary, only that is returned, and otherwise only those with HTTP, if there are any. Endpoints without a host or a port
+ * are left out.
  */
 export function dialsOf(endpoints: readonly string[]): readonly Dial[] {
-  const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
-  const calledByHttp = all.filter(({ overHttp }) => overHttp);
-  const usable = calledByHttp.length > 0 ? calledByHttp : all;
-  return usable.map(({ host, port, secure }) => ({ host, port, secure }));
+  return usableOf(endpoints).map(({ host, port, secure }) => ({ host, port, secure }));
 }
 
 /**
@@ -36,8 +38,35 @@ export function dialsOf(endpoints: readonly string[]): readonly Dial[] {
  * Cloud prefers, too. `undefined` if there is none.
  */
 export function dialOf(endpoints: readonly string[]): Dial | undefined {
-  const dials = dialsOf(endpoints);
-  return dials.find(({ host, secure }) => secure && host === dials[0]?.host) ?? dials[0];
+  const main = mainEndpointOf(endpoints);
+  return main && { host: main.host, port: main.port, secure: main.secure };
+}
+
+/** Returns the endpoint of `dialOf`, with its protocol. */
+export function mainEndpointOf(endpoints: readonly string[]): EndpointParts | undefined {
+  const usable = usableOf(endpoints);
+  return usable.find(({ host, secure }) => secure && host === usable[0]?.host) ?? usable[0];
+}
+
+/**
+ * For a source that knows that consumers at home use the first endpoint. Marks it if `dialOf` would prefer a later one,
+ * such as an HTTP port for metrics after a gRPC port.
+ */
+export function withFirstAsPrimary(endpoints: readonly string[]): readonly string[] {
+  const [first, ...rest] = endpoints;
+  if (first === undefined || rest.length === 0) return endpoints;
+  const [wanted, chosen] = [endpointPartsOf(first), mainEndpointOf(endpoints)];
+  if (wanted === undefined || JSON.stringify(wanted) === JSON.stringify(chosen)) return endpoints;
+  return [`${first}${first.includes('?') ? '&' : '?'}${primaryMark}`, ...rest];
+}
+
+function usableOf(endpoints: readonly string[]): readonly EndpointParts[] {
+  const [first = ''] = endpoints;
+  const primary = primaryPattern.test(first) ? endpointPartsOf(first) : undefined;
+  if (primary !== undefined) return [primary];
+  const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
+  const calledByHttp = all.filter(({ overHttp }) => overHttp);
+  return calledByHttp.length > 0 ? calledByHttp : all;
 }
 
 /** Returns the endpoint as ServiceComb writes it. */
