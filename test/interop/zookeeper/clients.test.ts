@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Impact } from '../../../proto/gen/syncer/control/v1/impact.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
-import { javaMissing, startJavaProcess, type JavaProcess } from '../../support/java-process.ts';
+import { javaMissing, startJavaProcess } from '../../support/java-process.ts';
 import { poll } from '../../support/poll.ts';
 import { runSyncer } from '../../support/run-syncer.ts';
 import { startSpringCloud } from '../kinds/clients/spring-cloud.ts';
@@ -15,6 +15,7 @@ import { nacosSite } from '../kinds/nacos-site.ts';
 import { serviceCenterSite } from '../kinds/servicecenter-site.ts';
 import type { KindOfSite } from '../kinds/kind-of-site.ts';
 import { nacosMissing, zookeeperMissing } from '../servers/servers.ts';
+import { startDubbo, type DubboOptions } from './clients/dubbo.ts';
 import { startZooKeeper, type ZooKeeperServer } from './zookeeper-server.ts';
 
 const nightly = process.env.TEST_NIGHTLY === '1';
@@ -22,18 +23,11 @@ const missing = zookeeperMissing ?? javaMissing ?? nacosMissing;
 const reason = nightly ? missing : 'Maven loads 100 MB: TEST_NIGHTLY=1';
 const skipped = reason === undefined ? '' : ` (skipped: ${reason})`;
 
-const dubboFolder = fileURLToPath(new URL('clients/dubbo/', import.meta.url));
 const chassisFolder = fileURLToPath(new URL('clients/java-chassis/', import.meta.url));
 const limitMs = 120_000;
 const orderApi = 'com.example.shop.OrderApi';
 const stockApi = 'com.example.shop.StockApi';
-/** Enough for a load balancer to choose both of two providers. */
-const calls = 20;
-/** Both generations of Dubbo, with their Maven profiles. */
-const generations = [
-  ['3.3', ''],
-  ['2.7', 'dubbo-2'],
-] as const;
+const releases = ['3.3', '2.7'] as const;
 
 describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
   let south: ZooKeeperServer;
@@ -41,39 +35,20 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
   let center: KindOfSite;
   let hub: KindOfSite;
   const daemons: TestDaemon[] = [];
-  const applications: JavaProcess[] = [];
+  const applications: { close(): Promise<void> }[] = [];
 
-  const dubbo = async (server: ZooKeeperServer | KindOfSite, name: string, profile = '') => {
-    const registry =
-      'url' in server ? `nacos://${new URL(server.url).host}` : `zookeeper://${server.address}`;
-    const application = await startJavaProcess(dubboFolder, [registry, name], profile);
-    applications.push(application);
-    return application;
-  };
-  /** Starts an application that answers calls of this interface with this text. */
-  const provide = async (
+  /** Starts an application, which answers calls of each interface with its text. */
+  const dubbo = async (
     server: ZooKeeperServer | KindOfSite,
     name: string,
-    service: { readonly interface: string; readonly text: string },
-    profile = '',
-  ): Promise<void> => {
-    const application = await dubbo(server, name, profile);
-    await application.ask('provide', { ...service, port: await freePort() }, limitMs);
-  };
-  /** Repeats calls until all of these providers answer, and no others. */
-  const callsAll = async (
-    consumer: JavaProcess,
-    api: string,
-    texts: readonly string[],
-  ): Promise<void> => {
-    await poll(async () => {
-      const found = new Set<unknown>();
-      for (let n = 0; n < calls; n += 1) {
-        found.add(await consumer.ask('call', { interface: api }, limitMs));
-      }
-      expect([...found].sort()).toEqual([...texts].sort());
-      return true;
-    }, limitMs);
+    release: (typeof releases)[number],
+    ...provides: NonNullable<DubboOptions['provides']>
+  ) => {
+    const registry =
+      'url' in server ? `nacos://${new URL(server.url).host}` : `zookeeper://${server.address}`;
+    const application = await startDubbo({ registry, name, release, provides });
+    applications.push(application);
+    return application;
   };
 
   /** Returns what `syncer impact` at one site says about the callers of a service of another. */
@@ -103,8 +78,8 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
       const [first] = daemons;
       daemons.push(await startDaemon({ ...site, join: first === undefined ? [] : [first.gossip] }));
     }
-    await provide(south, 'shop-orders', { interface: orderApi, text: 'from the south' });
-    await provide(south, 'shop-stock', { interface: stockApi, text: 'from the south' });
+    await dubbo(south, 'shop-orders', '3.3', { interface: orderApi, text: 'from the south' });
+    await dubbo(south, 'shop-stock', '3.3', { interface: stockApi, text: 'from the south' });
     const service = { name: 'orders', host: '10.1.0.1', port: 8_080, properties: { zone: 'a' } };
     await center.register(service);
   }, 600_000);
@@ -116,37 +91,38 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
   }, 120_000);
 
   it('Dubbo calls a provider at another site, and also one at its own site once it starts', async () => {
-    const consumers: JavaProcess[] = [];
-    for (const [generation, profile] of generations) {
-      const consumer = await dubbo(north, `consumer-${generation}`, profile);
+    const consumers = [];
+    for (const release of releases) {
+      const consumer = await dubbo(north, `consumer-${release}`, release);
       consumers.push(consumer);
-      await callsAll(consumer, orderApi, ['from the south']);
+      await consumer.untilAnswers(orderApi, ['from the south']);
     }
-    await provide(north, 'shop-orders', { interface: orderApi, text: 'from home' });
+    await dubbo(north, 'shop-orders', '3.3', { interface: orderApi, text: 'from home' });
     for (const consumer of consumers) {
-      await callsAll(consumer, orderApi, ['from home', 'from the south']);
+      await consumer.untilAnswers(orderApi, ['from home', 'from the south']);
     }
   });
 
   it('Dubbo 3 calls a provider of 2.7 at its own site as well as the copy', async () => {
     // Dubbo 2.7 registers only interfaces. Dubbo 3 would prefer anything that is registered as an application.
-    await provide(north, 'old-stock', { interface: stockApi, text: 'from home' }, 'dubbo-2');
-    const consumer = await dubbo(north, 'consumer-of-stock');
-    await callsAll(consumer, stockApi, ['from home', 'from the south']);
+    await dubbo(north, 'old-stock', '2.7', { interface: stockApi, text: 'from home' });
+    const consumer = await dubbo(north, 'consumer-of-stock', '3.3');
+    await consumer.untilAnswers(stockApi, ['from home', 'from the south']);
   });
 
-  it.each(generations)(
+  it.each(releases)(
     'Dubbo %s at a Nacos calls a provider at a ZooKeeper, and the other way round',
-    async (generation, profile) => {
+    async (release) => {
       const ways = [
-        { from: south, to: hub, api: `com.example.shop.PriceApi${generation.replace('.', '')}` },
-        { from: hub, to: south, api: `com.example.shop.TaxApi${generation.replace('.', '')}` },
+        { from: south, to: hub, api: `com.example.shop.PriceApi${release.replace('.', '')}` },
+        { from: hub, to: south, api: `com.example.shop.TaxApi${release.replace('.', '')}` },
       ];
       for (const [way, { from, to, api }] of ways.entries()) {
         const text = `from the other site, ${way}`;
-        await provide(from, `provider-${generation}-${way}`, { interface: api, text }, profile);
-        const consumer = `consumer-${generation}-${way}`;
-        await callsAll(await dubbo(to, consumer, profile), api, [text]);
+        await dubbo(from, `provider-${release}-${way}`, release, { interface: api, text });
+        const consumer = `consumer-${release}-${way}`;
+        const application = await dubbo(to, consumer, release);
+        await application.untilAnswers(api, [text]);
         // Dubbo does not tell a Nacos the name of the application.
         const caller = to === hub ? expect.stringMatching(/^[\d.:a-f]+$/) : consumer;
         await expect
