@@ -16,6 +16,7 @@ import type {
   UnreachablePolicy,
 } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, offeredToOf } from './audience.ts';
 import { compilePattern } from './patterns.ts';
@@ -232,6 +233,8 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
   const { match, rename } = rule;
   if (rename === undefined) return undefined;
   const templates = templatesOf(rule);
+  // The app of a Dubbo service is the application of its providers, and a name made from that is no registry group.
+  const namesGroup = rename.app !== undefined && !rename.app.includes('{app');
   return (service, cluster) => {
     const read = ({ field, star }: Placeholder): string => {
       const value = field === 'cluster' ? cluster : service[partOf[field]];
@@ -242,7 +245,11 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
       const text = fillName(template, read);
       if (text !== '' || name === 'environment') named[partOf[name]] = text;
     }
-    return { ...service, ...named };
+    const { properties } = service;
+    if (!namesGroup || named.app === undefined || !(dubboServiceKey in properties)) {
+      return { ...service, ...named };
+    }
+    return { ...service, ...named, properties: { ...properties, [dubboGroupKey]: named.app } };
   };
 }
 
