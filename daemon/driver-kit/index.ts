@@ -13,6 +13,7 @@ export {
   type PluginEnvironment,
 } from '../registry/plugin/definition.ts';
 export type { RegistryAccess } from '../registry/access.ts';
+export type { ConsumerRules } from '../registry/plugin/consumer-rules.ts';
 export type { ContentRules } from '../registry/plugin/content-rules.ts';
 
 export type {
@@ -83,6 +84,7 @@ export { createLeaseTable, type LeaseTable } from '../registry/writer/lease-tabl
 export { createKeyedLock, type KeyedLock } from '../support/keyed-lock.ts';
 export { eachLimited } from '../registry/each-limited.ts';
 export { inBatches } from '../support/batches.ts';
+export { dialOf, type Dial } from '../registry/codec/endpoints.ts';
 export { isOfNacosSync, markForNacosSync } from '../registry/codec/other-tools.ts';
 export { refusalToRemove, refusalToReplace } from '../registry/writer/ownership.ts';
 export {

@@ -45,6 +45,8 @@ export function recordDriver(driver: RegistryDriver, sink: () => TranscriptSink)
     facts: () => driver.facts(),
     normalise: (instance) => driver.normalise(instance),
     losses: (copy, service) => driver.losses(copy, service),
+    consumerView: driver.consumerView,
+    ignoresCase: driver.ignoresCase,
     witnesses: () => driver.witnesses?.(),
     start(observer, memory) {
       sink()('asked', memory === undefined ? 'start' : `start, ${memory.known} known`);

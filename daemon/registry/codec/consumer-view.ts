@@ -1,29 +1,34 @@
 // The parts from which drivers build their `consumerView`.
 
 import type { ConsumerView, Defect, Target } from '../../model/consumer-view.ts';
-import { because } from '../../model/reason.ts';
-import type { Instance, StringMap } from '../../model/service.ts';
-import { mainEndpointOf, type Dial } from './endpoints.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import type { Instance, ServiceKey, StringMap } from '../../model/service.ts';
+import { endpointPartsOf, type Dial } from './endpoints.ts';
+import { defaultKey } from './service-ids.ts';
 
 /** A reason names this many keys at most. */
 const maxNamedKeys = 20;
 
 /**
  * Keys that no consumer reads to make a call: ours, those that drivers make from the fields of their registries, and
- * those that frameworks add to every instance for monitoring and for the registry itself.
+ * those that frameworks add to every instance for monitoring and for the registry itself. `secure` is part of the
+ * target.
  */
 const inertKey =
-  /^(syncer-|eureka-|consul-|kubernetes-|preserved\.|management\.|jmx\.port$|instance_status$)/;
+  /^(syncer-|eureka-|consul-|kubernetes-|preserved\.|management\.|(jmx\.port|instance_status|secure|@class|syncSource|sourceClusterId|__sync__)$)/;
 
-/**
- * Returns what a consumer calls if it gets all these endpoints with their schemes. For an exported instance, this is
- * what a consumer at the origin calls. TLS for another protocol than HTTP is written as `grpc+tls`.
- */
+/** The property of a native instance whose consumers get an address without a port, which makes no endpoint. */
+export const hostOnlyKey = 'syncer-host-only';
+
+/** Returns what a consumer calls if it gets these endpoints with their schemes: the first that can be called. */
 export function targetOf(endpoints: readonly string[]): Target | undefined {
-  const main = mainEndpointOf(endpoints);
-  if (main === undefined || main.overHttp) return httpTargetAt(main);
-  const { host, port, scheme, secure } = main;
-  return { host, port, protocol: secure ? `${scheme}+tls` : scheme };
+  for (const endpoint of endpoints) {
+    const parts = endpointPartsOf(endpoint);
+    if (parts === undefined) continue;
+    const { host, port, scheme, overHttp } = parts;
+    return overHttp ? httpTargetAt(parts) : { host, port, protocol: scheme };
+  }
+  return undefined;
 }
 
 /** Returns what a consumer calls at a registry that has no field for the protocol, so that consumers assume HTTP. */
@@ -58,19 +63,48 @@ export function droppedMetadata(wanted: StringMap, held: StringMap): Defect | un
   return { effect: 'changed', reason: because('view-metadata-dropped', keyValues(keys)) };
 }
 
+/** Returns the defect of a copy whose `keys` are stored under `place`, where consumers do not look for them. */
+export function movedMetadata(keys: readonly string[], place: string): Defect | undefined {
+  if (keys.length === 0) return undefined;
+  return {
+    effect: 'changed',
+    reason: because('view-metadata-moved', { ...keyValues(keys), place }),
+  };
+}
+
 /**
- * Returns a view without the defects that are `undefined`. If the copy has no target, and no defect explains that, one
- * is added.
+ * Returns the name of a service with those parts of its key that consumers must name too, unless they have the default:
+ * `orders`, `shop/orders (production)`, `second/other/shop/orders`.
+ */
+export function qualifiedName({ domain, project, environment, app, name }: ServiceKey): string {
+  const hasTenant = domain !== defaultKey.domain || project !== defaultKey.project;
+  const parts = hasTenant ? [domain, project, app] : app === defaultKey.app ? [] : [app];
+  return [...parts, name].join('/') + (environment === '' ? '' : ` (${environment})`);
+}
+
+/**
+ * Returns a view without the defects that are `undefined`. If the copy has lost its address, and no defect explains that,
+ * one is added.
  */
 export function viewOf(
-  copy: Pick<Instance, 'endpoints'>,
+  copy: Pick<Instance, 'endpoints' | 'properties'>,
   seen: Omit<ConsumerView, 'defects'>,
   ...found: readonly (Defect | undefined)[]
 ): ConsumerView {
   const defects = found.filter((defect) => defect !== undefined);
-  if (seen.target === undefined && !defects.some(({ effect }) => effect === 'unusable')) {
-    const endpoints = copy.endpoints.join(', ') || 'none';
-    defects.push({ effect: 'unusable', reason: because('view-no-address', { endpoints }) });
-  }
+  const isUnexplained =
+    seen.target === undefined && !defects.some(({ effect }) => effect === 'unusable');
+  const reason = isUnexplained ? lostAddress(copy) : undefined;
+  if (reason !== undefined) defects.push({ effect: 'unusable', reason });
   return defects.length === 0 ? seen : { ...seen, defects };
+}
+
+/** Returns `undefined` for an application that only consumes, and has no address at its origin either. */
+function lostAddress({
+  endpoints,
+  properties,
+}: Pick<Instance, 'endpoints' | 'properties'>): Reason | undefined {
+  if (endpoints.length > 0) return because('view-no-address', { endpoints: endpoints.join(', ') });
+  const host = properties[hostOnlyKey];
+  return host === undefined ? undefined : because('view-host-only', { host });
 }

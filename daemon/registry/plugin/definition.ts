@@ -5,6 +5,7 @@ import type { Login, RegistryAccess } from '../access.ts';
 import type { BackgroundWrites } from '../background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import type { AddressFacts, DriverOption, LocalText } from '../option-types.ts';
+import type { ConsumerRules } from './consumer-rules.ts';
 import type { ContentRules } from './content-rules.ts';
 
 export type * from '../option-types.ts';
@@ -34,13 +35,16 @@ export interface DriverDescription {
   readonly errors: Readonly<Record<string, LocalText>>;
   /** Which content its registry cannot store. */
   readonly content: ContentRules;
+  /** What consumers at its registry get. */
+  readonly consumers?: ConsumerRules | undefined;
   /** How many leases to renew in one call. */
   readonly renewBatchSize: number;
 }
 
 /**
- * The driver itself, without what its description already contains. `awaited`, `longestLeaseSeconds` and `writesPerCall`
- * have an effect in built-in drivers only: the syncer does not read them from a driver that has its own thread.
+ * The driver itself, without what its description already contains. `awaited`, `consumerView`,
+ * `longestLeaseSeconds` and `writesPerCall` have an effect in built-in drivers only: the syncer does not read them from a
+ * driver that has its own thread.
  */
 export type PluginDriver = Omit<
   RegistryDriver,

@@ -22,6 +22,7 @@ import type {
   WriteResult,
 } from '../driver.ts';
 import type { CallName } from './validation.ts';
+import { viewByRules } from './consumer-rules.ts';
 import { applyContentRules, lossesByRules } from './content-rules.ts';
 import type { DriverDescription } from './definition.ts';
 import { DriverThread, type DriverFault } from './driver-thread.ts';
@@ -262,6 +263,8 @@ export function createPluginDriver(
     witnesses: () => witnesses,
     normalise: (instance) => applyContentRules(instance, description.content),
     losses: (copy) => lossesByRules(copy, description.content),
+    consumerView: viewByRules(description.content, description.consumers),
+    ignoresCase: description.consumers?.ignoresCase,
     readInstance,
     ensureService: (service, origin, signal) => call('ensureService', [service, origin], signal),
     updateService: (service, origin, signal) => call('updateService', [service, origin], signal),

@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import type { Instance, Service } from '../../model/service.ts';
 import type { RegistryCondition, RegistryFacts, WriteFailure } from '../driver.ts';
+import { nameScopes } from './consumer-rules.ts';
 import { driverApi, type DriverDescription } from './definition.ts';
 
 const maxStringLength = 65_536;
@@ -209,6 +210,15 @@ const description: z.ZodType<DriverDescription> = z.strictObject({
     otherStatus: z.enum(['UP', 'DOWN', 'STARTING', 'OUTOFSERVICE', 'TESTING']).optional(),
     shortestIntervalSeconds: count.optional(),
   }),
+  consumers: z
+    .strictObject({
+      address: z.enum(['endpoints', 'host-and-port']).optional(),
+      scopes: z.array(z.enum(nameScopes)).optional(),
+      ignoresCase: z.boolean().optional(),
+      nameCharacters: z.string().max(256).optional(),
+      maxNameLength: z.int().min(1).optional(),
+    })
+    .optional(),
   renewBatchSize: z.int().min(1).max(10_000),
 });
 

@@ -17,7 +17,7 @@ import {
 import { tagsForNacosSync } from '../../codec/other-tools.ts';
 import { modelVersion } from '../../codec/metadata-keys.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { endpointsOf, noAddress, addressIn, addressOf } from './endpoints.ts';
+import { endpointsOf, hostOnlyProperty, noAddress, addressIn, addressOf } from './endpoints.ts';
 import { contentKeys, pairsOf, propertiesIn, valueIn, type Pairs } from './metadata.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
@@ -103,7 +103,9 @@ export function decodeInstance(from: ConsulInstance): Instance {
     endpoints: listIn(valueIn(meta, contentKeys.endpoints)) ?? endpointsOf(addressIn(from)),
     hostName: valueIn(meta, contentKeys.hostName) ?? from.node,
     status: statusOf(from),
-    properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
+    properties: modelled
+      ? propertiesIn(meta)
+      : { ...nativeProperties(from), ...hostOnlyProperty(from), ...meta },
     healthCheck: healthFrom(stored) ?? defaultHealthCheck,
     dataCenterInfo: modelled
       ? dataCenterFrom(valueIn(meta, contentKeys.dataCenter))
@@ -115,7 +117,7 @@ export function decodeInstance(from: ConsulInstance): Instance {
 }
 
 /** Returns the address, the weights and the status that consumers see. */
-function consumerViewOf({ endpoints, properties, status }: Instance) {
+function visibleFieldsOf({ endpoints, properties, status }: Instance) {
   const dial = addressOf(endpoints);
   const { tags, weights } = nativeFieldsFrom(properties);
   return {
@@ -132,7 +134,7 @@ function consumerViewOf({ endpoints, properties, status }: Instance) {
  * address, weight, status or check.
  */
 function isUpToDate(from: ConsulInstance, instance: Instance): boolean {
-  const { address, port, secure, weights, status, checked } = consumerViewOf(instance);
+  const { address, port, secure, weights, status, checked } = visibleFieldsOf(instance);
   return (
     from.address === address &&
     from.port === port &&
@@ -154,7 +156,7 @@ export function encodeInstance(
   serviceContent: string | undefined,
 ): Registration {
   const { properties, endpoints, hostName } = instance;
-  const view = consumerViewOf(instance);
+  const view = visibleFieldsOf(instance);
   const { address, port, secure, tags, weights, status, checked } = view;
   const optional = (key: string, value: string | undefined): Record<string, string> =>
     value === undefined ? {} : { [key]: value };

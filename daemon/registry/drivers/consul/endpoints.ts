@@ -1,6 +1,8 @@
 // Converts addresses. Consul has one host and one port, the common model a list of endpoints with
 // schemes.
 
+import type { StringMap } from '../../../model/service.ts';
+import { hostOnlyKey } from '../../codec/consumer-view.ts';
 import { dialOf, endpointAt } from '../../codec/endpoints.ts';
 import { contentKeys } from './metadata.ts';
 import type { ConsulInstance } from './wire.ts';
@@ -34,6 +36,14 @@ export function addressIn(
 export function endpointsOf({ address, port, secure }: Address): readonly string[] {
   if (address === '' || port < 1 || port > 65_535) return [];
   return [endpointAt({ host: address, port, secure })];
+}
+
+/** Returns the property of an instance without a port. DNS answers with its address, and consumers know the port. */
+export function hostOnlyProperty(
+  instance: Pick<ConsulInstance, 'address' | 'nodeAddress' | 'port'>,
+): StringMap {
+  const host = instance.address || instance.nodeAddress;
+  return instance.port === 0 && host !== '' ? { [hostOnlyKey]: host } : {};
 }
 
 /** Returns `undefined` if none of the endpoints can be called. */

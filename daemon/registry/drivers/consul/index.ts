@@ -12,6 +12,7 @@ import {
 import { createApi } from './api.ts';
 import { createClient } from './client.ts';
 import { normaliseInstance, type EntryData } from './codec.ts';
+import { consumerView } from './consumer-view.ts';
 import * as fieldRows from './field-table.ts';
 import { consul, consulSettings } from './options.ts';
 import { createOwnNode } from './own-node.ts';
@@ -67,6 +68,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         normalise: normaliseInstance,
         carried: (_copy, _service, content) => contentTextOf(content),
       }),
+      consumerView,
       close() {
         transactions.stop();
         return client.close();

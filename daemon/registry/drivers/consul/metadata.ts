@@ -5,6 +5,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
+import { affectsCalls } from '../../codec/consumer-view.ts';
 import { contentKeys as sharedKeys, identityKeys } from '../../codec/metadata-keys.ts';
 import { isMarkForPolarisSync } from '../../codec/other-tools.ts';
 
@@ -42,6 +43,14 @@ export function pairsOf(properties: StringMap, own: StringMap): Pairs {
   const loose = pairsWith(properties, own, fitsPair);
   if (loose.fits) return loose;
   return pairsWith(properties, own, (key, value) => stamps.has(key) && fitsPair(key, value));
+}
+
+/** Whether every property that affects calls gets its own pair. `false` if only building the pairs can tell. */
+export function fitsEasily(properties: StringMap): boolean {
+  const entries = Object.entries(properties);
+  const isHarmless = ([key, value]: [string, string]): boolean =>
+    fitsPair(key, value) || (!affectsCalls(key) && value.length <= maxKeyLength);
+  return entries.length <= maxPairs / 2 && entries.every(isHarmless);
 }
 
 /** Returns the value of one of our keys, joined from its pieces. */

@@ -260,7 +260,7 @@ function filterFor({ serviceId, instanceId }: InstanceRef): string {
   return `${ours} or (Service.ID == ${quoted(id)} and Node.Node == ${quoted(host)})`;
 }
 
-function validateService(service: Service): Failed | undefined {
+export function validateService(service: Service): Failed | undefined {
   const { name } = service;
   const invalid = (reason: string): Failed =>
     failedAs('invalid', `service '${name.slice(0, 100)}': ${reason}; rename it by an import rule`);

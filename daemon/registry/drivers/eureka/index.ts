@@ -12,6 +12,7 @@ import {
 import { createApi } from './api.ts';
 import { createClient } from './client.ts';
 import { normaliseInstance } from './codec.ts';
+import { consumerView } from './consumer-view.ts';
 import * as fieldRows from './field-table.ts';
 import { eureka, eurekaSettings } from './options.ts';
 import { createServerMonitor } from './server-monitor.ts';
@@ -49,6 +50,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         normalise: normaliseInstance,
         carried: (_copy, _service, content) => contentTextOf(content),
       }),
+      consumerView,
       close: () => client.close(),
     };
   });

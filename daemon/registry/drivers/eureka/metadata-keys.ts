@@ -9,7 +9,7 @@ import { nacosSyncKeys } from '../../codec/other-tools.ts';
  * Prefix of a property whose key the driver or the server uses itself, or that is no name in XML. A
  * single such key would make the whole list unreadable for clients that request XML.
  */
-const keptPrefix = 'syncer-kept.';
+export const keptPrefix = 'syncer-kept.';
 /** Earlier versions used this prefix. */
 const formerPrefix = 'syncer-kept:';
 
@@ -23,10 +23,14 @@ const taken = new Set<string>([...ours, ...nacosSyncKeys]);
 
 /** Converts properties to metadata. Keys that cannot stand there get a prefix. */
 export function propertiesToMetadata(properties: StringMap): StringMap {
-  return mapKeys(properties, (key) => {
-    const isPlain = /^[^:]+$/.test(key) && !taken.has(key) && !key.startsWith(keptPrefix);
-    return isPlain ? key : keptPrefix + key.replaceAll('%', '%25').replaceAll(':', '%3A');
-  });
+  return mapKeys(properties, (key) =>
+    isPlainKey(key) ? key : keptPrefix + key.replaceAll('%', '%25').replaceAll(':', '%3A'),
+  );
+}
+
+/** Whether a property keeps its key in the metadata. */
+export function isPlainKey(key: string): boolean {
+  return /^[^:]+$/.test(key) && !taken.has(key) && !key.startsWith(keptPrefix);
 }
 
 /** Converts metadata to properties. Leaves out our keys, and removes the prefix from the others. */

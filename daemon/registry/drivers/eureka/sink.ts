@@ -216,11 +216,13 @@ function validateSize(registration: EurekaInstance): Failed | undefined {
 }
 
 /** Rejects a name if nobody could ask for an application of that name. */
-function validateName({ name }: Service): Failed | undefined {
-  if (name !== '' && name.length <= maxNameLength && !isUnreachableId(name)) return undefined;
+export function validateName({ name }: Pick<Service, 'name'>): Failed | undefined {
+  // Clients split a virtual address at commas, so `a,b` would get the calls for `a` and for `b`.
+  const isOneName = name !== '' && !name.includes(',');
+  if (isOneName && name.length <= maxNameLength && !isUnreachableId(name)) return undefined;
   return failedAs(
     'invalid',
     `the service name '${name.slice(0, 100)}' makes no application of a Eureka: it takes 1 to ` +
-      `${maxNameLength} characters, no '/' or '\\', and not dots alone; rename it by an import rule`,
+      `${maxNameLength} characters, no ',', '/' or '\\', and not dots alone; rename it by an import rule`,
   );
 }

@@ -6,6 +6,7 @@ import type { FailoverEvents } from '../../http/failover.ts';
 import { defineDriver, type BuiltInDriver } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
+import { consumerView } from './consumer-view.ts';
 import { servicecenter, serviceCenterSettings, type ServiceCenterSettings } from './options.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { createSink, renewBatchSize } from './sink.ts';
@@ -62,6 +63,7 @@ export function createDriver(
       normalise: (instance) => defaults.normalise(instance),
       // Nothing is lost, because values that do not fit are kept in the properties.
       losses: () => [],
+      consumerView,
       async consumersOf(service, signal) {
         const read = await api.consumers(service, service.serviceId, signal);
         return read.ok ? read.value : undefined;

@@ -1,0 +1,31 @@
+// What a consumer at a ServiceCenter gets for a copy: all its endpoints and properties, under the key that fits.
+
+import type { ConsumerView, Defect } from '../../../model/consumer-view.ts';
+import { because } from '../../../model/reason.ts';
+import type { Instance, Service } from '../../../model/service.ts';
+import { qualifiedName, targetOf, viewOf } from '../../codec/consumer-view.ts';
+import { fitKey } from './codec.ts';
+
+export function consumerView(copy: Instance, service: Service): ConsumerView {
+  const { environment, app, name, version } = service;
+  const fitted = fitKey(service);
+  const defects: Defect[] = [];
+  if (fitted.environment !== environment) {
+    defects.push({
+      effect: 'changed',
+      reason: because('view-environment-dropped', { environment }),
+    });
+  }
+  if (fitted.version !== version) {
+    const reason = because('view-version-changed', { version, fitted: fitted.version });
+    defects.push({ effect: 'changed', reason });
+  }
+  const seen = {
+    name: qualifiedName(fitted),
+    isRenamed: fitted.name !== name || fitted.app !== app,
+    target: targetOf(copy.endpoints),
+  };
+  // Endpoints without a host or a port arrive unchanged, too.
+  const isUnchanged = seen.target === undefined && copy.endpoints.length > 0;
+  return isUnchanged ? { ...seen, defects } : viewOf(copy, seen, ...defects);
+}
