@@ -24,6 +24,8 @@ const tones = {
   'refused-there': 'warn',
   'one-way': 'warn',
   foreign: 'warn',
+  differs: 'warn',
+  'differs-there': 'warn',
   paused: 'paused',
   'paused-there': 'paused',
   unknown: 'unknown',
@@ -94,12 +96,13 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
   };
   const behind = Map.groupBy(names, relayOf);
   const isWritten = !conditions.some(stopsWriting);
+  const hasUnexported = conditions.some(({ code }) => code === 'unexported-services');
   const isAllPaused = state.figures?.pausedAll === true;
 
   return [...names].sort(compareNames).map((name) => {
     const peer = peers.get(name);
     const out = outwardLink(state, peer, outward.get(name));
-    const facts = { out, conditions: about.get(name) ?? [], isAllPaused };
+    const facts = { out, conditions: about.get(name) ?? [], isAllPaused, hasUnexported };
     const found: Finding = isOutdated
       ? { kind: 'unknown' }
       : peer === undefined
@@ -215,6 +218,8 @@ interface Facts {
   readonly out: Outward | undefined;
   readonly conditions: readonly Condition[];
   readonly isAllPaused: boolean;
+  /** Whether this site has services that it cannot export. */
+  readonly hasUnexported: boolean;
 }
 
 function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
@@ -240,6 +245,10 @@ function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
   if (state === 'refused') return { kind: 'refused-there', values: {} };
   if (state === 'silent') return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
+  if ((peer.impaired ?? 0) + (peer.unexported ?? 0) > 0) return { kind: 'differs', values: {} };
+  if (has('impaired-there') !== undefined || facts.hasUnexported) {
+    return { kind: 'differs-there', values: {} };
+  }
   const isBehind = peer.catchingUp === true || has('backlog-there') !== undefined;
   return { kind: isBehind ? 'catching-up' : 'in-sync' };
 }

@@ -85,7 +85,13 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':
+    case 'impaired-copies':
+    case 'impaired-there':
+    case 'renamed-copies':
+    case 'unexported-there':
       return { do: 'site', site: subject };
+    case 'unexported-services':
+      return undefined;
     case 'private-copies':
       return subject === '' ? undefined : { do: 'site', site: subject };
     default:
@@ -188,6 +194,8 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   'refused-there': ['refused-there'],
   'one-way': goCutOffCodes,
   foreign: ['peer-foreign-version'],
+  differs: ['impaired-copies', 'unexported-there'],
+  'differs-there': ['impaired-there', 'unexported-services'],
   paused: ['peer-paused'],
   'paused-there': ['paused-there'],
   unknown: ['peer-stale'],
@@ -201,7 +209,7 @@ function troubleVerdict(
 ): Verdict {
   const { name: site, tone, kind } = worst;
   const cause = conditions.find(
-    ({ subject, code }) => subject === site && causes[kind]?.includes(code),
+    ({ subject, code }) => (subject === site || subject === '') && causes[kind]?.includes(code),
   );
   const action: Action =
     tone === 'silent'

@@ -235,12 +235,17 @@ function equalCell(
   const { differences = 0, unreachable = 0, leftOut = 0, provenEqualMs } = link;
   if (differences > 0)
     return { text: t('cli.say.differ', { count: differences }), tone: 'warning' };
+  const { unexported = 0, renamed = 0 } = link;
+  if (unexported > 0) {
+    return { text: t('cli.say.unexported', { count: unexported }), tone: 'warning' };
+  }
   if (unreachable > 0) {
     return { text: t('cli.say.unreachable', { count: unreachable }), tone: 'warning' };
   }
   if (isOfGoSyncer) return { text: t('cli.say.unknown'), tone: 'quiet' };
   if (link.lag === undefined && provenEqualMs === undefined) return '–';
   const ago = words.ago(provenEqualMs, nowMs);
+  if (leftOut === 0 && renamed > 0) return t('cli.say.but-renamed', { ago, count: renamed });
   return leftOut === 0 ? ago : t('cli.say.but-left-out', { ago, count: leftOut });
 }
 

@@ -38,4 +38,38 @@ export interface UnexportedService {
   readonly name: string;
   /** Why, with the remedy if there is one. */
   readonly reason: Reason;
+  /** Left out on purpose, by a setting or an annotation. Only `why` at this site names it, and it is no difference. */
+  readonly isIntended?: boolean | undefined;
 }
+
+/** How what a consumer gets for a copy differs from what a consumer at its origin gets. */
+export interface ViewDifference {
+  /**
+   * `merged`: consumers get it together with another service. `renamed`: calls arrive as at the origin, under another
+   * name.
+   */
+  readonly kind: Defect['effect'] | 'merged' | 'renamed';
+  readonly reason: Reason;
+}
+
+/** A `ConsumerView` after its comparison with the origin. */
+export interface ComparedView {
+  readonly name: string;
+  /** The worst first. */
+  readonly differences: readonly ViewDifference[];
+}
+
+export function affectsCalls({ kind }: Pick<ViewDifference, 'kind'>): boolean {
+  return kind !== 'renamed';
+}
+
+/** The services that a site cannot export, although no rule withholds them. */
+export interface UnexportedList {
+  readonly count: number;
+  /** At most `maxUnexported` of them. */
+  readonly services: readonly UnexportedService[];
+  /** Only in a heartbeat: `services` is left out, because it is that of the heartbeat before. */
+  readonly isRepeated?: boolean | undefined;
+}
+
+export const maxUnexported = 200;

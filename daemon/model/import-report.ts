@@ -26,6 +26,10 @@ export interface DifferenceFigures {
   readonly leftOut: number;
   /** Copies that nobody can reach. */
   readonly unreachable: number;
+  /** Those of `differences` that are written, and that consumers cannot call as at the origin. */
+  readonly impaired?: number | undefined;
+  /** Copies that consumers find under another name, although no rule renames them. */
+  readonly renamed?: number | undefined;
   /** Copies that were tried recently, and answered. */
   readonly answered?: number;
 }

@@ -1,6 +1,7 @@
 // What travels between clusters: revisioned records of one cluster's native set, and the two interfaces between
 // replication (which moves them) and sync (which makes and uses them).
 
+import type { UnexportedList } from './consumer-view.ts';
 import type { ImportReport } from './import-report.ts';
 import type { Move } from './move.ts';
 import type { Instance, Service } from './service.ts';
@@ -58,6 +59,8 @@ export interface ExportHealth {
   readonly reason: string;
   /** Number of instances that rules exclude from the export, if known. */
   readonly withheld?: number;
+  /** Missing if there are none, or if the site does not report them. */
+  readonly unexported?: UnexportedList | undefined;
   /** The links of its syncer to other sites, if known. */
   readonly links?: readonly SiteLink[] | undefined;
   /** Sites without recent changes, which are asked to change their canary. */

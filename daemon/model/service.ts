@@ -105,7 +105,14 @@ export function leaseSecondsOf(instance: Pick<Instance, 'healthCheck'>): number 
 
 /** Returns the six parts of a service's identity as one string, for maps and messages. */
 export function serviceKeyText(key: ServiceKey): string {
-  return [key.domain, key.project, key.environment, key.app, key.name, key.version].join('|');
+  const { domain, project, environment, app, name, version } = key;
+  return [domain, project, environment, app, name, version].map(withoutBars).join('|');
+}
+
+/** Escapes the separator, so that `a|b` and `c` do not give the same text as `a` and `b|c`. */
+function withoutBars(part: string): string {
+  if (!part.includes('|') && !part.includes('¦')) return part;
+  return part.replaceAll('¦', '¦¦').replaceAll('|', '¦!');
 }
 
 /** Returns the part of a `serviceKeyText` that all versions of a service have in common. */

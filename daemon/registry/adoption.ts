@@ -81,6 +81,7 @@ class Adoption {
     return {
       changed: (change) => observer.changed(this.#translate(change)),
       condition: (condition) => observer.condition(condition),
+      consumerViewChanged: (key) => observer.consumerViewChanged?.(key),
     };
   }
 

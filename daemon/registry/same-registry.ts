@@ -108,6 +108,7 @@ export function requireSameRegistry(
           condition(condition) {
             if (isKnown()) given.condition(condition);
           },
+          consumerViewChanged: (key) => given.consumerViewChanged?.(key),
         };
         inner.start(checking, memory);
       },

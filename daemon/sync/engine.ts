@@ -110,6 +110,7 @@ function createLifecycle(
     state.peers.saveLastHeard();
     hooks.endDuePauses();
     parts.keepRecords();
+    parts.noteUnexported();
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);
     objectives.tick(state.leads ? observed : undefined);
     canary.tick();
@@ -120,6 +121,7 @@ function createLifecycle(
   const endWrites = async (drainMs: number): Promise<void> => {
     parts.reconciler.stop();
     parts.absenceWatch.stop();
+    parts.consumerViews.stop();
     await parts.queue.drain(drainMs);
     await canary.stop();
   };

@@ -2,7 +2,7 @@
 // updates the state (plan/state.ts) and marks the affected services as dirty. reconciler.ts then decides what to do.
 
 import type { SiteLink } from '../model/records.ts';
-import { leaseSecondsOf, type Instance, type Service } from '../model/service.ts';
+import { leaseSecondsOf, type Instance, type Service, type ServiceKey } from '../model/service.ts';
 import type {
   InstanceRef,
   RegistryChange,
@@ -22,6 +22,7 @@ import type { DecisionLog } from './history/decision-log.ts';
 import { mayHaveLost } from './local/condition.ts';
 import { refOf } from './local/local-view.ts';
 import type { Canary } from './measure/canary.ts';
+import type { ConsumerViews } from './measure/consumer-views.ts';
 import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
@@ -47,6 +48,8 @@ interface EventDependencies {
   readonly verifier: WriteVerifier;
   readonly detectionLag: DetectionLag;
   readonly canary: Canary;
+  readonly consumerViews: ConsumerViews;
+  readonly noteUnexported: () => void;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
   readonly reconciler: Reconciler;
@@ -90,6 +93,7 @@ export class Events implements RegistryObserver {
       logger.info({ condition }, 'the condition of the registry changed');
     }
     decisions.registry(condition);
+    this.#deps.noteUnexported();
     exporter.condition(condition, clock.nowMs());
     this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
     if (mayHaveLost(before, condition)) leases.renewSoon();
@@ -99,6 +103,10 @@ export class Events implements RegistryObserver {
       dirty.markAll();
     } else if (state.driver.replication !== undefined) dirty.markYielding();
     this.#deps.changed();
+  }
+
+  consumerViewChanged(key: ServiceKey): void {
+    this.#deps.consumerViews.forget(key);
   }
 
   /** Only the leader writes to the registry, and only once it has read the registry. */

@@ -21,6 +21,7 @@ import { OfferingLog } from './export/offers.ts';
 import { DecisionLog } from './history/decision-log.ts';
 import { DownWatch } from './history/down-watch.ts';
 import { Canary } from './measure/canary.ts';
+import { ConsumerViews } from './measure/consumer-views.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
 import { Objectives } from './measure/objectives.ts';
 import { Reachability } from './measure/reachability.ts';
@@ -136,6 +137,8 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     (copy) => reachability.findingOf(copy) !== undefined,
   );
   const dirty = new DirtySet(state, plans, clock);
+  const mark = (keyText: string): void => dirty.mark(keyText);
+  const consumerViews = new ConsumerViews({ driver, state, plans, clock, mark, changed });
   const prober = new Prober(clock, options);
   const reachability = new Reachability({
     clock,
@@ -144,7 +147,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     servicesOf: (peer) => state.view.keysWithCopiesOf(peer),
     planOf: (keyText) => plans.of(keyText)?.plan,
     isLeader: () => state.leads,
-    changed: (keyText) => dirty.mark(keyText),
+    changed: mark,
   });
   const decisions = new DecisionLog(store, clock);
   const held = new HeldRemovals(clock, decisions.add, state.view);
@@ -157,6 +160,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     dirty,
     prober,
     reachability,
+    consumerViews,
     decisions,
     downWatch: new DownWatch(state.view, decisions, clock),
     held,
@@ -170,7 +174,13 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const log = new OfferingLog(state.cluster, store);
   const exporter = new Exporter(log, state.view, state.rules);
   const followerLog = new FollowerLog(log, () => !state.leads, clock);
-  const exporting = { ...parts, log, exporter, followerLog };
+  /** Drivers do not announce a change of their blind spots, so this also runs with the housekeeping. */
+  const noteUnexported = (): void => {
+    if (!log.unexported.update(parts.driver.blindSpots?.() ?? {}, state.rules)) return;
+    log.updateHealth({ unexported: log.unexported.listFor(undefined) });
+    parts.changed();
+  };
+  const exporting = { ...parts, log, exporter, followerLog, noteUnexported };
   return { ...exporting, role: coordinator.createRole(exporting) };
 }
 

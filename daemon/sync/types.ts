@@ -1,6 +1,12 @@
 // The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and the
 // queries and commands of people. engine.ts implements it, and api/control shows it.
 
+import type {
+  ComparedView,
+  UnexportedList,
+  UnexportedService,
+  ViewDifference,
+} from '../model/consumer-view.ts';
 import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
 import type { Incident } from '../model/incident.ts';
 import type { Move, SiteService } from '../model/move.ts';
@@ -46,6 +52,12 @@ export interface TamperFigures {
   readonly sinceMs: number;
 }
 
+/** One of the services whose copies have a difference. */
+export interface ViewExample {
+  readonly service: string;
+  readonly reason: Reason;
+}
+
 export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly cluster: string;
   readonly link: LinkState;
@@ -80,6 +92,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly pending: number;
   /** For how long the oldest of them has been due. */
   readonly pendingForMs?: number | undefined;
+  /** Written copies that have not been compared with their origin yet. */
+  readonly unchecked?: number;
   readonly held: number;
   /** When its first copies are removed if it stays silent, milliseconds since 1970. */
   readonly expiresAtMs: number | undefined;
@@ -94,6 +108,12 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly lag: LagFigures;
   /** Instances of its registry that its rules do not export; missing if it does not report this. */
   readonly withheld?: number | undefined;
+  /** What it cannot export, as far as the rules here would import it. */
+  readonly unexported?: UnexportedList | undefined;
+  /** Those of `impaired` that are only merged with another service. */
+  readonly merged?: number;
+  readonly impairedExample?: ViewExample | undefined;
+  readonly renamedExample?: ViewExample | undefined;
   /** Its links to other sites; missing if it does not report them. */
   readonly links?: readonly SiteLink[] | undefined;
   /** Missing if it does not report it. */
@@ -111,6 +131,8 @@ export interface SyncStatus {
   /** As the driver reports them. */
   readonly ignoresCase?: boolean | undefined;
   readonly blindSpots?: BlindSpots | undefined;
+  /** The blind spots that no export rule withholds anyway. */
+  readonly unexported?: readonly UnexportedService[];
   readonly condition: RegistryCondition;
   readonly conditionSinceMs: number;
   readonly pausedAll: boolean;
@@ -238,6 +260,19 @@ export interface InstanceRow {
   readonly sinceMs: number;
   /** Why its endpoints cannot be reached; missing if they can, or if that is not known. */
   readonly unreachable?: Reason | undefined;
+  /** What consumers here get for a written copy; missing if the driver does not say. */
+  readonly view?: ComparedView | undefined;
+  /** Only for a written copy. */
+  readonly probe?: Probe | undefined;
+}
+
+/** The last attempt to connect to a copy. */
+export interface Probe {
+  /** `never`: its address may not be tried. `not-leader`: another replica tries it. */
+  readonly result: 'open' | 'refused' | 'silent' | 'not-yet' | 'never' | 'not-leader';
+  readonly address?: string;
+  /** Milliseconds since 1970. */
+  readonly atMs?: number;
 }
 
 /** How what consumers here see of an instance differs from its origin. */
@@ -261,7 +296,17 @@ export type DifferenceKind =
   /** Its record from the origin is invalid. */
   | 'unreadable'
   /** It is here, and nobody can reach it. */
-  | 'unreachable';
+  | 'unreachable'
+  /** It is here, and consumers do not get what they get at the origin. */
+  | ViewDifference['kind']
+  /** Its copy was removed, because its origin has been silent for too long. */
+  | 'expired'
+  /** A person has withdrawn all copies. */
+  | 'withdrawn'
+  /** It is itself a copy. */
+  | 'echo'
+  /** It is registered twice during a move, and consumers get it once. */
+  | 'twin';
 
 export interface Difference {
   readonly kind: DifferenceKind;

@@ -27,6 +27,11 @@ const tones: Readonly<Record<string, Tone>> = {
   'dead-copy': 'warn',
   unreachable: 'warn',
   unreadable: 'warn',
+  unusable: 'bad',
+  changed: 'warn',
+  merged: 'warn',
+  unexported: 'warn',
+  renamed: 'off',
   excluded: 'off',
   conflict: 'off',
   // Links and members.

@@ -71,11 +71,15 @@ export function directionCells(
   // The last report of a site that is not connected is outdated.
   const isOpen = link.transport !== '';
   const reported: Partial<Link> = isOpen || peer !== undefined ? link : {};
-  const { differences = 0, unreachable = 0, leftOut } = reported;
+  const { differences = 0, unreachable = 0, unexported = 0, renamed = 0, leftOut } = reported;
   if (differences > 0) {
     cells.compared = { tone: 'warn', text: t('ui.site.differ', { count: differences }) };
+  } else if (unexported > 0) {
+    cells.compared = { tone: 'warn', text: t('ui.site.unexported', { count: unexported }) };
   } else if (unreachable > 0) {
     cells.compared = { tone: 'warn', text: t('ui.site.unreachable', { count: unreachable }) };
+  } else if (renamed > 0) {
+    cells.compared = { tone: 'off', text: t('ui.site.renamed', { count: renamed }) };
   }
   put('copies', link.instances, (count) => ({
     text: formatCount(count, locale),

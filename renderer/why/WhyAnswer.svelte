@@ -3,6 +3,7 @@
   import type { ControlMethod } from '../../proto/control/requests.ts';
   import type { WhyAction, WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/health.ts';
+  import { whyNotes } from '../../proto/why-notes.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';
@@ -27,6 +28,9 @@
 
 <div class="said" role="status">
   <p class="sentence">{sentence === undefined ? '' : renderText(sentence, t, clock.daemonMs)}</p>
+  {#each whyNotes(answer) as note, index (index)}
+    <p class="quiet">{renderText(note, t, clock.daemonMs)}</p>
+  {/each}
 </div>
 {#if action !== undefined}
   <div class="tools">
@@ -72,9 +76,13 @@
 {/if}
 
 <style>
+  .said {
+    display: grid;
+    gap: var(--space-1);
+    overflow-wrap: anywhere;
+  }
   .sentence {
     font: var(--type-heading);
-    overflow-wrap: anywhere;
   }
   ul {
     padding: var(--space-2) 0;

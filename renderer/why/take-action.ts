@@ -17,6 +17,7 @@ const places: Readonly<
   'show-services': (text) => ['services', { text }],
   'show-activity': (service) => ['activity', { service }],
   'show-site': (cluster) => (cluster === '' ? ['overview', {}] : ['site', { name: cluster }]),
+  'show-differences': (name) => ['site', name === '' ? {} : { name }],
   check: () => ['diagnostics', {}],
   watch: () => ['overview', {}],
 };

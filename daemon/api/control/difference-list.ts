@@ -1,8 +1,16 @@
 // Compares what consumers find here and at the other sites: a state per site, and the differences.
 
 import { originCause } from '../../monitor/health/peer-conditions.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { because, causeOf, type Reason } from '../../model/reason.ts';
-import type { Difference, DifferenceKind, PeerStatus, SyncStatus } from '../../sync/types.ts';
+import type { Instance } from '../../model/service.ts';
+import type {
+  Difference,
+  DifferenceKind,
+  InstanceRow,
+  PeerStatus,
+  SyncStatus,
+} from '../../sync/types.ts';
 import type {
   Difference as DifferenceMessage,
   DifferencesRequest,
@@ -17,18 +25,26 @@ import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts
 import { viewKey } from './row-view.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
-/** Differences that a person can do most about come first. */
-const ranks: Readonly<Record<DifferenceKind, number>> = {
-  paused: 0,
-  held: 1,
-  refused: 2,
-  'dead-copy': 3,
-  unreachable: 4,
-  waiting: 5,
-  unreadable: 6,
-  conflict: 7,
-  excluded: 8,
-  'other-tool': 9,
+/** Differences that a person can do most about come first. A service that its site cannot export is `unexported`. */
+const kinds = [
+  ...(['paused', 'withdrawn', 'held', 'refused', 'unusable', 'merged', 'changed'] as const),
+  ...(['dead-copy', 'unreachable', 'waiting', 'unreadable', 'unexported', 'renamed'] as const),
+  ...(['conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo'] as const),
+];
+type Kind = DifferenceKind | 'unexported';
+const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
+
+/** These are listed, but consumers miss nothing or, while the origin is silent, nobody can tell. */
+const uncounted: readonly Kind[] = ['other-tool', 'twin', 'echo', 'expired'];
+
+type Listed = Omit<Difference, 'kind' | 'row'> & {
+  readonly kind: Kind;
+  readonly row: Pick<
+    InstanceRow,
+    'key' | 'originCluster' | 'originServiceId' | 'originInstanceId'
+  > & {
+    readonly instance: Pick<Instance, 'instanceId' | 'endpoints'>;
+  };
 };
 
 /** Returns the comparison. Throws for an unknown site or kind. */
@@ -41,9 +57,9 @@ export function compareSites(
   }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> & Partial<Pick<ControlBackend, 'poolView'>>,
   { cluster, except, limit }: DifferencesRequest,
 ): DifferencesResponse {
-  const wrong = except.find((kind) => !Object.hasOwn(ranks, kind));
+  const wrong = except.find((kind) => !ranks.has(kind));
   if (wrong !== undefined) {
-    const expected = Object.keys(ranks).join(', ');
+    const expected = kinds.join(', ');
     throw wrongArgument('except', wrong, expected);
   }
   const status = sites.status();
@@ -53,13 +69,25 @@ export function compareSites(
   }
   const counts = new Map<string, number>();
   const unreachable = new Map<string, Unreachable>();
-  const wanted = function* (): Iterable<Difference> {
+  const own = cluster === '' && !except.includes('unexported') ? (status.unexported ?? []) : [];
+  /** Those that their site counts, but does not name. */
+  let unnamed = 0;
+  const wanted = function* (): Iterable<Listed> {
+    yield* own.map((service) => unexportedRow(status.cluster, service));
+    for (const peer of except.includes('unexported') ? [] : peers) {
+      // What a silent site last said may be outdated.
+      if (peer.link !== 'connected' || peer.unexported === undefined) continue;
+      const { count, services } = peer.unexported;
+      counts.set(peer.cluster, count);
+      unnamed += count - services.length;
+      yield* services.map((service) => unexportedRow(peer.cluster, service));
+    }
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (except.includes(found.kind)) continue;
       const { originCluster } = found.row;
-      // It is listed, but consumers miss nothing.
-      if (found.kind !== 'other-tool')
+      if (!uncounted.includes(found.kind)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
+      }
       if (found.kind === 'unreachable') {
         const ofSite = unreachable.get(originCluster) ?? new Unreachable();
         unreachable.set(originCluster, ofSite);
@@ -87,7 +115,8 @@ export function compareSites(
       ),
     ),
     differences: rows.map(viewDifference),
-    total,
+    total: total + unnamed,
+    ...(own.length > 0 && { unexported: own.length }),
     proposals: peers.flatMap((peer) => {
       const probed = proposeRewrites(peer, unreachable.get(peer.cluster) ?? new Unreachable());
       const networks = privateNetworks.get(peer.cluster);
@@ -96,6 +125,14 @@ export function compareSites(
       );
     }),
   };
+}
+
+/** Since when the service is left out is not known. */
+function unexportedRow(originCluster: string, { name, reason }: UnexportedService): Listed {
+  const key = { domain: '', project: '', environment: '', app: '', name, version: '' };
+  const instance = { instanceId: '', endpoints: [] };
+  const row = { key, instance, originCluster, originServiceId: '', originInstanceId: '' };
+  return { kind: 'unexported', row, reason, sinceMs: 0 };
 }
 
 function compareSite(
@@ -140,9 +177,9 @@ function whyUnknown(
   return isProven ? undefined : because('not-compared', { cluster });
 }
 
-function inOrder(left: Difference, right: Difference): number {
+function inOrder(left: Listed, right: Listed): number {
   return (
-    ranks[left.kind] - ranks[right.kind] ||
+    (ranks.get(left.kind) ?? 0) - (ranks.get(right.kind) ?? 0) ||
     compareStrings(left.row.originCluster, right.row.originCluster) ||
     compareStrings(left.row.key.name, right.row.key.name) ||
     compareStrings(left.row.originServiceId, right.row.originServiceId) ||
@@ -151,7 +188,7 @@ function inOrder(left: Difference, right: Difference): number {
   );
 }
 
-function viewDifference({ kind, row, reason, sinceMs }: Difference): DifferenceMessage {
+function viewDifference({ kind, row, reason, sinceMs }: Listed): DifferenceMessage {
   return {
     kind,
     cluster: row.originCluster,

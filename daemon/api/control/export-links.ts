@@ -20,11 +20,15 @@ export function exportLinks(
     const other = speakers.get(link.cluster);
     if (other === undefined || speaksBefore(link, other)) speakers.set(link.cluster, link);
   }
-  return [...speakers.values()].map(({ via, ...link }) => ({
-    ...link,
-    withheld: (source?.offerFor?.(link.cluster) ?? source)?.health.withheld,
-    transport: via === 'push' ? 'push' : 'subscribe',
-  }));
+  return [...speakers.values()].map(({ via, ...link }) => {
+    const health = (source?.offerFor?.(link.cluster) ?? source)?.health;
+    return {
+      ...link,
+      withheld: health?.withheld,
+      unexported: health?.unexported?.count,
+      transport: via === 'push' ? 'push' : 'subscribe',
+    };
+  });
 }
 
 function speaksBefore(link: LinkStatus, other: LinkStatus): boolean {

@@ -61,6 +61,8 @@ export interface ExportLink {
   readonly roundTripMs: number | undefined;
   /** Instances that the rules here do not offer to the peer. */
   readonly withheld?: number | undefined;
+  /** Services that would be offered to that site, and that cannot be exported. */
+  readonly unexported?: number | undefined;
   /** The peer's report on its copies, if any. */
   readonly report: ImportReport | undefined;
   /** Since when a person at the peer has paused the import. */

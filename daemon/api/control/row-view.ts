@@ -57,6 +57,7 @@ export function viewInstance(row: InstanceRow): InstanceRowMessage {
     expiresAtMs: row.expiresAtMs,
     sinceMs: row.sinceMs,
     unreachable: row.unreachable,
+    view: row.view && { name: row.view.name, differences: [...row.view.differences] },
   };
 }
 

@@ -197,6 +197,7 @@ function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): P
     link === 'connected' && imports.get(cluster)?.via === 'push';
   return sync.peers.map((peer) => ({
     ...peer,
+    unexported: peer.unexported?.count,
     roundTripMs: measuredNow(peer, peer.roundTripMs),
     clockOffsetMs: measuredNow(peer, peer.clockOffsetMs),
     registryKind: imports.get(peer.cluster)?.registryKind ?? '',
@@ -272,6 +273,9 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     differences: peer.differences,
     leftOut: peer.leftOut,
     unreachable: peer.unreachable,
+    impaired: peer.impaired,
+    renamed: peer.renamed,
+    unexported: peer.unexported?.count,
   }));
   const outgoing = backend.exportLinks().map((link): Link => ({
     from: own,
@@ -289,7 +293,10 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     differences: link.report?.differences,
     leftOut: link.report?.leftOut,
     unreachable: link.report?.unreachable,
+    impaired: link.report?.impaired,
+    renamed: link.report?.renamed,
     withheld: link.withheld,
+    unexported: link.unexported,
   }));
   return [...incoming, ...outgoing];
 }

@@ -4,6 +4,7 @@
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
+import { probeOf, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
 import {
   isAt,
@@ -84,6 +85,8 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     instances: listed.slice(0, shownInstances).map(viewInstance),
     total: listed.length,
     history: facts.decisions.map(viewActivity),
+    view: viewOf(listed),
+    probe: probeOf(listed),
   };
 }
 

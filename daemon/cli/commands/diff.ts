@@ -39,8 +39,8 @@ export const diffCommand: CommandSpec = {
   },
 };
 
-function codeOf({ sites }: DifferencesResponse): number {
-  if (sites.some(({ state }) => state === 'different')) return exitCodes.failure;
+function codeOf({ sites, unexported = 0 }: DifferencesResponse): number {
+  if (unexported > 0 || sites.some(({ state }) => state === 'different')) return exitCodes.failure;
   // Without another site to compare with, it is unknown whether all is equal.
   if (sites.length === 0) return exitCodes.temporary;
   return sites.some(({ state }) => state === 'unknown') ? exitCodes.temporary : exitCodes.ok;
@@ -51,6 +51,7 @@ function print(session: Session, answer: DifferencesResponse): void {
   const { t, words } = session;
   if (sites.length === 0) {
     session.line(t('cli.empty.diff'));
+    if (total > 0) printDifferences(session, answer);
     return;
   }
   const count = (value: number | undefined): string =>
@@ -108,7 +109,10 @@ function printDifferences(
       title: t('cli.column.endpoint'),
       cell: (row) => endpointCell(session, row.endpoints[0] ?? '–'),
     },
-    { title: t('cli.column.since'), cell: (row) => words.ago(row.sinceMs, nowMs) },
+    {
+      title: t('cli.column.since'),
+      cell: ({ sinceMs }) => (sinceMs === 0 ? '–' : words.ago(sinceMs, nowMs)),
+    },
     { title: t('cli.column.reason'), cell: (row) => session.renderText(row.reason) },
     { title: t('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId || '–' },
     { title: t('cli.column.origin-id'), wide: true, cell: (row) => row.originInstanceId },

@@ -3,6 +3,7 @@
 
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
+import { whyNotes } from '../../../proto/why-notes.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
 import { endpointCell, routeColumn, stateCell } from '../status-view.ts';
@@ -34,8 +35,10 @@ function exitCodeOf({ code, reachable, total }: WhyAnswer): number {
 }
 
 /** Prints the sentence, and the command that helps. */
-export function printAnswer(session: Session, { sentence, action }: WhyAnswer): void {
+export function printAnswer(session: Session, answer: WhyAnswer): void {
+  const { sentence, action } = answer;
   session.paragraph(session.renderText(sentence));
+  for (const note of whyNotes(answer)) session.paragraph(session.renderText(note), '  ');
   if (action === undefined) return;
   const label = session.renderText(action.label);
   session.paragraph(session.t('cli.say.do', { label, command: action.command }), '  ');

@@ -18,6 +18,7 @@ import { SendWindow } from './send-window.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';
+import { withoutRepeated } from './unexported.ts';
 
 export interface ExporterPort {
   /** Sends a frame. Returns false if the transport is full. `drained` is called later. */
@@ -65,6 +66,7 @@ export class ExporterSession {
   #coalesce: Timer | undefined;
   #beat: Timer | undefined;
   #beats = 0;
+  #sentHealth: ExportHealth | undefined;
   #lastBeat: { readonly wallMs: number; readonly monotonicMs: number } | undefined;
   #heardMs: number;
   #helloTimer: Timer | undefined;
@@ -316,7 +318,8 @@ export class ExporterSession {
       clockOffsetMs: sum(best?.offsetMs, origin.clockOffsetMs),
     };
     this.#quiet?.sent(beat);
-    this.#send(beat, 0);
+    this.#send({ ...beat, health: withoutRepeated(health, this.#sentHealth) }, 0);
+    this.#sentHealth = health;
   }
 
   /** Returns what the importer compares with its own content, if it has been sent everything. */

@@ -31,6 +31,7 @@ import type {
 import { endCode } from './grpc-service.ts';
 import { maxNameLength, maxReasonLength } from './limits.ts';
 import { decodeRecordFrame, encodeRecordFrame, FrameError } from './record-frames.ts';
+import { unexportedMessage, unexportedOf } from './unexported.ts';
 
 export function encodeExporterFrame(frame: ExporterFrame): Buffer {
   if (frame.type === 'records' || frame.type === 'bucket-content') return encodeRecordFrame(frame);
@@ -117,6 +118,8 @@ function importReport(message: ReportMessage | undefined): ImportReport | undefi
     ...(message.differences === undefined ? {} : { differences: message.differences }),
     ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
     ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),
+    ...(message.impaired === undefined ? {} : { impaired: message.impaired }),
+    ...(message.renamed === undefined ? {} : { renamed: message.renamed }),
     ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
     backlogWrites: message.backlogWrites,
     backlogMs: optionalTime('backlog_ms', message.backlogMs),
@@ -317,6 +320,7 @@ function healthMessage(health: ExportHealth): HealthMessage {
     registryVersion: health.registryVersion ?? '',
     held: health.held && { waiting: { ...health.held } },
     move: health.move,
+    unexported: health.unexported && unexportedMessage(health.unexported),
   };
 }
 
@@ -336,6 +340,7 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
     ...(message.held === undefined ? {} : { held: heldOf(message.held.waiting) }),
     ...(message.move === undefined ? {} : { move: moveIn(message.move) }),
+    ...(message.unexported === undefined ? {} : { unexported: unexportedOf(message.unexported) }),
   };
 }
 

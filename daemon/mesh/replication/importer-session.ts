@@ -17,6 +17,7 @@ import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';
+import { withRepeated } from './unexported.ts';
 
 export interface ImporterPort {
   send(frame: ImporterFrame): void;
@@ -335,7 +336,8 @@ export class ImporterSession {
     provenEqual &&= sink.isAnswering?.() !== false;
     figures.roundTripMs = beat.roundTripMs;
     figures.clockOffsetMs = beat.clockOffsetMs;
-    const { position, health, clockOffsetMs, roundTripMs } = beat;
+    const { position, clockOffsetMs, roundTripMs } = beat;
+    const health = withRepeated(beat.health, this.#lastBeat?.health);
     const measured = { clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
     this.#lastBeat = { position, health, ...measured, quietMs: limits.quietMs };
     this.#isBeatOutdated = false;

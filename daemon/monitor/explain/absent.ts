@@ -1,6 +1,7 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
 import { textOf } from '../../../proto/health.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { nearest } from '../../support/nearest.ts';
 import { mayHaveLostData } from '../../sync/local/condition.ts';
 import { isLocalHost } from '../../sync/rules/address-scope.ts';
@@ -13,10 +14,33 @@ import { isNamed, isOfVersion } from './question.ts';
 /** The service is at the registry here, and cannot be copied from there. */
 export function leftOutHere({ question: { name }, registry }: WhyFacts): Answer | undefined {
   if (name === '') return undefined;
+  const own = registry.unexported?.find((each) => isCalled(name, each));
+  if (own !== undefined) {
+    return answer('unexported', { service: own.name, reason: own.reason }, 'show-differences');
+  }
   const service = registry.unreachable.find((each) => `/${each}`.endsWith(`/${name}`));
   if (service !== undefined) return answer('inside-only', { service }, 'show-site');
   const path = registry.unreadable.find((each) => each.split('/').includes(name));
   return path === undefined ? undefined : answer('unreadable-here', { name, path }, 'show-site');
+}
+
+/** The service is at the registry of another site, and cannot be copied from there. */
+export function leftOutThere({ question: { name }, sites }: WhyFacts): Answer | undefined {
+  for (const { cluster: site, unexported } of name === '' ? [] : sites) {
+    const found = unexported?.services.find((each) => isCalled(name, each));
+    if (found === undefined) continue;
+    const values = { service: found.name, site, reason: found.reason };
+    return answer('unexported-there', values, 'show-differences', site);
+  }
+  return undefined;
+}
+
+/** Whether `name` is that of the service, with or without its namespace, or a part of its path. */
+function isCalled(name: string, service: UnexportedService): boolean {
+  const isPath = service.name.startsWith('/');
+  return isPath
+    ? `${service.name}/`.includes(`/${name}/`)
+    : `/${service.name}`.endsWith(`/${name}`);
 }
 
 /** The service is known under that name, or was. */
@@ -140,9 +164,21 @@ export function notFound(facts: WhyFacts): Answer {
     if (how !== undefined)
       return answer('not-known-there', { name: asked, site, how }, 'show-site', site);
   }
+  const unsure = name === '' ? undefined : sites.find(hasUnnamed);
+  if (unsure !== undefined) {
+    const { cluster: site } = unsure;
+    return answer('maybe-unexported', { name, site }, 'ask-there', site);
+  }
   if (sites.length === 0) return answer('alone', { name: asked }, 'show-site');
   if (name === '') return answer('no-address', { address: asked }, 'show-services');
   return answer('nobody', { name: asked }, 'show-services');
+}
+
+/** Whether a site cannot export services whose names are not known here: it has too many, or may not read them. */
+function hasUnnamed({ unexported }: Site): boolean {
+  if (unexported === undefined) return false;
+  const { count, services } = unexported;
+  return count > services.length || services.some(({ name }) => name.startsWith('/'));
 }
 
 /** The link is being opened, or the export has not arrived completely. */

@@ -63,6 +63,7 @@ const commands: Readonly<
   'show-instances': (text) => ['instances', text],
   'show-services': (text) => ['services', text],
   'show-activity': (service) => ['activity', '--service', service],
+  'show-differences': (site) => ['diff', site],
   'show-site': () => ['status'],
   check: () => ['doctor'],
   watch: () => ['status', '--watch'],

@@ -13,6 +13,9 @@ import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
 const situations = [
+  'unusable',
+  'merged',
+  'changed',
   'here',
   'lost',
   'unconfirmed',
@@ -90,6 +93,8 @@ function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation 
       return leftOut(stateReason);
   }
   if (instance.status !== 'UP') return 'down';
+  const kind = found.view?.differences[0]?.kind;
+  if (kind !== undefined && kind !== 'renamed') return kind;
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
   const isUnconfirmed = trace?.mayBeLost === true || registryTrouble(site) !== undefined;
@@ -135,9 +140,16 @@ function answerFor(
   const reason = first?.stateReason;
   const argument = (name: string): string => textArgument(reason, name) ?? '';
   switch (situation) {
+    case 'unusable':
+    case 'merged':
+    case 'changed': {
+      const values = { service, site, count, reason: first?.view?.differences[0]?.reason ?? '' };
+      return answer(situation, values, 'show-differences', site);
+    }
     case 'here':
       return (
         notShared(facts, service, instances) ??
+        underOtherName(service, instances) ??
         answer('here', { service, count, address }, 'show-instances', name)
       );
     case 'lost': {
@@ -206,6 +218,16 @@ function answerFor(
     case 'unreadable':
       return answer('unreadable', { service, site }, 'show-instances', name);
   }
+}
+
+/** Has the code `here`, because calls arrive. */
+function underOtherName(service: string, instances: readonly InstanceRow[]): Answer | undefined {
+  const renamed = instances.find(({ view }) => view?.differences[0]?.kind === 'renamed');
+  if (renamed?.view === undefined) return undefined;
+  const { name } = renamed.view;
+  const values = { service, name, count: instances.length, address: endpointOf(renamed) };
+  const action = { verb: 'show-instances', target: renamed.key.name } as const;
+  return { code: 'here', sentence: textOf('why.other-name-here', values), action };
 }
 
 /** Since when something is paused, if that is known. */

@@ -2,7 +2,7 @@
 // given: what blocks everything, then what is here, what other sites have, what was here before.
 
 import { serviceTitle } from '../../model/service.ts';
-import { absentNames, leftOutHere, notFound } from './absent.ts';
+import { absentNames, leftOutHere, leftOutThere, notFound } from './absent.ts';
 import { answer, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerFromInstances, endpointOf } from './present.ts';
@@ -18,6 +18,7 @@ export function answerWhy(facts: WhyFacts): Answer {
     wrongAddress(facts) ??
     answerFromInstances(facts) ??
     leftOutHere(facts) ??
+    leftOutThere(facts) ??
     absentNames(facts) ??
     notFound(facts)
   );

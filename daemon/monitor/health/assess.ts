@@ -35,6 +35,7 @@ import {
   unreadableConditions,
   type ReportedLink,
 } from './sync-conditions.ts';
+import { viewConditions } from './view-conditions.ts';
 
 /** The input of the assessment. */
 export interface HealthInput {
@@ -100,6 +101,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     }),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
+    ...viewConditions(input.sync, peers, input.exportLinks ?? []),
     ...unreadableConditions(input.sync.registry),
     ...toolConditions(input.sync.registry),
     ...(replication === undefined ? [] : [replication]),

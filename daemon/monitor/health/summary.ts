@@ -17,6 +17,9 @@ const clauseLimit = 2;
  */
 const catchingUpAfterMs = 1_000;
 
+/** The conditions under which their site does not get what this one offers. */
+const lackingCodes = ['refused-there', 'backlog-there', 'impaired-there', ...goCutOffCodes];
+
 /** Returns the overall state. Good states require recent figures. */
 export function overallOf(
   sync: SyncStatus,
@@ -33,6 +36,7 @@ export function overallOf(
   if (conditions.some(({ code, severity }) => severity === 'warning' && isDegrading(code))) {
     return 'degraded';
   }
+  if (present.some(isImpaired)) return 'degraded';
   if (held) return 'holding';
   if (present.length === 0) return 'alone';
   if (present.some(({ paused }) => paused)) return 'paused';
@@ -55,8 +59,14 @@ export function isPresent(peer: PeerStatus): boolean {
 }
 
 /** While an export is still being read, none of its instances count as waiting. */
-export function isCatchingUp({ isWhole, pending, pendingForMs = Infinity }: PeerStatus): boolean {
-  return isWhole === false || (pending > 0 && pendingForMs >= catchingUpAfterMs);
+export function isCatchingUp(peer: PeerStatus): boolean {
+  const { isWhole, pending, pendingForMs = Infinity, unchecked = 0 } = peer;
+  return isWhole === false || unchecked > 0 || (pending > 0 && pendingForMs >= catchingUpAfterMs);
+}
+
+/** Whether consumers here cannot call something as consumers at that site do. */
+function isImpaired({ impaired = 0, unexported, link }: PeerStatus): boolean {
+  return impaired > 0 || (link === 'connected' && unexported !== undefined);
 }
 
 /** Whether a recent heartbeat reports a healthy registry, and nothing from the peer has been waiting here for long. */
@@ -68,6 +78,7 @@ function isInSync(peer: PeerStatus, nowMs: number): boolean {
     peer.originHealth === 'healthy' &&
     !isCatchingUp(peer) &&
     peer.held === 0 &&
+    !isImpaired(peer) &&
     !peer.paused
   );
 }
@@ -105,7 +116,7 @@ function main(
   const lacksOurs = ({ cluster }: PeerStatus): boolean =>
     conditions.some(
       ({ code, subject }) =>
-        ['refused-there', 'backlog-there', ...goCutOffCodes].includes(code) && subject === cluster,
+        code === 'unexported-services' || (lackingCodes.includes(code) && subject === cluster),
     );
   const good = conditions.some(stopsWriting)
     ? 0

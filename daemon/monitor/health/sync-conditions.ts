@@ -15,7 +15,7 @@ const backlogCount = 1_000;
 export interface ReportedLink {
   readonly cluster: string;
   readonly state: string;
-  readonly report: Pick<ImportReport, 'backlogWrites' | 'backlogMs'> | undefined;
+  readonly report: Pick<ImportReport, 'backlogWrites' | 'backlogMs' | 'impaired'> | undefined;
 }
 
 export function backlogConditions(

@@ -187,6 +187,17 @@ export function createMetrics(source: MetricsSource): Registry {
     (peer) => peer.differences,
   );
   perPeer('peer_unreachable', 'Unreachable copies.', (peer) => peer.unreachable);
+  perPeer(
+    'peer_impaired',
+    'Copies that consumers cannot call as at the peer: unusable, changed, or merged with another service.',
+    (peer) => peer.impaired,
+  );
+  perPeer('peer_renamed', 'Copies that consumers find under another name.', (peer) => peer.renamed);
+  perConnected(
+    'peer_unexported_services',
+    'Services that the peer cannot export, as far as it reports them.',
+    (peer) => peer.unexported?.count ?? 0,
+  );
   perPeer('peer_held', 'Removals that wait for a decision.', (peer) => peer.held);
   perConnected('peer_round_trip_seconds', 'Round trip to the peer.', (peer) =>
     seconds(peer.roundTripMs),

@@ -14,12 +14,14 @@ import type {
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
+import { Unexported } from './unexported.ts';
 
 /** How many entries are copied at a time. */
 const entriesAtOnce = 2_000;
 
 /** An export log that gives each cluster its part. */
 export class OfferingLog extends ExportLog {
+  readonly unexported = new Unexported();
   readonly #offers = new Map<string, Offer>();
 
   offerFor(cluster: string): ExportSource {
@@ -33,7 +35,7 @@ export class OfferingLog extends ExportLog {
 
 /** The whole log while everything is offered to everybody; after that, a separate log that follows it. */
 class Offer implements ExportSource {
-  readonly #full: ExportLog;
+  readonly #full: OfferingLog;
   readonly #peer: string;
   readonly #changes = new Emitter();
   readonly onChange = this.#changes.on;
@@ -41,7 +43,7 @@ class Offer implements ExportSource {
   /** Up to where the part has followed. */
   #at: Position = { epoch: '', revision: 0 };
 
-  constructor(full: ExportLog, peer: string) {
+  constructor(full: OfferingLog, peer: string) {
     this.#full = full;
     this.#peer = peer;
     full.onChange(() => {
@@ -73,7 +75,9 @@ class Offer implements ExportSource {
     const health = isAsked ? { ...rest, unmeasured: [this.#peer] } : rest;
     if (this.#part === undefined) return health;
     const held = instancesOf(this.#full) - instancesOf(this.#part);
-    return { ...health, withheld: (health.withheld ?? 0) + held, limited: true };
+    // Nobody relays a limited export, so it may name what is meant for this peer alone.
+    const unexported = this.#full.unexported.listFor(this.#peer);
+    return { ...health, withheld: (health.withheld ?? 0) + held, unexported, limited: true };
   }
 
   since(position: Position, limit: number): readonly LogEntry[] | undefined {

@@ -2,11 +2,13 @@
 // exports and that exist here, one at a time, and so rarely that no firewall takes it for a port scan.
 
 import { because, type Reason } from '../../model/reason.ts';
+import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { ProbeLane, Prober } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
+import type { Probe } from '../types.ts';
 
 const pauseMs = 2_000;
 /** The pause after a failed probe, or when there is nothing to probe. Failed connections are what firewalls count. */
@@ -62,6 +64,7 @@ interface ReachabilityOptions {
 interface Answered {
   readonly cluster: string;
   readonly keyText: string;
+  readonly target: ProbeTarget;
   readonly atMs: number;
 }
 
@@ -115,6 +118,23 @@ export class Reachability {
     return this.findingOf(copy)?.reason;
   }
 
+  /** Returns the last attempt to connect to a copy of this cluster, or why there was none. */
+  probeOf(cluster: string, copy: ProbedCopy): Probe {
+    const { clock, prober, isLeader } = this.#options;
+    const wallMs = (atMs: number): number => clock.nowMs() - (clock.monotonicMs() - atMs);
+    const failure = this.#failureOf(copy);
+    if (failure !== undefined) {
+      return { result: failure.answer, address: failure.endpoint, atMs: wallMs(failure.lastMs) };
+    }
+    const answered = this.#answered.get(copy.copyId);
+    // The copy may have another address by now.
+    if (answered !== undefined && copy.endpoints.includes(answered.target.endpoint)) {
+      return { result: 'open', address: addressOf(answered.target), atMs: wallMs(answered.atMs) };
+    }
+    if (!isLeader()) return { result: 'not-leader' };
+    return { result: prober.targetsOf(cluster, copy.endpoints).length > 0 ? 'not-yet' : 'never' };
+  }
+
   /** Returns how many copies from a site answered recently. */
   answeredOf(cluster: string): number {
     let count = 0;
@@ -133,23 +153,23 @@ export class Reachability {
     if (candidate === undefined || last === undefined) return;
     const { result, target } = last;
     if (result === 'open') {
-      this.#noteAnswer(candidate);
+      this.#noteAnswer(candidate, target);
       return;
     }
     const { isProven } = this.#noteFailure(candidate, {
       answer: result,
-      endpoint: `${target.host}:${target.port}`,
+      endpoint: addressOf(target),
     });
     // One control probe for each failure, or else a broken route would have all copies probed in a row.
     if (!isProven && control === undefined) this.#needsControl = candidate.cluster;
   }
 
-  #noteAnswer({ cluster, keyText, copy: { copyId } }: Candidate): void {
+  #noteAnswer({ cluster, keyText, copy: { copyId } }: Candidate, target: ProbeTarget): void {
     const atMs = this.#options.clock.monotonicMs();
     const tries = this.#failures.get(copyId)?.tries ?? 0;
     this.#failures.delete(copyId);
     this.#answered.delete(copyId);
-    this.#answered.set(copyId, { cluster, keyText, atMs });
+    this.#answered.set(copyId, { cluster, keyText, target, atMs });
     this.#heard.set(cluster, atMs);
     if (tries >= failureThreshold) this.#options.changed(keyText);
   }
@@ -290,6 +310,10 @@ export class Reachability {
     const targets = this.#options.prober.targetsOf(cluster, copy.endpoints);
     return targets.length === 0 ? undefined : { cluster, keyText, copy, targets };
   }
+}
+
+function addressOf({ host, port }: ProbeTarget): string {
+  return hostPort(host, port);
 }
 
 function textOf(endpoints: readonly string[]): string {

@@ -48,6 +48,8 @@ export interface PeerInstance {
   generation: number;
   /** Cache of `sync/plan/derived-copies.ts` for what it worked out from the payload. */
   derived: unknown;
+  /** Cache of `sync/measure/consumer-views.ts`. */
+  viewed: unknown;
 }
 
 /** Returns the instance as the peer exports it; throws `RecordError` if that cannot be read. */
@@ -251,6 +253,7 @@ export class PeerRecords {
       unproven: false,
       generation: this.#generation,
       derived: undefined,
+      viewed: undefined,
     });
     return true;
   }

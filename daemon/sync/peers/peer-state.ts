@@ -318,10 +318,11 @@ export class PeerState implements ImportSink {
   }
 
   #setHealth(health: ExportHealth): boolean {
-    const { state, reason, move } = this.#health;
+    const { state, reason, move, unexported } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
     if (!isDeepStrictEqual(move, health.move)) return true;
+    if (unexported?.count !== health.unexported?.count) return true;
     return health.state !== state || (code !== undefined && code !== this.healthCode);
   }
 

@@ -61,6 +61,8 @@ export function hostOf(endpoint: string): string {
 export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
   const host = hostOf(endpoint);
   const port = Number(readAddress(endpoint).port);
+  // A probe is a TCP connection, which says nothing about these.
+  if (/^(?:udp|sctp):/i.test(endpoint)) return undefined;
   if (isIP(host) === 0 || host.includes('%') || port < 1 || port > 65_535) return undefined;
   return isForbidden(host) ? undefined : { host, port, endpoint };
 }

@@ -7,6 +7,7 @@ import type { Unwanted } from '../plan/plan.ts';
 import type { PlanSummary } from '../plan/plans.ts';
 import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
 import { leftOutRow, unreachableSinceMs, unwantedRow, WantedRow, type RowSources } from './rows.ts';
+import { unplannedOf } from './unplanned.ts';
 
 /** Yields the differences for one cluster, or for all, service by service. */
 export function* listDifferences(
@@ -17,6 +18,9 @@ export function* listDifferences(
     for (const found of differencesIn(sources, summary)) {
       if (cluster === undefined || found.row.originCluster === cluster) yield found;
     }
+  }
+  for (const peer of sources.state.peers.all.values()) {
+    if (cluster === undefined || peer.cluster === cluster) yield* unplannedOf(sources.state, peer);
   }
 }
 
@@ -52,12 +56,15 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
     if (reason !== undefined) {
       yield { kind: 'unreachable', row, reason, sinceMs: unreachableSinceMs(sources, wanted) };
     }
+    for (const each of row.view?.differences ?? []) {
+      yield { kind: each.kind, row, reason: each.reason, sinceMs: row.sinceMs };
+    }
   }
   const present = new Set(plan.unwanted.map(({ copy }) => copy.instance.instanceId));
   for (const leftOut of plan.desired.leftOut) {
     const kind = kindOf(leftOut);
     // If it still has a copy, that is among the unwanted ones below.
-    if (kind !== undefined && !present.has(leftOut.copyId)) {
+    if (!present.has(leftOut.copyId)) {
       const found = differs(kind, leftOutRow(leftOut), leftOut.copyId);
       const isOut = kind === 'unreachable';
       yield isOut ? { ...found, sinceMs: unreachableSinceMs(sources, leftOut) } : found;
@@ -80,21 +87,8 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
   }
 }
 
-/** Returns why a peer's instance is not here; `undefined` if consumers miss nothing, or nobody can tell. */
-function kindOf({ code }: LeftOut): DifferenceKind | undefined {
-  switch (code) {
-    case 'import-rule':
-      return 'excluded';
-    case 'conflict':
-    case 'other-tool':
-    case 'unreachable':
-    case 'unreadable':
-      return code;
-    case 'expired':
-    case 'echo':
-    case 'twin':
-      return undefined;
-  }
+function kindOf({ code }: LeftOut): DifferenceKind {
+  return code === 'import-rule' ? 'excluded' : code;
 }
 
 /** Whether the origin is connected and healthy, and no longer exports the instance. */

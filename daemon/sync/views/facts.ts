@@ -1,6 +1,7 @@
 // What is known about a service or an instance, as plain data. Two presentations read it: `explain` lists the steps
 // that led here (explain.ts), and `why` gives one sentence and one thing to do (monitor/explain).
 
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, AuditFilter, AuditLog } from '../../store/ports.ts';
 import type { InstanceRow, KnownService, PeerStatus, Queries } from '../types.ts';
@@ -18,6 +19,7 @@ export type SiteFacts = Pick<
   | 'originHealth'
   | 'originReason'
   | 'excess'
+  | 'unexported'
 >;
 
 export interface Facts {
@@ -33,6 +35,8 @@ export interface Facts {
     readonly unreadable: readonly string[];
     /** Services in it (`namespace/name`) without an address for other sites. */
     readonly unreachable: readonly string[];
+    /** Services in it that cannot be exported for another reason. */
+    readonly unexported?: readonly UnexportedService[];
   };
   /** All copies were removed from this registry. */
   readonly withdrawn: boolean;
@@ -69,6 +73,7 @@ export function presentFacts(
       ignoresCase,
       unreadable,
       unreachable,
+      unexported: status.blindSpots?.unexported ?? [],
     },
     withdrawn: status.withdrawn === true,
     pausedAll: status.pausedAll,

@@ -9,9 +9,10 @@ import { finish } from '../../support/steps.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
-import type { ExportLog } from '../export/export-log.ts';
 import { lookupExport, lookupOffered } from '../export/lookup.ts';
+import type { OfferingLog } from '../export/offers.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { Reachability } from '../measure/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
@@ -34,6 +35,7 @@ import { instanceRows, knownServices, serviceRows, type RowSources } from './row
 import { siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
 import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
+import { countUnreadable } from './unplanned.ts';
 
 /** The parts of the engine that the answers need. */
 export interface QueryDependencies {
@@ -46,7 +48,7 @@ export interface QueryDependencies {
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
   readonly role: { readonly name: SyncStatus['role']; readonly epoch: number };
-  readonly log: ExportLog;
+  readonly log: OfferingLog;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly held: HeldRemovals;
@@ -55,6 +57,7 @@ export interface QueryDependencies {
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
   readonly reachability: Reachability;
+  readonly consumerViews: ConsumerViews;
 }
 
 export function createQueries(deps: QueryDependencies): Queries {
@@ -124,14 +127,20 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
 
 /** Returns how many instances of a peer look different to consumers here, or cannot be called. */
 function figuresOf(
-  { state, plans, clock, reachability }: QueryDependencies,
-  { cluster, provesAbsence }: PeerState,
+  { state, plans, clock, reachability, consumerViews }: QueryDependencies,
+  peer: PeerState,
 ): DifferenceFigures {
+  const { cluster, provesAbsence } = peer;
   const counts = plans.counts.get(cluster);
   const isPaused = state.peers.isPaused(cluster);
   const nowMs = clock.monotonicMs();
+  const planned = differenceFigures(counts, { isPaused, provesAbsence, nowMs });
+  const { impaired, renamed } = consumerViews.countsOf(cluster);
   return {
-    ...differenceFigures(counts, { isPaused, provesAbsence, nowMs }),
+    ...planned,
+    differences: planned.differences + impaired + countUnreadable(peer),
+    impaired,
+    renamed,
     answered: reachability.answeredOf(cluster),
   };
 }

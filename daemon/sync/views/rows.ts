@@ -1,5 +1,6 @@
 // Lists all services and instances, native ones and copies, as rows with their state and its reason.
 
+import type { ComparedView } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { withoutVersion, type Instance, type ServiceKey } from '../../model/service.ts';
@@ -7,7 +8,8 @@ import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { copyJobKey } from '../apply/writer.ts';
 import { refOf, type LocalCopy, type LocalService, type LocalView } from '../local/local-view.ts';
-import type { Unreachable } from '../measure/reachability.ts';
+import type { ConsumerViews } from '../measure/consumer-views.ts';
+import type { Reachability, Unreachable } from '../measure/reachability.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import type { DesiredInstance, LeftOut, ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan, Unwanted } from '../plan/plan.ts';
@@ -16,7 +18,7 @@ import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
-import type { InstanceFilter, InstanceRow, KnownService, ServiceRow } from '../types.ts';
+import type { InstanceFilter, InstanceRow, KnownService, Probe, ServiceRow } from '../types.ts';
 import { keyOf } from './plan-view.ts';
 import type { RowSearch } from './row-search.ts';
 
@@ -27,6 +29,8 @@ export interface RowSources {
   readonly leases: LeaseKeeper;
   readonly clock: Clock;
   readonly search: RowSearch;
+  readonly consumerViews: Pick<ConsumerViews, 'of'>;
+  readonly reachability: Pick<Reachability, 'probeOf'>;
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Unreachable | undefined;
   /** Returns when we first saw the present content of a native instance. */
@@ -205,6 +209,13 @@ export class WantedRow implements InstanceRow {
       ? hostLocalReason(endpoints)
       : this.#sources.whyUnreachable(this.#wanted)?.reason;
   }
+  get view(): ComparedView | undefined {
+    return this.#actual === undefined ? undefined : this.#sources.consumerViews.of(this.#wanted);
+  }
+  get probe(): Probe | undefined {
+    if (this.#actual === undefined) return undefined;
+    return this.#sources.reachability.probeOf(this.originCluster, this.#wanted);
+  }
   get leaseUntilMs(): number | undefined {
     return this.#actual === undefined ? undefined : leaseUntilMs(this.#sources, this.#actual);
   }
@@ -280,7 +291,10 @@ function expiresAtMs(sources: RowSources, { contribution }: DesiredInstance): nu
 }
 
 /** Returns the instance in a peer's record; if that cannot be read, one with only its ids. */
-export function payloadOf(source: PeerInstance, serviceId: string): Instance {
+export function payloadOf(
+  source: Pick<PeerInstance, 'instanceId' | 'payload'>,
+  serviceId: string,
+): Instance {
   try {
     return originalOf(source);
   } catch (error) {

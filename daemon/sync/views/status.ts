@@ -7,8 +7,10 @@ import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
-import type { ExportLog } from '../export/export-log.ts';
+import type { OfferingLog } from '../export/offers.ts';
+import { wantedOf } from '../export/unexported.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -24,7 +26,8 @@ export interface StatusSources {
   readonly driver: Pick<RegistryDriver, 'facts' | 'ignoresCase' | 'blindSpots'>;
   readonly state: SyncState;
   readonly plans: Plans;
-  readonly log: ExportLog;
+  readonly log: OfferingLog;
+  readonly consumerViews: ConsumerViews;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly held: HeldRemovals;
@@ -54,6 +57,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     registry: driver.facts(),
     ignoresCase: driver.ignoresCase,
     blindSpots: driver.blindSpots?.(),
+    unexported: log.unexported.services,
     condition: state.condition,
     conditionSinceMs: state.conditionSinceMs,
     pausedAll: peers.pauses.all !== undefined,
@@ -127,9 +131,11 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     pausedUntilMs: pause?.untilMs,
     lag: sources.readBack.meter(cluster).figures(peer.quietMs),
     withheld: peer.health.withheld,
+    unexported: wantedOf(peer.health.unexported, sources.state.rules, cluster),
     links: peer.health.links,
     registryVersion: peer.health.registryVersion,
     move: peer.health.move,
+    ...sources.consumerViews.countsOf(cluster),
     ...sources.differences(peer),
     objective: sources.objectives.status(cluster),
   };

@@ -15,7 +15,7 @@ import type { Clock } from '../../../support/clock.ts';
 import { hash52 } from '../../../support/hash.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
-import type { SyncEngine, SyncStatus } from '../../../sync/types.ts';
+import type { DifferenceKind, SyncEngine, SyncStatus } from '../../../sync/types.ts';
 import type { CallerSources } from '../callers.ts';
 import { CallerSurvey, tellsCallers } from './caller-survey.ts';
 
@@ -45,7 +45,7 @@ export function createMoveFacts(
     const isTold = tellsCallers(registry.kind);
     const answer = isTold && isAllowed ? await survey.read() : undefined;
     const status = engine.status();
-    const { unreadable = [], unreachable = [] } = status.blindSpots ?? {};
+    const { unreadable = [], unreachable = [], unexported = [] } = status.blindSpots ?? {};
     const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
     const { services, callerNames, isCut } = servicesOf(
       engine,
@@ -57,7 +57,12 @@ export function createMoveFacts(
     return {
       answering: status.condition.state === 'answering',
       instances: status.nativeInstances,
-      blindSpots: unreadable.length + unreachable.length,
+      blindSpots:
+        unreadable.length +
+        unreachable.length +
+        unexported.filter(
+          ({ name, isIntended }) => isIntended !== true && !unreachable.includes(name),
+        ).length,
       missingCopies: missingCopies(engine, status, other),
       provenAgoMs: provenMs === undefined ? undefined : Math.max(0, clock.nowMs() - provenMs),
       callers: isCut ? 'not-asked' : (answer?.coverage ?? (isTold ? 'not-asked' : 'never')),
@@ -66,6 +71,12 @@ export function createMoveFacts(
     };
   };
 }
+
+/** Consumers find these, under the same address at least. */
+const harmless: readonly DifferenceKind[] = [
+  ...(['conflict', 'other-tool', 'unreachable', 'held', 'dead-copy', 'twin', 'echo'] as const),
+  ...(['renamed', 'merged'] as const),
+];
 
 function missingCopies(
   engine: FactSources['engine'],
@@ -78,8 +89,6 @@ function missingCopies(
   if (peer.withheld === undefined || peer.excess !== undefined) return undefined;
   if (withdrawn === true) return peer.instances + peer.withheld;
   let missing = peer.withheld;
-  // Consumers find these, under the same address at least.
-  const harmless = ['conflict', 'other-tool', 'unreachable', 'held', 'dead-copy'];
   for (const { kind } of engine.differences(other)) if (!harmless.includes(kind)) missing += 1;
   return missing;
 }

@@ -406,6 +406,12 @@ export interface Peer {
   route?: Route | undefined;
   /** It is only known from the member list of the pool: this syncer has not heard it since its start. */
   unheard?: boolean | undefined;
+  /** Those of `differences` that are written here, and that consumers cannot call as at the origin. */
+  impaired?: number | undefined;
+  /** Copies that consumers find under another name, although no rule renames them. */
+  renamed?: number | undefined;
+  /** Services that it cannot export; absent: none, or it does not say. */
+  unexported?: number | undefined;
 }
 
 export interface Route {
@@ -455,6 +461,10 @@ export interface Link {
   unreachable?: number | undefined;
   /** Links that start here: instances that the rules here do not offer to that site. */
   withheld?: number | undefined;
+  /** Those of a peer. */
+  impaired?: number | undefined;
+  renamed?: number | undefined;
+  unexported?: number | undefined;
 }
 
 export interface Members {
@@ -605,6 +615,22 @@ export interface InstanceRow {
   sinceMs: number;
   /** Why nobody can reach its endpoints; absent: somebody can, or it is not known. */
   unreachable: Text | undefined;
+  /** Only for a written copy, and only if the driver says it. */
+  view?: ConsumerView | undefined;
+}
+
+/** What consumers here get for a copy. */
+export interface ConsumerView {
+  /** The name that they ask for. */
+  name: string;
+  /** From what consumers at the origin get, the worst first. */
+  differences: ViewDifference[];
+}
+
+export interface ViewDifference {
+  /** `unusable`, `changed`, `merged`, `renamed`. */
+  kind: string;
+  reason: Text | undefined;
 }
 
 export interface InstanceRequest {
@@ -683,6 +709,19 @@ export interface WhyAnswer {
   total: number;
   /** What was decided about it, newest first. */
   history: Activity[];
+  /** Of the copies that fit: the first name that consumers ask for, and each different difference. */
+  view?: ConsumerView | undefined;
+  /** Absent if no instance that fits is in the registry. */
+  probe?: Probe | undefined;
+}
+
+/** Whether this syncer has tried to connect to the address, and with what result. */
+export interface Probe {
+  /** Tried: `open`, `refused`, `silent`. Not tried: `not-yet`, `never` (see `reach.try`), `not-leader`, `native`. */
+  result: string;
+  address: string;
+  atMs?: number | undefined;
+  text: Text | undefined;
 }
 
 export interface WhyAction {
@@ -793,6 +832,8 @@ export interface DifferencesResponse {
   /** Of the kinds that were asked for. */
   total: number;
   proposals: RewriteProposal[];
+  /** Those of `total` that are services of this site which it cannot export. */
+  unexported?: number | undefined;
 }
 
 /** Rules that may bring the copies of a site into reach, where nobody can reach any of them. */
@@ -822,7 +863,11 @@ export interface SiteComparison {
 }
 
 export interface Difference {
-  /** `waiting`, `paused`, `refused`, `held`, `dead-copy`, `excluded`, `conflict`, `unreadable`, `unreachable`. */
+  /**
+   * `waiting`, `paused`, `refused`, `held`, `dead-copy`, `excluded`, `conflict`, `unreadable`, `unreachable`,
+   * `withdrawn`, `unexported`, those of a `ViewDifference`, and those that make no site `different`: `other-tool`, `twin`,
+   * `echo`, `expired`.
+   */
   kind: string;
   cluster: string;
   service: ServiceKey | undefined;
@@ -4510,6 +4555,9 @@ function createBasePeer(): Peer {
     catchingUp: undefined,
     route: undefined,
     unheard: undefined,
+    impaired: undefined,
+    renamed: undefined,
+    unexported: undefined,
   };
 }
 
@@ -4619,6 +4667,15 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.unheard !== undefined) {
       writer.uint32(408).bool(message.unheard);
+    }
+    if (message.impaired !== undefined) {
+      writer.uint32(480).uint64(message.impaired);
+    }
+    if (message.renamed !== undefined) {
+      writer.uint32(488).uint64(message.renamed);
+    }
+    if (message.unexported !== undefined) {
+      writer.uint32(496).uint64(message.unexported);
     }
     return writer;
   },
@@ -4916,6 +4973,30 @@ export const Peer: MessageFns<Peer> = {
             message.unheard = reader.bool();
             continue;
           }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.impaired = longToNumber(reader.uint64());
+            continue;
+          }
+          case 61: {
+            if (tag !== 488) {
+              break;
+            }
+
+            message.renamed = longToNumber(reader.uint64());
+            continue;
+          }
+          case 62: {
+            if (tag !== 496) {
+              break;
+            }
+
+            message.unexported = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4978,6 +5059,9 @@ export const Peer: MessageFns<Peer> = {
         ? Route.fromPartial(object.route)
         : undefined;
     message.unheard = object.unheard ?? undefined;
+    message.impaired = object.impaired ?? undefined;
+    message.renamed = object.renamed ?? undefined;
+    message.unexported = object.unexported ?? undefined;
     return message;
   },
 };
@@ -5244,6 +5328,9 @@ function createBaseLink(): Link {
     leftOut: undefined,
     unreachable: undefined,
     withheld: undefined,
+    impaired: undefined,
+    renamed: undefined,
+    unexported: undefined,
   };
 }
 
@@ -5293,6 +5380,15 @@ export const Link: MessageFns<Link> = {
     }
     if (message.withheld !== undefined) {
       writer.uint32(400).uint64(message.withheld);
+    }
+    if (message.impaired !== undefined) {
+      writer.uint32(480).uint64(message.impaired);
+    }
+    if (message.renamed !== undefined) {
+      writer.uint32(488).uint64(message.renamed);
+    }
+    if (message.unexported !== undefined) {
+      writer.uint32(496).uint64(message.unexported);
     }
     return writer;
   },
@@ -5430,6 +5526,30 @@ export const Link: MessageFns<Link> = {
             message.withheld = longToNumber(reader.uint64());
             continue;
           }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.impaired = longToNumber(reader.uint64());
+            continue;
+          }
+          case 61: {
+            if (tag !== 488) {
+              break;
+            }
+
+            message.renamed = longToNumber(reader.uint64());
+            continue;
+          }
+          case 62: {
+            if (tag !== 496) {
+              break;
+            }
+
+            message.unexported = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5463,6 +5583,9 @@ export const Link: MessageFns<Link> = {
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
     message.withheld = object.withheld ?? undefined;
+    message.impaired = object.impaired ?? undefined;
+    message.renamed = object.renamed ?? undefined;
+    message.unexported = object.unexported ?? undefined;
     return message;
   },
 };
@@ -7028,6 +7151,7 @@ function createBaseInstanceRow(): InstanceRow {
     expiresAtMs: undefined,
     sinceMs: 0,
     unreachable: undefined,
+    view: undefined,
   };
 }
 
@@ -7077,6 +7201,9 @@ export const InstanceRow: MessageFns<InstanceRow> = {
     }
     if (message.unreachable !== undefined) {
       Text.encode(message.unreachable, writer.uint32(242).fork()).join();
+    }
+    if (message.view !== undefined) {
+      ConsumerView.encode(message.view, writer.uint32(250).fork()).join();
     }
     return writer;
   },
@@ -7214,6 +7341,14 @@ export const InstanceRow: MessageFns<InstanceRow> = {
             message.unreachable = Text.decode(reader, reader.uint32());
             continue;
           }
+          case 31: {
+            if (tag !== 250) {
+              break;
+            }
+
+            message.view = ConsumerView.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7254,6 +7389,147 @@ export const InstanceRow: MessageFns<InstanceRow> = {
     message.unreachable =
       object.unreachable !== undefined && object.unreachable !== null
         ? Text.fromPartial(object.unreachable)
+        : undefined;
+    message.view =
+      object.view !== undefined && object.view !== null
+        ? ConsumerView.fromPartial(object.view)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseConsumerView(): ConsumerView {
+  return { name: '', differences: [] };
+}
+
+export const ConsumerView: MessageFns<ConsumerView> = {
+  encode(message: ConsumerView, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== '') {
+      writer.uint32(10).string(message.name);
+    }
+    for (const v of message.differences) {
+      ViewDifference.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConsumerView {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConsumerView();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.differences.push(ViewDifference.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ConsumerView>): ConsumerView {
+    return ConsumerView.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConsumerView>): ConsumerView {
+    const message = createBaseConsumerView();
+    message.name = object.name ?? '';
+    message.differences = object.differences?.map((e) => ViewDifference.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseViewDifference(): ViewDifference {
+  return { kind: '', reason: undefined };
+}
+
+export const ViewDifference: MessageFns<ViewDifference> = {
+  encode(message: ViewDifference, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== '') {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.reason !== undefined) {
+      Text.encode(message.reason, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ViewDifference {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseViewDifference();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.reason = Text.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ViewDifference>): ViewDifference {
+    return ViewDifference.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ViewDifference>): ViewDifference {
+    const message = createBaseViewDifference();
+    message.kind = object.kind ?? '';
+    message.reason =
+      object.reason !== undefined && object.reason !== null
+        ? Text.fromPartial(object.reason)
         : undefined;
     return message;
   },
@@ -8013,6 +8289,8 @@ function createBaseWhyAnswer(): WhyAnswer {
     instances: [],
     total: 0,
     history: [],
+    view: undefined,
+    probe: undefined,
   };
 }
 
@@ -8044,6 +8322,12 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     }
     for (const v of message.history) {
       Activity.encode(v!, writer.uint32(74).fork()).join();
+    }
+    if (message.view !== undefined) {
+      ConsumerView.encode(message.view, writer.uint32(82).fork()).join();
+    }
+    if (message.probe !== undefined) {
+      Probe.encode(message.probe, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -8133,6 +8417,22 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
             message.history.push(Activity.decode(reader, reader.uint32()));
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.view = ConsumerView.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.probe = Probe.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8165,6 +8465,106 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     message.instances = object.instances?.map((e) => InstanceRow.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.history = object.history?.map((e) => Activity.fromPartial(e)) || [];
+    message.view =
+      object.view !== undefined && object.view !== null
+        ? ConsumerView.fromPartial(object.view)
+        : undefined;
+    message.probe =
+      object.probe !== undefined && object.probe !== null
+        ? Probe.fromPartial(object.probe)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseProbe(): Probe {
+  return { result: '', address: '', atMs: undefined, text: undefined };
+}
+
+export const Probe: MessageFns<Probe> = {
+  encode(message: Probe, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.result !== '') {
+      writer.uint32(10).string(message.result);
+    }
+    if (message.address !== '') {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.atMs !== undefined) {
+      writer.uint32(25).double(message.atMs);
+    }
+    if (message.text !== undefined) {
+      Text.encode(message.text, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Probe {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseProbe();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.result = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.atMs = reader.double();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.text = Text.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Probe>): Probe {
+    return Probe.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Probe>): Probe {
+    const message = createBaseProbe();
+    message.result = object.result ?? '';
+    message.address = object.address ?? '';
+    message.atMs = object.atMs ?? undefined;
+    message.text =
+      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
     return message;
   },
 };
@@ -9255,7 +9655,7 @@ export const DifferencesRequest: MessageFns<DifferencesRequest> = {
 };
 
 function createBaseDifferencesResponse(): DifferencesResponse {
-  return { nowMs: 0, sites: [], differences: [], total: 0, proposals: [] };
+  return { nowMs: 0, sites: [], differences: [], total: 0, proposals: [], unexported: undefined };
 }
 
 export const DifferencesResponse: MessageFns<DifferencesResponse> = {
@@ -9274,6 +9674,9 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
     }
     for (const v of message.proposals) {
       RewriteProposal.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.unexported !== undefined) {
+      writer.uint32(48).uint64(message.unexported);
     }
     return writer;
   },
@@ -9331,6 +9734,14 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
             message.proposals.push(RewriteProposal.decode(reader, reader.uint32()));
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.unexported = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9353,6 +9764,7 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
     message.differences = object.differences?.map((e) => Difference.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.proposals = object.proposals?.map((e) => RewriteProposal.fromPartial(e)) || [];
+    message.unexported = object.unexported ?? undefined;
     return message;
   },
 };

@@ -142,6 +142,10 @@ export interface ImportReport {
   leftOut?: number | undefined;
   /** Copies that nobody can reach from there. */
   unreachable?: number | undefined;
+  /** Those of `differences` that are written there, and that consumers cannot call as here. */
+  impaired?: number | undefined;
+  /** Copies that consumers there find under another name, although no rule renames them. */
+  renamed?: number | undefined;
   /** Present while the importer's registry cannot keep up: the writes that wait, and the age of the oldest. */
   backlogWrites?: number | undefined;
   backlogMs?: number | undefined;
@@ -290,6 +294,26 @@ export interface Health {
   held: HeldReport | undefined;
   /** The move from one registry to another that is recorded at the exporter's site. */
   move: Move | undefined;
+  /** Absent: there are none, or it does not say. */
+  unexported?: Unexported | undefined;
+}
+
+/**
+ * Services that consumers find at the exporter's registry, and that cannot be exported. Those that a rule would withhold
+ * from the importer are neither named nor counted.
+ */
+export interface Unexported {
+  count: number;
+  /** At most 200. */
+  services: UnexportedService[];
+  /** `services` is left out, because it is that of the heartbeat before. */
+  isRepeated: boolean;
+}
+
+export interface UnexportedService {
+  name: string;
+  /** A `syncer.control.v1.Text` that says why. */
+  reason: Buffer;
 }
 
 export interface Move {
@@ -1294,6 +1318,8 @@ function createBaseImportReport(): ImportReport {
     differences: undefined,
     leftOut: undefined,
     unreachable: undefined,
+    impaired: undefined,
+    renamed: undefined,
     backlogWrites: undefined,
     backlogMs: undefined,
     coverage: undefined,
@@ -1325,6 +1351,12 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.unreachable !== undefined) {
       writer.uint32(256).uint64(message.unreachable);
+    }
+    if (message.impaired !== undefined) {
+      writer.uint32(280).uint64(message.impaired);
+    }
+    if (message.renamed !== undefined) {
+      writer.uint32(288).uint64(message.renamed);
     }
     if (message.backlogWrites !== undefined) {
       writer.uint32(264).uint64(message.backlogWrites);
@@ -1415,6 +1447,22 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.unreachable = longToNumber(reader.uint64());
             continue;
           }
+          case 35: {
+            if (tag !== 280) {
+              break;
+            }
+
+            message.impaired = longToNumber(reader.uint64());
+            continue;
+          }
+          case 36: {
+            if (tag !== 288) {
+              break;
+            }
+
+            message.renamed = longToNumber(reader.uint64());
+            continue;
+          }
           case 33: {
             if (tag !== 264) {
               break;
@@ -1465,6 +1513,8 @@ export const ImportReport: MessageFns<ImportReport> = {
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
+    message.impaired = object.impaired ?? undefined;
+    message.renamed = object.renamed ?? undefined;
     message.backlogWrites = object.backlogWrites ?? undefined;
     message.backlogMs = object.backlogMs ?? undefined;
     message.coverage =
@@ -2869,6 +2919,7 @@ function createBaseHealth(): Health {
     registryVersion: '',
     held: undefined,
     move: undefined,
+    unexported: undefined,
   };
 }
 
@@ -2903,6 +2954,9 @@ export const Health: MessageFns<Health> = {
     }
     if (message.move !== undefined) {
       Move.encode(message.move, writer.uint32(642).fork()).join();
+    }
+    if (message.unexported !== undefined) {
+      Unexported.encode(message.unexported, writer.uint32(282).fork()).join();
     }
     return writer;
   },
@@ -3000,6 +3054,14 @@ export const Health: MessageFns<Health> = {
             message.move = Move.decode(reader, reader.uint32());
             continue;
           }
+          case 35: {
+            if (tag !== 282) {
+              break;
+            }
+
+            message.unexported = Unexported.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3034,6 +3096,156 @@ export const Health: MessageFns<Health> = {
         : undefined;
     message.move =
       object.move !== undefined && object.move !== null ? Move.fromPartial(object.move) : undefined;
+    message.unexported =
+      object.unexported !== undefined && object.unexported !== null
+        ? Unexported.fromPartial(object.unexported)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseUnexported(): Unexported {
+  return { count: 0, services: [], isRepeated: false };
+}
+
+export const Unexported: MessageFns<Unexported> = {
+  encode(message: Unexported, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.count !== 0) {
+      writer.uint32(8).uint32(message.count);
+    }
+    for (const v of message.services) {
+      UnexportedService.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.isRepeated !== false) {
+      writer.uint32(24).bool(message.isRepeated);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Unexported {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUnexported();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.count = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.services.push(UnexportedService.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isRepeated = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Unexported>): Unexported {
+    return Unexported.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Unexported>): Unexported {
+    const message = createBaseUnexported();
+    message.count = object.count ?? 0;
+    message.services = object.services?.map((e) => UnexportedService.fromPartial(e)) || [];
+    message.isRepeated = object.isRepeated ?? false;
+    return message;
+  },
+};
+
+function createBaseUnexportedService(): UnexportedService {
+  return { name: '', reason: Buffer.alloc(0) };
+}
+
+export const UnexportedService: MessageFns<UnexportedService> = {
+  encode(message: UnexportedService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== '') {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.reason.length !== 0) {
+      writer.uint32(18).bytes(message.reason);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UnexportedService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUnexportedService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.reason = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<UnexportedService>): UnexportedService {
+    return UnexportedService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UnexportedService>): UnexportedService {
+    const message = createBaseUnexportedService();
+    message.name = object.name ?? '';
+    message.reason = object.reason ?? Buffer.alloc(0);
     return message;
   },
 };

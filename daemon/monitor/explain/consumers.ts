@@ -1,0 +1,39 @@
+// What an answer says besides its sentence: what consumers get for the copies, and whether the address was tried.
+
+import type { ConsumerView, Probe } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/health.ts';
+import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
+import { writeReason } from '../../model/reason.ts';
+import type { InstanceRow } from '../../sync/types.ts';
+import { endpointOf } from './present.ts';
+
+const maxDifferences = 5;
+/** What tells most comes first. */
+const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader'];
+
+/** Returns the name that consumers ask for, and the first differences of these instances. */
+export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {
+  const differences = new Map<string, ViewDifference>();
+  let first: ComparedView | undefined;
+  for (const { view } of rows) {
+    first ??= view;
+    for (const each of view?.differences ?? []) differences.set(writeReason(each.reason), each);
+    if (differences.size >= maxDifferences) break;
+  }
+  return first && { name: first.name, differences: [...differences.values()] };
+}
+
+/** Returns the most telling attempt to connect to one of these instances. */
+export function probeOf(rows: readonly InstanceRow[]): Probe | undefined {
+  let best: { readonly row: InstanceRow; readonly rank: number } | undefined;
+  for (const row of rows) {
+    const { probe } = row;
+    if (probe === undefined && row.state !== 'native') continue;
+    const rank = probe === undefined ? results.length : results.indexOf(probe.result);
+    if (rank < (best?.rank ?? Infinity)) best = { row, rank };
+  }
+  if (best === undefined) return undefined;
+  const { result = 'native', address = endpointOf(best.row), atMs } = best.row.probe ?? {};
+  const ago = atMs === undefined ? '' : { elapsedSinceMs: atMs };
+  return { result, address, atMs, text: textOf(`why.probe.${result}`, { address, ago }) };
+}

@@ -1,0 +1,79 @@
+// Compares what a consumer gets for a copy with what a consumer gets at its origin. Pure.
+
+import { isIP, isIPv6, SocketAddress } from 'node:net';
+import type { ConsumerView, Target, ViewDifference } from '../../model/consumer-view.ts';
+import { because } from '../../model/reason.ts';
+import type { Instance } from '../../model/service.ts';
+import { hostPort, plainAddress } from '../../support/address.ts';
+import { targetOf } from './consumer-view.ts';
+
+const none: readonly ViewDifference[] = [];
+
+/** Returns the differences, the worst first. `origin` is the exported instance, after the user's rules. */
+export function compareView(
+  view: ConsumerView,
+  origin: Pick<Instance, 'endpoints' | 'status'>,
+): readonly ViewDifference[] {
+  // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
+  const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
+  const found = isCalled ? callDifferences(view, origin.endpoints) : none;
+  if (view.isRenamed !== true) return found;
+  return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
+}
+
+function callDifferences(
+  { target, defects = [] }: ConsumerView,
+  endpoints: readonly string[],
+): readonly ViewDifference[] {
+  const found = defects.map(({ effect, reason }): ViewDifference => ({ kind: effect, reason }));
+  const unusable = found.filter(({ kind }) => kind === 'unusable');
+  // The driver knows why no call arrives, which says more than the address does.
+  if (unusable.length > 0) return [...unusable, ...found.filter(({ kind }) => kind === 'changed')];
+  const other = targetDifference(target, endpoints);
+  if (other !== undefined) found.unshift(other);
+  return found.length === 0 ? none : found;
+}
+
+function targetDifference(
+  target: Target | undefined,
+  endpoints: readonly string[],
+): ViewDifference | undefined {
+  const there = targetOf(endpoints);
+  if (there === undefined) return undefined;
+  if (target === undefined) {
+    const reason = because('view-no-address', { endpoints: endpoints.join(', ') });
+    return { kind: 'unusable', reason };
+  }
+  // Consumers that get several endpoints may also take the first.
+  if (fits(target, there) || fits(target, targetOf(endpoints.slice(0, 1)) ?? there)) {
+    return undefined;
+  }
+  const values = { here: textOf(target), there: textOf(there) };
+  return { kind: 'changed', reason: because('view-other-target', values) };
+}
+
+function fits(here: Target, there: Target): boolean {
+  // `tcp` leaves the protocol of the application open.
+  const isOpen = there.protocol === 'tcp' && here.protocol !== 'udp';
+  return (
+    here.port === there.port &&
+    (here.protocol === there.protocol || isOpen) &&
+    isSameHost(here.host, there.host)
+  );
+}
+
+function isSameHost(here: string, there: string): boolean {
+  if (here === there) return true;
+  // A registry that only holds addresses has resolved the name.
+  if (isIP(there) === 0 && isIP(here) !== 0) return true;
+  return spellingOf(here) === spellingOf(there);
+}
+
+function spellingOf(host: string): string {
+  if (!isIPv6(host)) return host.toLowerCase().replace(/\.$/, '');
+  return plainAddress(new SocketAddress({ address: host, family: 'ipv6' }).address);
+}
+
+function textOf({ host, port, protocol }: Target): string {
+  return `${protocol}://${hostPort(host, port)}`;
+}

@@ -1,0 +1,216 @@
+// What consumers here get for each copy, compared with the origin. No write waits for this: it is worked out when somebody
+// asks, once for each record, and in portions if there are many.
+
+import { isDeepStrictEqual } from 'node:util';
+import { affectsCalls, type ComparedView, type ViewDifference } from '../../model/consumer-view.ts';
+import type { Reason } from '../../model/reason.ts';
+import { serviceKeyText, serviceTitle, type ServiceKey } from '../../model/service.ts';
+import { compareView } from '../../registry/codec/compare-view.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { originalOf } from '../peers/peer-records.ts';
+import { copyOf } from '../plan/derived-copies.ts';
+import type { Contribution, DesiredInstance } from '../plan/desired.ts';
+import type { ServicePlan } from '../plan/plan.ts';
+import type { Plans } from '../plan/plans.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { ViewExample } from '../types.ts';
+
+/** How many copies one count may compare. That takes about 10 ms. */
+const portion = 400;
+const restMs = 5;
+/** The pause between portions while copies are being written, which is more urgent. */
+const restWhileWritingMs = 500;
+
+/** The written copies of one site. */
+export interface ViewCounts {
+  /** Copies with a difference that affects calls. */
+  impaired: number;
+  /** Those of them that are only merged with another service. */
+  merged: number;
+  renamed: number;
+  /** Copies that have not been compared yet. */
+  unchecked: number;
+  impairedExample: ViewExample | undefined;
+  renamedExample: ViewExample | undefined;
+}
+
+const noViewCounts: Readonly<ViewCounts> = {
+  impaired: 0,
+  merged: 0,
+  renamed: 0,
+  unchecked: 0,
+  impairedExample: undefined,
+  renamedExample: undefined,
+};
+
+export interface ConsumerViewsOptions {
+  readonly driver: Pick<RegistryDriver, 'consumerView'>;
+  readonly state: Pick<SyncState, 'desired' | 'view'>;
+  readonly plans: Pick<Plans, 'all' | 'counts'>;
+  readonly clock: Clock;
+  /** Returns why consumers get this service together with another one, if they do. */
+  readonly mergeOf?: (contribution: Contribution) => Reason | undefined;
+  /** Plans a service again. */
+  readonly mark: (keyText: string) => void;
+  /** Runs when the last portion is done. */
+  readonly changed: () => void;
+}
+
+/** The views of one service of a peer, until the driver's answers for that service change. */
+interface Generation {
+  /** Most copies of a service have the same view, and share one object. */
+  last: Viewed | undefined;
+}
+
+interface Viewed {
+  readonly generation: Generation;
+  readonly view: ComparedView;
+}
+
+type CountsBySite = ReadonlyMap<string, ViewCounts>;
+
+const noCounts: CountsBySite = new Map();
+
+export class ConsumerViews {
+  readonly #options: ConsumerViewsOptions;
+  /** A contribution is replaced when its service or the rules change. */
+  readonly #generations = new WeakMap<Contribution, Generation>();
+  readonly #byPlan = new WeakMap<ServicePlan, CountsBySite>();
+  /** `of` is `Plans.counts`, which is a new object after every change of a plan. */
+  #sums: { readonly of: object; readonly counts: CountsBySite } | undefined;
+  /** How many more copies may be compared before the next pause. */
+  #budget = portion;
+  #timer: Timer | undefined;
+
+  constructor(options: ConsumerViewsOptions) {
+    this.#options = options;
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Forgets the views of all versions of a service. */
+  forget(key: ServiceKey): void {
+    const { state, mark } = this.#options;
+    for (const keyText of state.desired.versionsOf(serviceKeyText(key))) {
+      for (const each of state.desired.contributions(keyText)) this.#generations.delete(each);
+      mark(keyText);
+    }
+  }
+
+  /** Returns what consumers get for a copy; `undefined` if the driver does not say, and nothing else is known. */
+  of(wanted: DesiredInstance): ComparedView | undefined {
+    const { contribution } = wanted;
+    const view = this.#cached(wanted) ?? this.#compare(wanted);
+    const reason = this.#options.mergeOf?.(contribution);
+    if (reason === undefined) return view;
+    const { name = contribution.service.name, differences = [] } = view ?? {};
+    const merged: ViewDifference = { kind: 'merged', reason };
+    const others = differences.filter((each) => !affectsCalls(each));
+    return { name, differences: [...differences.filter(affectsCalls), merged, ...others] };
+  }
+
+  countsOf(cluster: string): Readonly<ViewCounts> {
+    const { plans } = this.#options;
+    if (this.#sums?.of !== plans.counts) this.#sums = { of: plans.counts, counts: this.#sum() };
+    return this.#sums.counts.get(cluster) ?? noViewCounts;
+  }
+
+  #sum(): CountsBySite {
+    const { plans, clock, changed } = this.#options;
+    const sums = new Map<string, ViewCounts>();
+    if (this.#timer === undefined) this.#budget = portion;
+    for (const { plan } of plans.all()) {
+      for (const [cluster, counts] of this.#byPlan.get(plan) ?? this.#count(plan)) {
+        const sum = entryOf(sums, cluster);
+        sum.impaired += counts.impaired;
+        sum.merged += counts.merged;
+        sum.renamed += counts.renamed;
+        sum.unchecked += counts.unchecked;
+        sum.impairedExample ??= counts.impairedExample;
+        sum.renamedExample ??= counts.renamedExample;
+      }
+    }
+    if (this.#timer !== undefined || !hasUnchecked(sums)) return sums;
+    const isWriting = [...plans.counts.values()].some(({ pending }) => pending > portion);
+    this.#timer = clock.after(isWriting ? restWhileWritingMs : restMs, () => {
+      this.#timer = undefined;
+      this.#sums = { of: plans.counts, counts: this.#sum() };
+      if (!hasUnchecked(this.#sums.counts)) changed();
+    });
+    return sums;
+  }
+
+  #count(plan: ServicePlan): CountsBySite {
+    const { driver, mergeOf } = this.#options;
+    if (driver.consumerView === undefined && mergeOf === undefined) return noCounts;
+    const counts = new Map<string, ViewCounts>();
+    let left = plan.unchanged.length;
+    for (const { wanted } of plan.unchanged) {
+      const { peer, service } = wanted.contribution;
+      if (driver.consumerView !== undefined && this.#cached(wanted) === undefined) {
+        if (this.#budget === 0) {
+          // Walking over the rest would cost each portion as much as a whole count.
+          entryOf(counts, peer.cluster).unchecked += left;
+          return counts;
+        }
+        this.#budget -= 1;
+      }
+      left -= 1;
+      const differences = this.of(wanted)?.differences ?? [];
+      const [worst] = differences;
+      if (worst === undefined) continue;
+      const ofSite = entryOf(counts, peer.cluster);
+      const example = (): ViewExample => ({ service: serviceTitle(service), reason: worst.reason });
+      if (affectsCalls(worst)) ofSite.impaired += 1;
+      if (worst.kind === 'merged') ofSite.merged += 1;
+      else if (affectsCalls(worst)) ofSite.impairedExample ??= example();
+      else {
+        ofSite.renamed += 1;
+        ofSite.renamedExample ??= example();
+      }
+    }
+    this.#byPlan.set(plan, counts.size === 0 ? noCounts : counts);
+    return counts;
+  }
+
+  #cached({ contribution, source }: DesiredInstance): ComparedView | undefined {
+    const viewed = source.viewed as Viewed | undefined;
+    if (viewed === undefined) return undefined;
+    return viewed.generation === this.#generations.get(contribution) ? viewed.view : undefined;
+  }
+
+  #compare({ contribution, source, copyId }: DesiredInstance): ComparedView | undefined {
+    const { driver, state } = this.#options;
+    const { consumerView } = driver;
+    if (consumerView === undefined) return undefined;
+    const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
+    const content = { quarantined: false, epoch: 0, localServiceId, copyId };
+    const copy = copyOf(contribution, originalOf(source), content);
+    const seen = consumerView(copy, contribution.service);
+    const view = { name: seen.name, differences: compareView(seen, copy) };
+    const generation = this.#generations.get(contribution) ?? { last: undefined };
+    this.#generations.set(contribution, generation);
+    if (generation.last === undefined || !isSame(generation.last.view, view)) {
+      generation.last = { generation, view };
+    }
+    source.viewed = generation.last;
+    return generation.last.view;
+  }
+}
+
+function isSame(left: ComparedView, right: ComparedView): boolean {
+  return left.name === right.name && isDeepStrictEqual(left.differences, right.differences);
+}
+
+function entryOf(counts: Map<string, ViewCounts>, cluster: string): ViewCounts {
+  let entry = counts.get(cluster);
+  if (entry === undefined) counts.set(cluster, (entry = { ...noViewCounts }));
+  return entry;
+}
+
+function hasUnchecked(counts: CountsBySite): boolean {
+  return [...counts.values()].some(({ unchecked }) => unchecked > 0);
+}
