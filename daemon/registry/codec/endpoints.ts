@@ -43,7 +43,7 @@ export function dialOf(endpoints: readonly string[]): Dial | undefined {
 }
 
 /** Returns the endpoint of `dialOf`, with its protocol. */
-function mainEndpointOf(endpoints: readonly string[]): EndpointParts | undefined {
+export function mainEndpointOf(endpoints: readonly string[]): EndpointParts | undefined {
   const usable = usableOf(endpoints);
   return usable.find(({ host, secure }) => secure && host === usable[0]?.host) ?? usable[0];
 }
