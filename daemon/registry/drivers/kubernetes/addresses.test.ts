@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { nodeShape, serviceShape, sliceShape } from './wire.ts';
+import { nodeShape, serviceShape, sliceShape, type ServiceObject } from './wire.ts';
 import { outsideInstances } from './outside-address.ts';
-import { portsFor, portsProperty, servicePortsOf } from './ports.ts';
+import { offerOf, portsProperty, type Copy } from './ports.ts';
+import { slicePortsOf } from './service-shape.ts';
 
 it('calls pods with two addresses at the one that their Service prefers, whichever slice changed last', () => {
   const slice = (addressType: string, address: string, ready = true) =>
@@ -63,7 +64,8 @@ it('offers both default ports, whatever the order of the endpoints', () => {
     { name: 'http', port: 80 },
     { name: 'https', port: 443 },
   ];
-  const portsOf = (...endpoints: string[]) => servicePortsOf({ endpoints, properties: {} });
+  const portsOf = (...endpoints: string[]) =>
+    offerOf({ endpoints, properties: {} }).ports.map(({ name, port }) => ({ name, port }));
   expect(portsOf(plain, secure)).toEqual([http, https]);
   expect(portsOf(secure, plain)).toEqual([https, http]);
   // The API server rejects a name with a hyphen at its end.
@@ -73,7 +75,9 @@ it('offers both default ports, whatever the order of the endpoints', () => {
 
 it('calls each port of an application at the same port of its copy from another cluster', () => {
   const ports = (...all: object[]) =>
-    serviceShape.parse({ metadata: { name: 'web' }, spec: { ports: all } }).spec.ports;
+    serviceShape.parse({ metadata: { name: 'web' }, spec: { ports: all } });
+  const portsFor = (service: ServiceObject, copy: Copy) =>
+    slicePortsOf(service, copy).map(({ name, port }) => ({ name, port }));
   const admin = { name: 'admin', port: 8081 };
   const http = { name: 'http', port: 80 };
   // Both speak HTTP, so the copy calls them `http` and `http-2`.

@@ -4,6 +4,7 @@
 import { Emitter } from '../../../../proto/emitter.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import type { Client } from './client.ts';
+import { leftOut } from './left-out.ts';
 import {
   createResourceWatch,
   type ResourceWatch,
@@ -60,8 +61,8 @@ export class ClusterWatches {
     );
     this.view = new View({
       interpret: settings.interpret,
-      isExported: (service) =>
-        settings.isExported(service, () => exports().has(objectKey(service.metadata))),
+      leftOut: (service) =>
+        leftOut(service, settings.selection, () => exports().has(objectKey(service.metadata))),
       addressContext: {
         mode: options.address,
         nodeAddress: options.nodeAddress,

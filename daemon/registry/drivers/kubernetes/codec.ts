@@ -106,6 +106,8 @@ interface SliceTarget {
   /** An IP address. `undefined` if pods cannot call the copy. */
   readonly address: string | undefined;
   readonly ports: readonly NamedPort[];
+  /** Its own name in the DNS of a headless Service. */
+  readonly hostname?: string | undefined;
   /** Whether the copy is called only while no other instance of the Service is ready. */
   readonly reserve: boolean;
 }
@@ -118,7 +120,7 @@ export function encodeSlice(
   identity: Identity,
   instance: Instance,
   content: string | undefined,
-  { address, ports, reserve }: SliceTarget,
+  { address, ports, hostname, reserve }: SliceTarget,
   site: string | undefined,
 ) {
   const { serviceId: _, version: __, ...decoded } = instance;
@@ -156,8 +158,9 @@ export function encodeSlice(
     endpoints: callable.map((one) => ({
       addresses: [one],
       conditions: { ready: up && !reserve, serving: up, terminating: up && reserve },
+      hostname,
     })),
-    ports: ports.map(({ name, port }) => ({ name, port, protocol: 'TCP' })),
+    ports: ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
   };
 }
 export type SliceBody = ReturnType<typeof encodeSlice>;
@@ -169,7 +172,11 @@ export function hasSameContent(existing: SliceObject, wanted: SliceBody): boolea
   const { annotations } = wanted.metadata;
   const own = prefixed(existing.metadata.annotations);
   const read = {
-    endpoints: existing.endpoints.map(({ addresses, conditions }) => ({ addresses, conditions })),
+    endpoints: existing.endpoints.map(({ addresses, conditions, hostname }) => ({
+      addresses,
+      conditions,
+      hostname,
+    })),
     ports: existing.ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
   };
   return (

@@ -48,6 +48,8 @@ export class FakeApiServer {
   latencyMs = 0;
   /** Whether the Multi-Cluster Services API is installed. */
   multiCluster = false;
+  /** The address families of the cluster. */
+  families = ['IPv4'];
   token = 'secret';
   port = 0;
   /** The oldest version from which a watch can continue. */
@@ -201,7 +203,10 @@ export class FakeApiServer {
         this.#list(url.searchParams, kind, namespace, give, refuse);
         return;
       case 'create':
-        if (there !== undefined) refuse(409, 'AlreadyExists', `${exact} already exists`);
+        if (url.searchParams.has('dryRun')) {
+          const spec = { ipFamilies: this.families };
+          give(201, { metadata: { name: 'trial' }, spec });
+        } else if (there !== undefined) refuse(409, 'AlreadyExists', `${exact} already exists`);
         else if (this.full.has(kind))
           refuse(403, 'Forbidden', `${exact} is forbidden: exceeded quota`);
         else if (isWrong(kind, body)) refuse(422, 'Invalid', `${exact} is invalid`);

@@ -9,8 +9,10 @@ import {
   type OptionValues,
 } from '../../plugin/definition.ts';
 import { createClient } from './client.ts';
+import { ClusterFamilies } from './cluster-families.ts';
 import { ClusterWatches } from './cluster-watches.ts';
 import { copyRefOf } from './codec.ts';
+import { createCopyViews } from './copy-views.ts';
 import { createHostAddresses } from './host-address.ts';
 import { createLogins } from './login.ts';
 import { ManagedServices } from './managed-services.ts';
@@ -66,12 +68,13 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   return assembleDriver<Registration, Instance>(
     environment,
     assembly,
-    ({ informer, writer, tools }) => {
+    ({ informer, writer, tools, consumerViewChanged }) => {
       const rewrite = async (slice: SliceObject): Promise<void> => {
         const ref = settings.isOwn(slice) ? copyRefOf(slice) : undefined;
         if (ref !== undefined) await writer.rewrite(ref);
       };
-      const shared = { client, watches, settings };
+      const families = new ClusterFamilies(client, nowMs);
+      const shared = { client, watches, settings, families };
       const managed = new ManagedServices({ ...shared, environment, rewrite });
       const source = new KubernetesSource({ ...shared, environment, informer, tools });
       return {
@@ -84,7 +87,14 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           hosts: createHostAddresses(nowMs),
           ownerLease: createOwnerLease(client, settings, clock, logger),
         }),
-        blindSpots: () => ({ unreachable: source.unreachable }),
+        consumerView: createCopyViews({
+          ...shared,
+          view: watches.view,
+          source,
+          placeOf: (key) => watches.view.placeOf(key) ?? preferredPlace(key, settings),
+          changed: consumerViewChanged,
+        }),
+        blindSpots: () => source.blindSpots,
         close() {
           managed.stop();
           return client.close();

@@ -10,10 +10,12 @@ import type { Result } from '../../result.ts';
 import { markForConsulK8s } from '../../codec/other-tools.ts';
 import { collectionPath, isConflict, kubernetesFailure, objectPath, slicesPath } from './api.ts';
 import type { Client } from './client.ts';
+import type { ClusterFamilies } from './cluster-families.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import { decodeSlice, isOurs, prefixed } from './codec.ts';
 import { LegacyEndpoints } from './legacy-endpoints.ts';
-import { joinPorts, servicePortsOf, type NamedPort } from './ports.ts';
+import type { Copy } from './ports.ts';
+import { syncSecondFamily } from './second-family.ts';
 import {
   familyIn,
   familyOf,
@@ -23,6 +25,7 @@ import {
   type ObjectName,
 } from './service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
+import { changeTo, hasPortsFor, shapeOf, type Shape } from './service-shape.ts';
 import type { Settings } from './settings.ts';
 import {
   manager,
@@ -46,13 +49,12 @@ const keepEmptyMs = 10_000;
  * Pods cannot call the copies meanwhile.
  */
 const keepFreeMs = 10_000;
-/** A Service must have a port. This one is used if no copy can be called. */
-const placeholderPort: NamedPort = { name: 'http', port: 80 };
 
 export interface ManagedServicesOptions {
   readonly client: Client;
   readonly watches: ClusterWatches;
   readonly settings: Settings;
+  readonly families: ClusterFamilies;
   readonly environment: BuiltInEnvironment;
   /** Adapts a copy of this site to the current state of its Service. */
   rewrite(copy: SliceObject): Promise<void>;
@@ -92,17 +94,17 @@ export class ManagedServices {
     for (const { timer } of this.#scheduled.values()) timer.cancel();
   }
 
-  /** Returns the Service of an identity, or creates it with these ports. */
+  /** Returns the Service of an identity, or creates it for this copy. */
   async ensure(
     identity: Identity,
-    ports: readonly NamedPort[],
+    copy: Copy,
     signal: AbortSignal,
   ): Promise<WriteResult<ServiceObject>> {
     const key = objectKey(identity.place);
     const watched = this.#serviceAt(key);
     const service: WriteResult<ServiceObject> =
       watched === undefined
-        ? await this.#lock.run(key, () => this.#getOrCreate(identity, ports, signal))
+        ? await this.#lock.run(key, () => this.#getOrCreate(identity, copy, signal))
         : { ok: true, value: watched };
     if (!service.ok || familyIn(service.value) === familyOf(identity.key)) return service;
     // Somebody created it after the name was assigned to the copy.
@@ -174,19 +176,22 @@ export class ManagedServices {
     );
     const [first] = copies;
     if (service !== undefined || first === undefined) this.#withoutServiceSinceMs.delete(key);
+    const group = watches.view.group(key);
+    const { known } = this.#options.families;
+    if (group && (await syncSecondFamily(this.#client, group, known, signal)) === 'retry') {
+      this.#schedule(key);
+    }
     // An application may have taken over the Service, or changed its ports.
     if (service !== undefined && !isOurs(service)) return copies;
     if (first === undefined) {
       if (service !== undefined) await this.#deleteEmpty(service, signal);
       return [];
     }
-    const ports = copies.reduce<readonly NamedPort[]>((joined, slice) => {
-      const copy = decodeSlice(slice)?.instance;
-      return copy === undefined ? joined : joinPorts(joined, servicePortsOf(copy));
-    }, service?.spec.ports ?? []);
+    const instances = copies.flatMap((slice) => decodeSlice(slice)?.instance ?? []);
+    const shape = await this.#shapeOf(first.metadata, instances, service);
     const reconciled = await (service === undefined
-      ? this.#recreate(key, first, ports, signal)
-      : this.#addPorts(service, ports, signal));
+      ? this.#recreate(key, first, shape, signal)
+      : this.#reshape(service, shape, signal));
     if (reconciled === undefined) return [];
     await this.#imports.sync(reconciled, signal);
     if (settings.options.endpoints) {
@@ -197,14 +202,15 @@ export class ManagedServices {
 
   async #getOrCreate(
     identity: Identity,
-    ports: readonly NamedPort[],
+    copy: Copy,
     signal: AbortSignal,
   ): Promise<WriteResult<ServiceObject>> {
     signal.throwIfAborted();
     const key = objectKey(identity.place);
     const watched = this.#serviceAt(key);
     if (watched !== undefined) return { ok: true, value: watched };
-    let answer = await this.#create(identity, ports, signal);
+    const shape = await this.#shapeOf(identity.place, [copy], undefined);
+    let answer = await this.#create(identity, shape, signal);
     if (isConflict(answer)) {
       answer = await this.#client.call('GET', objectPath('services', identity.place));
     }
@@ -218,7 +224,7 @@ export class ManagedServices {
   async #recreate(
     key: string,
     copy: SliceObject,
-    ports: readonly NamedPort[],
+    shape: Shape,
     signal: AbortSignal,
   ): Promise<ServiceObject | undefined> {
     const sinceMs = this.#withoutServiceSinceMs.get(key) ?? this.#now();
@@ -230,45 +236,62 @@ export class ManagedServices {
     }
     const [namespace = '', name = ''] = key.split('/');
     const identity = identityOf({ namespace, name }, copy.metadata.annotations);
-    return this.#record(await this.#create(identity, ports, signal));
+    return this.#record(await this.#create(identity, shape, signal));
   }
 
-  #create(
-    identity: Identity,
-    ports: readonly NamedPort[],
-    signal: AbortSignal,
-  ): Promise<Result<unknown>> {
+  #create(identity: Identity, shape: Shape, signal: AbortSignal): Promise<Result<unknown>> {
     const { namespace, name } = identity.place;
     const { version: _, ...family } = identityAnnotations(identity);
-    const clusterIP = this.#options.settings.options.headless ? 'None' : undefined;
     const body = {
       metadata: {
         name,
         namespace,
-        labels: { [manager]: owner },
+        labels: { ...shape.labels, [manager]: owner },
         annotations: { ...prefixed(family), ...markForConsulK8s },
       },
-      spec: { clusterIP, ports: encodePorts(ports) },
+      spec: shape.spec,
     };
     return this.#client.call('POST', collectionPath('services', namespace), body, signal);
   }
 
-  async #addPorts(
+  async #shapeOf(
+    { namespace }: ObjectName,
+    copies: readonly Copy[],
+    current: ServiceObject | undefined,
+  ): Promise<Shape> {
+    const { settings, families } = this.#options;
+    const { headless } = settings.options;
+    return shapeOf(copies, { headless, families: await families.find(namespace), current });
+  }
+
+  async #reshape(
     service: ServiceObject,
-    ports: readonly NamedPort[],
+    shape: Shape,
     signal: AbortSignal,
   ): Promise<ServiceObject | undefined> {
-    if (ports.length <= service.spec.ports.length) return service;
+    const change = changeTo(service, shape);
+    if (change === 'none') return service;
+    const { metadata } = service;
+    const path = objectPath('services', metadata);
+    if (change === 'replace') {
+      const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
+      if (!(await this.#client.call('DELETE', path, { preconditions }, signal)).ok)
+        return undefined;
+      const identity = identityOf(metadata, metadata.annotations);
+      return this.#record(await this.#create(identity, shape, signal));
+    }
     // The watch drops most fields, but the update must keep everything that others have added.
-    const path = objectPath('services', service.metadata);
     const found = await this.#client.call('GET', path);
     if (!found.ok) return undefined;
-    const full = found.value as { readonly spec: { readonly ports?: readonly object[] } };
+    const full = found.value as { readonly metadata: object; readonly spec: object };
     const current = serviceShape.safeParse(full).data;
     if (current === undefined || !isOurs(current)) return undefined;
-    const added = joinPorts(current.spec.ports, ports).slice(current.spec.ports.length);
-    const spec = { ...full.spec, ports: [...(full.spec.ports ?? []), ...encodePorts(added)] };
-    return this.#record(await this.#client.call('PUT', path, { ...full, spec }, signal));
+    const { 'primary-port-name': _, secured: __, ...labels } = current.metadata.labels;
+    const body = {
+      metadata: { ...full.metadata, labels: { ...labels, ...shape.labels } },
+      spec: { ...full.spec, ...shape.spec },
+    };
+    return this.#record(await this.#client.call('PUT', path, body, signal));
   }
 
   async #deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<void> {
@@ -294,23 +317,11 @@ export class ManagedServices {
   }
 }
 
-/**
- * Whether a copy is still the reserve of an application whose Service was deleted. Its ports then have the names of that
- * Service, so that nothing leads to them.
- */
-function isStandby({ endpoints, ports }: SliceObject, { spec }: ServiceObject): boolean {
+/** Whether a copy is still the reserve of an application whose Service was deleted, or has the ports of another shape. */
+function isStandby(slice: SliceObject, service: ServiceObject): boolean {
+  const copy = decodeSlice(slice)?.instance;
   return (
-    endpoints.some(({ conditions }) => conditions.terminating === true) ||
-    ports.some((port) => spec.ports.every(({ name }) => name !== port.name))
+    slice.endpoints.some(({ conditions }) => conditions.terminating === true) ||
+    (copy !== undefined && !hasPortsFor(service, slice, copy))
   );
-}
-
-function encodePorts(ports: readonly NamedPort[]): readonly object[] {
-  return (ports.length === 0 ? [placeholderPort] : ports).map(({ name, port }) => ({
-    name,
-    port,
-    targetPort: port,
-    protocol: 'TCP',
-    appProtocol: name === 'http' || name === 'https' ? name : undefined,
-  }));
 }

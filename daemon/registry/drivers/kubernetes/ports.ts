@@ -1,118 +1,148 @@
-// Converts endpoints of the common model to named ports. A Service forwards each of its ports to
-// the port with the same name of an instance, which may have another number.
+// Converts the endpoints of a copy to named ports. A Service forwards each of its ports to the port with the same name of
+// an instance, which may have another number.
 
 import { isIP } from 'node:net';
 import type { Instance } from '../../../model/service.ts';
-import { endpointPartsOf } from '../../codec/endpoints.ts';
+import { readAddress } from '../../../support/address.ts';
+import { endpointPartsOf, type EndpointParts } from '../../codec/endpoints.ts';
+import { isPort, readDeclaration, serviceProperty, type Declaration } from './service-property.ts';
 import type { ServicePort } from './wire.ts';
+
+export type Copy = Pick<Instance, 'endpoints' | 'properties'>;
 
 export interface NamedPort {
   readonly name: string;
   readonly port: number;
+  /** `TCP`, `UDP` or `SCTP`. */
+  readonly protocol: string;
 }
 
-/** The host and the ports of an instance, as a slice can contain them. */
-export interface HostAndPorts {
-  /** `undefined` if there is no host that could be called. */
-  readonly host: string | undefined;
-  readonly ports: readonly NamedPort[];
+/** A port that a copy needs in its Service. */
+export interface OfferedPort extends NamedPort {
+  readonly appProtocol: string | undefined;
+  /** The endpoint that it leads to. */
+  readonly target: EndpointParts;
+  /** The name that follows from the protocol: `http`, `grpc`, `http-2`. */
+  readonly kind: string;
+  /**
+   * Where name and number come from: `service` for both from the Service at the origin, `number` if callers know the
+   * number, and `instance` if it is only the port that this instance listens on.
+   */
+  readonly source: 'service' | 'number' | 'instance';
 }
 
-/**
- * A copy from another Kubernetes has the ports of its Service in this property: `http=8080
- * grpc=9090`.
- */
+/** What pods can get from a copy. */
+export interface Offer {
+  /** Its host, then its address of the other family if it has one. Empty if it has no host that could be called. */
+  readonly hosts: readonly string[];
+  /** The port that consumers at the origin use comes first. */
+  readonly ports: readonly OfferedPort[];
+  /** Set if it comes from a Kubernetes whose syncer describes its Services. */
+  readonly declaration: Declaration | undefined;
+}
+
+/** The numbers of a Service's ports by their `kind`, which is all that older syncers read: `http=8080 grpc=9090`. */
 export const portsProperty = 'kubernetes-ports';
 
-/** The ports that callers expect for `http://orders` and `https://orders`. */
-const defaultPorts: Readonly<Record<string, number>> = { http: 80, https: 443 };
+/** The scheme of an endpoint without a port, which the pods of a headless Service without ports have. */
+export const portlessScheme = 'ip://';
 
-/**
- * Returns the host of an instance, and its ports by name. Endpoints of any other host than the
- * first are ignored.
- */
-export function hostAndPortsOf(endpoints: readonly string[]): HostAndPorts {
+/** The ports that callers expect for `http://orders` and `https://orders`. */
+export const defaultPorts: ReadonlyMap<string, number> = new Map([
+  ['http', 80],
+  ['https', 443],
+]);
+
+/** Returns the host of an instance, and its ports by name. Endpoints of any other host than the first are ignored. */
+export function hostAndPortsOf(endpoints: readonly string[]): {
+  readonly host: string | undefined;
+  readonly ports: readonly (NamedPort & { readonly target: EndpointParts })[];
+} {
   const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
-  const host = all[0]?.host;
-  const ports: NamedPort[] = [];
-  for (const each of all) {
-    if (each.host !== host || ports.some(({ port }) => port === each.port)) continue;
-    const name = each.overHttp ? (each.secure ? 'https' : 'http') : each.scheme;
-    const plain = name
-      .replaceAll(/[^a-z0-9]+/g, '-')
-      .slice(0, 12)
-      .replace(/-$/, '');
-    let free = plain;
-    for (let count = 2; ports.some((port) => port.name === free); count += 1) {
-      free = `${plain}-${count}`;
+  const [first = ''] = endpoints;
+  const host =
+    all[0]?.host ?? (first.startsWith(portlessScheme) ? readAddress(first).host : undefined);
+  const ports: (NamedPort & { readonly target: EndpointParts })[] = [];
+  for (const target of all) {
+    const protocol = protocolOf(target);
+    const isKnown = ports.some((each) => each.port === target.port && each.protocol === protocol);
+    if (target.host !== host || isKnown) continue;
+    const kind = kindOf(target);
+    let name = kind;
+    for (let count = 2; ports.some((port) => port.name === name); count += 1) {
+      name = `${kind}-${count}`;
     }
-    ports.push({ name: free, port: each.port });
+    ports.push({ name, port: target.port, protocol, target });
   }
   return { host, ports };
 }
 
-/**
- * Returns the ports that a Service of ours needs for this copy, with the numbers that callers use.
- */
-export function servicePortsOf(
-  copy: Pick<Instance, 'endpoints' | 'properties'>,
-): readonly NamedPort[] {
-  const declared = new Map(
-    (copy.properties[portsProperty] ?? '').split(' ').map((pair): [string, number] => {
-      const [name = '', digits] = pair.split('=');
-      return [name, Number(digits)];
-    }),
+export function offerOf({ endpoints, properties }: Copy): Offer {
+  const { host, ports } = hostAndPortsOf(endpoints);
+  const text = properties[serviceProperty];
+  const declaration = text === undefined ? undefined : readDeclaration(text);
+  const declared = (declaration?.ports ?? []).flatMap(
+    ({ name, port, endpoint = -1, appProtocol }): OfferedPort[] => {
+      const target = endpointPartsOf(endpoints[endpoint] ?? '');
+      if (target === undefined || target.host !== host) return [];
+      const [protocol, kind] = [protocolOf(target), kindOf(target)];
+      return [{ name, port, protocol, appProtocol, target, kind, source: 'service' }];
+    },
   );
-  return hostAndPortsOf(copy.endpoints).ports.map(({ name, port }) => {
-    const number = declared.get(name) ?? defaultPorts[name] ?? port;
-    return { name, port: number >= 1 && number <= 65_535 ? number : port };
-  });
+  const numbers = (properties[portsProperty] ?? '').split(' ');
+  const derived = ({ name, port, protocol, target }: (typeof ports)[number]): OfferedPort => {
+    const given = Number(numbers.find((pair) => pair.startsWith(`${name}=`))?.split('=')[1]);
+    const known = isPort(given) ? given : defaultPorts.get(name);
+    const appProtocol = defaultPorts.has(name) ? name : undefined;
+    const source = known === undefined ? 'instance' : 'number';
+    return { name, port: known ?? port, protocol, appProtocol, target, kind: name, source };
+  };
+  const addresses = declaration?.addresses;
+  return {
+    hosts: host === undefined ? [] : addresses?.[0] === host ? addresses : [host],
+    ports: declared.length > 0 ? declared : ports.map(derived),
+    declaration,
+  };
 }
 
 /**
- * Combines both lists, so that each name and each number is unique. If a number is taken, the next
- * free one is used.
+ * Returns the port of a copy that a port of an application's Service leads to: the one with the number that callers know,
+ * if the copy is from another Kubernetes, or else the one with its name, or with the name of its protocol. An only port
+ * gets the first otherwise.
  */
-export function joinPorts(
-  existing: readonly NamedPort[],
-  more: readonly NamedPort[],
-): readonly NamedPort[] {
-  const joined = [...existing];
-  for (const each of more) {
-    if (joined.some(({ name }) => name === each.name)) continue;
-    const taken = new Set(joined.map(({ port }) => port));
-    let { port } = each;
-    while (taken.has(port)) port = port === 65_535 ? 1_024 : port + 1;
-    joined.push({ name: each.name, port });
-  }
-  return joined;
-}
-
-/**
- * Returns the ports of a copy with the names that the Service of an application uses. Each port of the
- * Service gets the one with the number that callers know, if the copy is from another Kubernetes, or
- * else the one with its name, or with the name of its protocol. An only port gets the first otherwise.
- */
-export function portsFor(
+export function portBesideNatives(
+  wanted: ServicePort,
   service: readonly ServicePort[],
-  copy: Pick<Instance, 'endpoints' | 'properties'>,
-): readonly NamedPort[] {
-  const { ports } = hostAndPortsOf(copy.endpoints);
-  const wanted = service.filter(({ protocol }) => protocol === 'TCP');
-  const numbers = servicePortsOf(copy);
-  const isFromKubernetes = copy.properties[portsProperty] !== undefined;
-  return wanted.flatMap(({ name, port: number, appProtocol }) => {
-    const named = (wantedName: string | undefined): NamedPort | undefined =>
-      ports.find((each) => each.name === wantedName);
-    const numbered = named(numbers.find(({ port }) => port === number)?.name);
-    const found =
-      (isFromKubernetes ? numbered : undefined) ??
-      named(name) ??
-      named(appProtocol) ??
-      numbered ??
-      (wanted.length === 1 ? ports[0] : undefined);
-    return found === undefined ? [] : [{ name, port: found.port }];
-  });
+  copy: Copy,
+  offer: Offer,
+): OfferedPort | undefined {
+  const ports = offer.ports.filter(({ protocol }) => protocol === wanted.protocol);
+  // Any later port of a Service may serve something else with the same protocol, such as metrics.
+  const named = (name: string | undefined): OfferedPort | undefined =>
+    ports.find((each) => each.name === name) ?? (ports[0]?.kind === name ? ports[0] : undefined);
+  const numbered = ports.find(({ port }) => port === wanted.port);
+  const isFromKubernetes =
+    offer.declaration !== undefined || copy.properties[portsProperty] !== undefined;
+  const isOnly = service.filter(({ protocol }) => protocol === wanted.protocol).length === 1;
+  return (
+    (isFromKubernetes ? numbered : undefined) ??
+    named(wanted.name) ??
+    named(wanted.appProtocol) ??
+    numbered ??
+    (isOnly ? ports[0] : undefined)
+  );
+}
+
+function protocolOf({ scheme }: EndpointParts): string {
+  return scheme === 'udp' || scheme === 'sctp' ? scheme.toUpperCase() : 'TCP';
+}
+
+function kindOf({ overHttp, secure, scheme }: EndpointParts): string {
+  if (overHttp) return secure ? 'https' : 'http';
+  return scheme
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .slice(0, 12)
+    .replace(/-$/, '');
 }
 
 /**

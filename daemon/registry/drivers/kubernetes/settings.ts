@@ -5,18 +5,10 @@ import type { OptionValuesOf } from '../../plugin/definition.ts';
 import { withConsulAnnotations } from './consul-annotations.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
+import type { Selection } from './left-out.ts';
 import { siteLabel, type ServiceObject, type SliceObject } from './wire.ts';
 import type { kubernetes } from './options.ts';
-import { asObjectName, asServiceName, isSystemService } from './service-id.ts';
-
-/** Labels of other tools, for what they have imported from elsewhere. */
-const foreignLabels = [
-  'consul',
-  'fsm-connector-cloud-sourced-service',
-  'mirror.linkerd.io/mirrored-service',
-  'multicluster.kubernetes.io/service-name',
-  'multicluster.kubernetes.io/service-imported',
-];
+import { asObjectName, asServiceName } from './service-id.ts';
 
 export type KubernetesOptions = OptionValuesOf<(typeof kubernetes)['options']>;
 
@@ -38,11 +30,8 @@ export interface Settings {
   readonly options: KubernetesOptions;
   /** Returns a Service as the options read it. */
   readonly interpret: (service: ServiceObject) => ServiceObject;
-  /**
-   * Returns whether other sites may see a Service. `hasExport` returns whether it has a
-   * ServiceExport.
-   */
-  isExported(service: ServiceObject, hasExport: () => boolean): boolean;
+  /** Which Services other sites may see. */
+  readonly selection: Selection;
 }
 
 /**
@@ -77,15 +66,6 @@ export function settingsFrom(options: KubernetesOptions, registry: RegistryAcces
     options,
     interpret: (service) =>
       options.consulAnnotations ? withConsulAnnotations(service, namespaces) : service,
-    isExported({ metadata, spec }, hasExport) {
-      const { namespace, annotations } = metadata;
-      if (spec.type === 'ExternalName' || isSystemService(metadata)) return false;
-      if (foreignLabels.some((label) => metadata.labels[label] !== undefined)) return false;
-      if (annotations.export !== undefined) return annotations.export === 'true';
-      if (options.export === 'annotated') return false;
-      if (options.export === 'service-export') return hasExport();
-      if (namespaces.length > 0 && !namespaces.includes(namespace)) return false;
-      return labels.every(([label, value]) => metadata.labels[label] === value);
-    },
+    selection: { export: options.export, namespaces, labels },
   };
 }

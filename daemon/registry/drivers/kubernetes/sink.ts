@@ -16,6 +16,7 @@ import {
   slicesPath,
 } from './api.ts';
 import type { Client } from './client.ts';
+import type { ClusterFamilies } from './cluster-families.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import {
   decodeSlice,
@@ -29,8 +30,9 @@ import type { HostAddresses } from './host-address.ts';
 import type { ManagedServices } from './managed-services.ts';
 import type { OwnerLease } from './owner-lease.ts';
 import { Placement } from './placement.ts';
-import { hostAndPortsOf, isCallable, portsFor, servicePortsOf } from './ports.ts';
+import { hostAndPortsOf, isCallable } from './ports.ts';
 import { identityOf, locate, parseServiceId, serviceIdOf, type ObjectName } from './service-id.ts';
+import { sliceTargetOf } from './service-shape.ts';
 import type { Settings } from './settings.ts';
 import type { Group } from './view.ts';
 import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
@@ -52,6 +54,7 @@ export interface SinkOptions {
   readonly informer: Pick<InformerContext, 'current'>;
   readonly managed: ManagedServices;
   readonly hosts: HostAddresses;
+  readonly families: ClusterFamilies;
   readonly ownerLease: OwnerLease;
   /** Writes a copy of this site again, in the background. */
   rewrite(slice: SliceObject): Promise<void>;
@@ -100,14 +103,12 @@ export function createSink(options: SinkOptions): Sink<Registration> {
     signal: AbortSignal,
   ): Promise<WriteResult<SliceBody>> => {
     const identity = locate(copy.serviceId);
-    const service = await managed.ensure(identity, servicePortsOf(copy), signal);
+    const service = await managed.ensure(identity, copy, signal);
     if (!service.ok) return service;
-    const { spec } = service.value;
-    const { host, ports } = hostAndPortsOf(copy.endpoints);
-    const address = await hosts.of(host, spec.ipFamilies[0]);
-    const target = isOurs(service.value)
-      ? { address, ports, reserve: false }
-      : { address, ports: portsFor(spec.ports, copy), reserve: settings.options.reserve };
+    const { host, hostname, ports } = sliceTargetOf(service.value, copy, options.families.known);
+    const address = await hosts.of(host, service.value.spec.ipFamilies[0]);
+    const reserve = !isOurs(service.value) && settings.options.reserve;
+    const target = { address, hostname, ports, reserve };
     return { ok: true, value: encodeSlice(identity, copy, content?.text, target, settings.site) };
   };
 

@@ -1,6 +1,7 @@
 // Reads a cluster from the memory of its watches. A poll also checks that the server still answers, because a watch is
 // silent both if nothing happens and if the server is gone.
 
+import { Emitter } from '../../../../proto/emitter.ts';
 import type { Instance } from '../../../model/service.ts';
 import {
   snapshotPage,
@@ -13,7 +14,7 @@ import {
   type SourceStatus,
   type Tools,
 } from '../../assemble.ts';
-import type { RegistryMemory } from '../../driver.ts';
+import type { BlindSpots, RegistryMemory } from '../../driver.ts';
 import type { PluginEnvironment } from '../../plugin/definition.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { Client } from './client.ts';
@@ -21,7 +22,10 @@ import type { ClusterWatches } from './cluster-watches.ts';
 import { consulAliasEntry } from './codec.ts';
 import type { WatchState } from './resource-watch.ts';
 import type { Settings } from './settings.ts';
-import { groupKeyOf } from './view.ts';
+import { groupKeyOf, type Problems } from './view.ts';
+
+/** A chart may give the same wrong annotation to hundreds of Services. */
+const maxWarnings = 10;
 
 export interface KubernetesSourceOptions {
   readonly client: Client;
@@ -34,9 +38,10 @@ export interface KubernetesSourceOptions {
 
 export class KubernetesSource implements Source<Instance> {
   readonly traits = { realServices: true, markersProveContinuity: true };
+  readonly versionChanged = new Emitter();
   readonly #options: KubernetesSourceOptions;
   #version = 'unknown';
-  #unreachable: readonly string[] = [];
+  #problems: Problems = { unreachable: [], unexported: [], warnings: [] };
   /** The instances that the last run exported, until the first complete read. */
   #exportedBefore: readonly string[] = [];
   /** How often the watches had listed their objects at the last complete read. */
@@ -51,9 +56,14 @@ export class KubernetesSource implements Source<Instance> {
     watches.changed.on(() => informer.hint());
   }
 
-  /** The Services of applications that nobody outside can call. */
-  get unreachable(): readonly string[] {
-    return this.#unreachable;
+  /** Of the API server, or `unknown`. */
+  get version(): string {
+    return this.#version;
+  }
+
+  get blindSpots(): BlindSpots {
+    const { unreachable, unexported } = this.#problems;
+    return { unreachable, unexported };
   }
 
   start(memory: RegistryMemory | undefined): void {
@@ -83,7 +93,7 @@ export class KubernetesSource implements Source<Instance> {
       output.emit({ ...page, entries: joined(page.entries ?? [], aliases), requestedMs: beganMs });
       this.#lists = lists;
       this.#exportedBefore = [];
-      this.#setUnreachable(snapshot.unreachable);
+      this.#setProblems(snapshot);
     }
     this.#costMs = environment.clock.monotonicMs() - beganMs;
     return { ok: true, coverage: isComplete ? 'all' : 'partial' };
@@ -103,10 +113,11 @@ export class KubernetesSource implements Source<Instance> {
     return {
       identity: settings.context.server,
       version: this.#version,
+      warnings: this.#problems.warnings.slice(0, maxWarnings),
       findings: {
         login: settings.context.source,
         'copies-in': settings.namespaceOf('{app}'),
-        'not-reachable-from-outside': this.#unreachable.join(' ') || 'none',
+        'not-reachable-from-outside': this.#problems.unreachable.join(' ') || 'none',
         ...this.#options.tools.findings,
       },
     };
@@ -128,7 +139,9 @@ export class KubernetesSource implements Source<Instance> {
   async #readVersion(): Promise<void> {
     const answer = await this.#options.client.probe('/version');
     const { gitVersion } = (answer.ok ? answer.value : {}) as { readonly gitVersion?: unknown };
+    const before = this.#version;
     this.#version = typeof gitVersion === 'string' && gitVersion !== '' ? gitVersion : 'unknown';
+    if (this.#version !== before) this.versionChanged.emit();
   }
 
   #neededWatches(): readonly WatchState[] {
@@ -149,9 +162,9 @@ export class KubernetesSource implements Source<Instance> {
     return !this.#exportedBefore.some((key) => unreachable.has(groupKeyOf(key)));
   }
 
-  #setUnreachable(services: readonly string[]): void {
-    const known = new Set(this.#unreachable);
-    this.#unreachable = services;
+  #setProblems({ unreachable: services, unexported, warnings }: Problems): void {
+    const known = new Set(this.#problems.unreachable);
+    this.#problems = { unreachable: services, unexported, warnings };
     if (services.every((key) => known.has(key))) return;
     const { watches, environment } = this.#options;
     const error = watches.nodes?.error;

@@ -1,5 +1,8 @@
 // Joins Services and their slices, and decodes them to the common model. A group is decoded again only after a change.
 
+import { Emitter } from '../../../../proto/emitter.ts';
+import type { UnexportedService } from '../../../model/consumer-view.ts';
+import { because, type Reason } from '../../../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import type { Snapshot } from '../../assemble.ts';
@@ -11,15 +14,23 @@ import {
   decodeSlice,
   type DecodedSlice,
 } from './codec.ts';
-import { serviceLabel, type ServiceObject, type SliceObject } from './wire.ts';
-import { outsideInstances, type AddressContext } from './outside-address.ts';
+import {
+  objectKey,
+  secondFamilyManager,
+  serviceLabel,
+  sliceManager,
+  type ServiceObject,
+  type SliceObject,
+} from './wire.ts';
+import { outsideInstances, whyNoAddress, type AddressContext } from './outside-address.ts';
+import { hasPort } from './port-order.ts';
 import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 
 interface ViewOptions {
   readonly addressContext: AddressContext;
   interpret(service: ServiceObject): ServiceObject;
-  /** Returns whether the Service of an application is offered to other sites. */
-  isExported(service: ServiceObject): boolean;
+  /** Returns `undefined` if the Service of an application is offered to other sites. */
+  leftOut(service: ServiceObject): UnexportedService | undefined;
 }
 
 /** A Service and its slices. Its key is the Service's, `namespace/name`. */
@@ -31,9 +42,23 @@ export interface Group {
 interface DecodedGroup extends Snapshot {
   /** Whether this is the Service of an application that nobody outside can call. */
   readonly unreachable: boolean;
+  readonly unexported: UnexportedService | undefined;
+  readonly warning: Reason | undefined;
+}
+
+/** What is wrong with the Services of applications. */
+export interface Problems {
+  /** The keys of those that nobody outside can call. */
+  readonly unreachable: readonly string[];
+  /** These, and all others that are not exported. */
+  readonly unexported: readonly UnexportedService[];
+  readonly warnings: readonly Reason[];
 }
 
 export class View {
+  /** A Service of this family (`familyOf`) was created, changed or deleted. */
+  readonly serviceChanged = new Emitter<[family: string]>();
+  readonly sliceChanged = new Emitter<[key: string, slice: SliceObject | undefined]>();
   readonly #options: ViewOptions;
   readonly #groups = new Map<string, Group>();
   readonly #decoded = new Map<string, DecodedGroup>();
@@ -99,6 +124,9 @@ export class View {
       this.#groupsByFamily.set(family, keys.add(key));
     }
     this.#invalidate(key);
+    for (const each of [before, service]) {
+      if (each !== undefined) this.serviceChanged.emit(familyIn(each));
+    }
   }
   /** Returns the key of the slice's group. */
   setSlice(key: string, slice: SliceObject | undefined): string {
@@ -115,6 +143,7 @@ export class View {
       this.#groupOf(after).slices.set(key, slice);
       this.#invalidate(after);
     }
+    this.sliceChanged.emit(key, slice);
     return after ?? before ?? '';
   }
   /** Discards what depends on nodes, Ingresses or ServiceExports. */
@@ -124,13 +153,14 @@ export class View {
     }
   }
 
-  /** Returns everything, and the Services of applications that nobody outside can call. */
-  snapshot(): Snapshot & { readonly unreachable: readonly string[] } {
+  snapshot(): Snapshot & Problems {
     const all = [...this.#groups.keys()].map((key) => ({ key, decoded: this.#decodedAt(key) }));
     return {
       services: all.flatMap(({ decoded }) => decoded?.services ?? []),
       instances: all.flatMap(({ decoded }) => decoded?.instances ?? []),
       unreachable: all.flatMap(({ key, decoded }) => (decoded?.unreachable === true ? [key] : [])),
+      unexported: all.flatMap(({ decoded }) => decoded?.unexported ?? []),
+      warnings: all.flatMap(({ decoded }) => decoded?.warning ?? []),
       // After a cluster has lost its data, its Services have other ids.
       registered: ({ serviceId }) => this.#uidAt(serviceId),
     };
@@ -174,7 +204,7 @@ function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedG
   for (const slice of slices.values()) {
     const described = decodeSlice(slice);
     if (described === undefined) {
-      plain.push(slice);
+      if (slice.metadata.labels[sliceManager] !== secondFamilyManager) plain.push(slice);
       continue;
     }
     instances.push(described.instance);
@@ -184,23 +214,32 @@ function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedG
       describers.set(serviceId, described);
   }
   const isNative = service !== undefined && !isOurs(service);
-  const isExported = isNative && options.isExported(service);
+  let unexported = isNative ? options.leftOut(service) : undefined;
+  const isExported = isNative && unexported === undefined;
   const native = isNative ? nativeService(service) : undefined;
   const { serviceId = '', version = '' } = native ?? {};
   if (native !== undefined && (isExported || describers.has(serviceId))) {
     services.set(serviceId, native);
   }
   let unreachable = false;
+  let warning: Reason | undefined;
   if (isExported) {
     const own = outsideInstances(service, plain, options.addressContext);
-    const isCalled = plain.some(({ endpoints }) => endpoints.length > 0);
+    const isCalled =
+      service.spec.type === 'ExternalName' || plain.some(({ endpoints }) => endpoints.length > 0);
+    const name = objectKey(service.metadata);
     unreachable = own.length === 0 && isCalled;
+    if (unreachable) unexported = { name, reason: whyNoAddress(service, options.addressContext) };
+    const { port } = service.metadata.annotations;
+    if (port !== undefined && !hasPort(service, port)) {
+      warning = because('kubernetes-unknown-port', { service: name, port });
+    }
     instances.push(...own.map((one) => ({ ...one, serviceId, version })));
   }
   for (const [id, { identity, content, origin }] of describers) {
     if (!services.has(id)) services.set(id, serviceFrom(identity.key, id, content, origin));
   }
-  return { services: [...services.values()], instances, unreachable };
+  return { services: [...services.values()], instances, unreachable, unexported, warning };
 }
 
 /**

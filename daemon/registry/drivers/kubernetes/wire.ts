@@ -32,7 +32,8 @@ const metadata = z.object({
     Object.fromEntries(
       Object.entries(all).flatMap(([key, value]) => {
         if (key.startsWith(prefix)) return [[key.slice(prefix.length), value]];
-        return key.startsWith(consulPrefix) ? [[key, value]] : [];
+        // Spring Cloud Kubernetes reads `secured`.
+        return key.startsWith(consulPrefix) || key === 'secured' ? [[key, value]] : [];
       }),
     ),
   ),
@@ -43,6 +44,7 @@ const servicePort = z.object({
   port: z.number(),
   protocol: z.string().prefault('TCP'),
   appProtocol: z.string().optional(),
+  targetPort: z.union([z.number(), z.string()]).optional(),
   nodePort: z.number().optional(),
 });
 
@@ -53,6 +55,8 @@ export const serviceShape = z.object({
     clusterIP: z.string().optional(),
     /** `IPv4`, `IPv6` or both. The first one is that of its main address. */
     ipFamilies: list(z.string()),
+    sessionAffinity: z.string().optional(),
+    internalTrafficPolicy: z.string().optional(),
     selector: stringMap,
     ports: list(servicePort),
     externalIPs: list(z.string()),
@@ -104,10 +108,11 @@ export const nodeShape = z.object({
     .prefault({}),
 });
 
+const backendPort = z.object({ name: z.string().optional(), number: z.number().optional() });
 const backend = z
-  .object({ service: z.object({ name: z.string() }).optional() })
+  .object({ service: z.object({ name: z.string(), port: backendPort.optional() }).optional() })
   .nullish()
-  .transform((one) => one?.service?.name);
+  .transform((one) => one?.service);
 export const ingressShape = z.object({
   metadata,
   spec: z.object({
@@ -158,6 +163,8 @@ export const serviceLabel = 'kubernetes.io/service-name';
 export const importLabel = 'multicluster.kubernetes.io/service-name';
 export const sourceLabel = 'multicluster.kubernetes.io/source-cluster';
 export const sliceManager = 'endpointslice.kubernetes.io/managed-by';
+/** The value of `sliceManager` for the slices of second-family.ts. */
+export const secondFamilyManager = `${owner}-dual-stack`;
 export const manager = 'app.kubernetes.io/managed-by';
 
 /** Returns the key of an object: `namespace/name`. */

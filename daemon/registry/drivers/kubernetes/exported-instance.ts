@@ -1,0 +1,161 @@
+// Builds the instance that other sites get for one address of an application's Service.
+
+import type { DataCenterInfo, Instance } from '../../../model/service.ts';
+import { bracketed } from '../../../support/address.ts';
+import { withFirstAsPrimary } from '../../codec/endpoints.ts';
+import { withConsulPort } from './consul-annotations.ts';
+import { chosenPort, endpointOf, isForMonitoring, portsByUse, protocolOf } from './port-order.ts';
+import type { Protocol } from './port-order.ts';
+import { defaultPorts, hostAndPortsOf, portlessScheme, portsProperty } from './ports.ts';
+import {
+  serviceProperty,
+  writeDeclaration,
+  type Declaration,
+  type DeclaredPort,
+} from './service-property.ts';
+import type { ServiceObject, ServicePort, SliceEndpoint, SliceObject } from './wire.ts';
+
+export type Found = Omit<Instance, 'serviceId' | 'version'>;
+
+/** A port at the address. */
+export interface ExposedPort {
+  readonly name: string;
+  readonly port: number;
+  /** The port of the Service that leads there. If there is none, it describes the port of a slice. */
+  readonly own: ServicePort;
+}
+
+export interface Address {
+  readonly id: string;
+  readonly host: string;
+  /** The address of the other family that leads to the same place. */
+  readonly secondHost?: string | undefined;
+  readonly status: Instance['status'];
+  readonly pod?: SliceEndpoint | undefined;
+}
+
+/** Returns the instance for a pod, a node or a load balancer. */
+export function instanceAt(
+  service: ServiceObject,
+  address: Address,
+  exposed: readonly ExposedPort[],
+): Found {
+  const { host, secondHost, pod } = address;
+  const known = service.spec.ports;
+  const order = portsByUse({
+    ...service,
+    spec: { ...service.spec, ports: exposed.map(({ own }) => own) },
+  });
+  const sorted = withConsulPort(
+    service,
+    order.flatMap((own) => exposed.find((each) => each.own === own) ?? []),
+  );
+  const hasTwin = sorted[0]?.name === 'https';
+  const each = sorted.map(({ name, port, own }, index) =>
+    endpointOf(protocolOf(service, own), host, port, index === 0 || (hasTwin && name === 'http')),
+  );
+  const endpoints = [...new Set(each)];
+  const ports = sorted.flatMap(({ own }, index) =>
+    known.includes(own) ? [declare(own, endpoints.indexOf(each[index] ?? ''))] : [],
+  );
+  const numbers = hostAndPortsOf(endpoints).ports.flatMap(({ name, port, protocol }) => {
+    const own = sorted.find((one) => one.port === port && one.own.protocol === protocol)?.own;
+    return own !== undefined && known.includes(own) ? [`${name}=${own.port}`] : [];
+  });
+  // At a node or a load balancer, pods must call the ports of the Service, which only a cluster IP can translate.
+  const isHeadless = pod !== undefined && service.spec.clusterIP === 'None';
+  const isPortless = isHeadless && exposed.length === 0;
+  const found = instanceWith(
+    service,
+    address,
+    isPortless ? [portlessScheme + bracketed(host)] : withFirstAsPrimary(endpoints),
+    {
+      ports,
+      isHeadless,
+      hostname: isHeadless ? (pod.hostname ?? undefined) : undefined,
+      addresses: secondHost === undefined ? undefined : [host, secondHost],
+    },
+  );
+  if (numbers.length === 0) return found;
+  return { ...found, properties: { ...found.properties, [portsProperty]: numbers.join(' ') } };
+}
+
+/** An Ingress or an annotated address, which leads to a single port. */
+export interface Gate extends Address {
+  readonly endpoint: string;
+  readonly port: number;
+  readonly protocol: Protocol;
+  /** The port of the Service that it leads to, if that is known. */
+  readonly own: ServicePort | undefined;
+  readonly isIngress?: boolean;
+}
+
+/** Returns an instance for each gate of a Service. */
+export function instancesAtGates(service: ServiceObject, gates: readonly Gate[]): readonly Found[] {
+  // Callers of a plain port cannot talk to a gate that demands TLS, nor the other way round.
+  const servedBy = ({ own, protocol }: Gate): ServicePort | undefined =>
+    own !== undefined && protocolOf(service, own).secure === protocol.secure ? own : undefined;
+  const chosen = chosenPort(service);
+  const called = chosen ? [chosen] : service.spec.ports.filter((own) => !isForMonitoring(own));
+  const missing = called.filter((own) => gates.every((gate) => servedBy(gate) !== own));
+  return gates.map((gate) => {
+    const own = servedBy(gate);
+    const { scheme, secure } = gate.protocol;
+    const kind = scheme === 'http' && secure ? 'https' : scheme;
+    // Pods also call a gate at the usual port of its protocol, as they call an instance of any other registry.
+    const usual = defaultPorts.get(kind) ?? gate.port;
+    const name = own?.name === kind ? `${kind}-${usual}` : kind;
+    const ports: DeclaredPort[] = [
+      ...(own === undefined ? [] : [declare(own, 0)]),
+      ...(own === undefined || own.port === usual
+        ? []
+        : [{ name, port: usual, endpoint: 0, appProtocol: own.appProtocol }]),
+      ...missing.map((port) => declare(port, undefined)),
+    ];
+    const found = instanceWith(service, gate, [gate.endpoint], {
+      ports,
+      isBehindIngress: gate.isIngress,
+    });
+    return { ...found, hostName: gate.host };
+  });
+}
+
+export function statusOf({ conditions }: SliceEndpoint): Instance['status'] {
+  return conditions.ready === false || conditions.terminating === true ? 'DOWN' : 'UP';
+}
+
+/** Returns the status of an address that represents all pods together. */
+export function commonStatus(slices: readonly SliceObject[]): Instance['status'] {
+  const all = slices.flatMap(({ endpoints }) => endpoints);
+  return all.some((endpoint) => statusOf(endpoint) === 'UP') ? 'UP' : 'DOWN';
+}
+
+function declare(
+  { name, port, appProtocol }: ServicePort,
+  endpoint: number | undefined,
+): DeclaredPort {
+  return { name, port, endpoint, appProtocol };
+}
+
+function instanceWith(
+  { spec, consul }: ServiceObject,
+  { id, status, pod }: Address,
+  endpoints: readonly string[],
+  declaration: Declaration,
+): Found {
+  const text = writeDeclaration({ ...declaration, isSticky: spec.sessionAffinity === 'ClientIP' });
+  return {
+    instanceId: id,
+    endpoints,
+    hostName: id,
+    status,
+    properties: { ...consul?.properties, ...(text !== '' && { [serviceProperty]: text }) },
+    healthCheck: undefined,
+    dataCenterInfo: pod?.zone == null ? undefined : dataCenterAt(pod.zone),
+  };
+}
+
+/** A ServiceCenter requires all three fields. */
+function dataCenterAt(zone: string): DataCenterInfo {
+  return { name: zone, region: zone, availableZone: zone };
+}

@@ -1,0 +1,114 @@
+// Finds the port of an application's Service that its consumers use, and the protocol of each port.
+
+import { hostPort } from '../../../support/address.ts';
+import type { ServiceObject, ServicePort } from './wire.ts';
+
+export interface Protocol {
+  /** `http`, or the scheme of another protocol. */
+  readonly scheme: string;
+  readonly secure: boolean;
+}
+
+/** Protocols other than HTTP, as the names of ports contain them. */
+const others = new Set([
+  'grpc',
+  'dubbo',
+  'tri',
+  'highway',
+  'tcp',
+  'mysql',
+  'redis',
+  'mongo',
+  'amqp',
+]);
+
+/** The values of `secured` that Spring Cloud Kubernetes accepts. */
+const truthy = new Set(['true', 'on', 'yes', '1']);
+
+const monitoringName =
+  /(^|-)(metrics?|prom(etheus)?|monitoring|healthz?|probes?|status|management|actuator|admin|debug|pprof|jmx)(-|$)/;
+
+/** Returns the port that an annotation or a label names. */
+export function chosenPort({ metadata, spec, consul }: ServiceObject): ServicePort | undefined {
+  const { annotations, labels } = metadata;
+  const named = (name: string | undefined): ServicePort | undefined =>
+    name === '' ? undefined : spec.ports.find((each) => each.name === name);
+  const numbered = spec.ports.filter(({ port }) => String(port) === annotations.port);
+  return (
+    named(annotations.port) ??
+    numbered.find(({ protocol }) => protocol === 'TCP') ??
+    numbered[0] ??
+    named(labels.port) ??
+    named(consul?.port) ??
+    named(labels['primary-port-name'])
+  );
+}
+
+/**
+ * Returns the ports, with the one that consumers use first. Like Spring Cloud Kubernetes, it prefers the chosen one, then
+ * `https`, then `http`. Of the others, it prefers HTTP, and takes a port for monitoring only if there is no other.
+ */
+export function portsByUse(service: ServiceObject): readonly ServicePort[] {
+  const chosen = chosenPort(service);
+  const rankOf = (port: ServicePort): number => {
+    const { scheme, secure } = protocolOf(service, port);
+    const isApplication = !isForMonitoring(port);
+    return [
+      port === chosen,
+      port.name === 'https' && port.protocol === 'TCP',
+      port.name === 'http' && port.protocol === 'TCP',
+      isApplication && scheme === 'http' && secure,
+      isApplication && scheme === 'http',
+      isApplication && port.protocol === 'TCP',
+      isApplication,
+      true,
+    ].indexOf(true);
+  };
+  const { ports } = service.spec;
+  const [main] = ports.toSorted((left, right) => rankOf(left) - rankOf(right));
+  if (main === undefined) return [];
+  // The others keep their order, from which older syncers derive their names. These syncers assume TCP.
+  const rest = ports.filter((port) => port !== main);
+  const isTcp = ({ protocol }: ServicePort): boolean => protocol === 'TCP';
+  return [main, ...rest.filter(isTcp), ...rest.filter((port) => !isTcp(port))];
+}
+
+/** Returns whether the Service has a port with this name or number. */
+export function hasPort({ spec }: ServiceObject, text: string): boolean {
+  return spec.ports.some(({ name, port }) => name === text || String(port) === text);
+}
+
+export function isForMonitoring({ name }: ServicePort): boolean {
+  return monitoringName.test(name);
+}
+
+/**
+ * Returns the protocol of a port. It is in `appProtocol`, or else it is the first word of the port's name. Most ports do
+ * not specify it, and use HTTP.
+ */
+export function protocolOf({ metadata }: ServiceObject, port: ServicePort): Protocol {
+  if (port.protocol !== 'TCP') return { scheme: port.protocol.toLowerCase(), secure: false };
+  const [named = ''] = port.name.split('-');
+  const given = port.appProtocol?.replace(/^kubernetes\.io\//, '').toLowerCase();
+  // gRPC and Triple run on HTTP/2, which is what gateways need to be told.
+  const word = given === undefined || given === 'h2c' || given === 'http2' ? named : given;
+  const isSecured = truthy.has(metadata.annotations.secured ?? metadata.labels.secured ?? '');
+  if (others.has(word)) return { scheme: word, secure: isSecured };
+  const isTls = word === 'https' || word === 'wss' || port.port === 443 || port.port === 8_443;
+  return { scheme: 'http', secure: isSecured || isTls };
+}
+
+/**
+ * Returns the endpoint of a port. Consumers of ServiceComb spread their calls over all `rest` endpoints, so only those
+ * that serve the application's calls may have that scheme.
+ */
+export function endpointOf(
+  { scheme, secure }: Protocol,
+  host: string,
+  port: number,
+  isMain = true,
+): string {
+  const address = hostPort(host, port);
+  if (scheme === 'http' && !isMain) return `${secure ? 'https' : 'http'}://${address}`;
+  return `${scheme === 'http' ? 'rest' : scheme}://${address}${secure ? '?sslEnabled=true' : ''}`;
+}
