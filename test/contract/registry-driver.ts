@@ -14,7 +14,11 @@ const throughVitest: Harness = {
     (concurrent ? describe.concurrent : describe)(name, () => withHarness(throughVitest, body)),
   promise(name, body) {
     it(name, (context) =>
-      body({ expect, onTestFinished: (end) => context.onTestFinished(() => end()) }),
+      body({
+        expect,
+        onTestFinished: (end) => context.onTestFinished(() => end()),
+        skip: (reason) => context.skip(reason),
+      }),
     );
   },
   inapplicable(name, reason) {

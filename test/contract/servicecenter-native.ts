@@ -1,7 +1,8 @@
 // An application at a server that speaks ServiceCenter's v4 API: the real one, or the lab.
 
+import type { Instance } from '../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../daemon/registry/driver.ts';
-import type { NativeApplication } from './native-application.ts';
+import { targetIn, type NativeApplication } from './native-application.ts';
 import type { RegistryFixture } from './registry-driver.ts';
 
 /** Instances that ServiceCenter rejects, however the driver encodes them. */
@@ -97,6 +98,16 @@ export function serviceCenterNative(address: string): NativeApplication {
     async instanceIds(service) {
       const { instances } = await call(service, 'GET', `${at(service)}/instances?noCache=1`);
       return ((instances ?? []) as { instanceId: string }[]).map(({ instanceId }) => instanceId);
+    },
+    async lookUp(serviceName) {
+      const query = new URLSearchParams({ appId: 'default', serviceName, version: '0+' });
+      const tenant = { domain: 'default', project: 'default' };
+      const { instances = [] } = (await call(tenant, 'GET', `/instances?${query.toString()}`)) as {
+        instances?: Pick<Instance, 'status' | 'endpoints'>[];
+      };
+      return instances
+        .filter(({ status }) => status === 'UP')
+        .flatMap(({ endpoints }) => endpoints.slice(0, 1).map(targetIn));
     },
   };
 }

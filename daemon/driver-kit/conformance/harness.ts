@@ -8,6 +8,8 @@ export interface PromiseContext {
   readonly expect: typeof expect;
   /** Called after the test, whether it passed or failed. */
   readonly onTestFinished: (end: () => Promise<void> | void) => void;
+  /** Reports that the test could not be checked in full. It may throw. Without it, the test counts as passed. */
+  readonly skip?: (reason: string) => void;
 }
 
 type Body = (context: PromiseContext) => Promise<void> | void;

@@ -1,5 +1,6 @@
 // An application at a registry. Each fixture provides one, which uses the registry without the driver.
 
+import type { Target } from '../../model/consumer-view.ts';
 import type { Instance, InstanceStatus, Service, StringMap } from '../../model/service.ts';
 import type { InstanceRef, ServiceRef, WriteResult } from '../../registry/driver.ts';
 
@@ -18,6 +19,11 @@ export interface NativeApplication {
   removeService(ref: ServiceRef): Promise<void>;
   /** The ids that the registry itself lists. */
   instanceIds(service: ServiceRef): Promise<readonly string[]>;
+  /**
+   * Returns what a consumer in the default tenant, app and environment would call for this name: one address for each
+   * instance that is UP. Without it, the tests of what consumers get are reported as not checked.
+   */
+  lookUp?(name: string): Promise<readonly Target[]>;
 }
 
 let counter = 0;
@@ -66,6 +72,16 @@ export function sampleInstance(change: Partial<Instance> = {}): Instance {
     version: '1.2.3',
     ...change,
   };
+}
+
+/** Returns the target of an endpoint such as `rest://10.0.0.1:8443?sslEnabled=true`, for `lookUp`. */
+export function targetIn(endpoint: string): Target {
+  // Unlike `http:`, a scheme that `URL` does not know keeps its port 80.
+  const { hostname, port, searchParams } = new URL(endpoint.replace(/^[^:]+/, 'any'));
+  const scheme = endpoint.slice(0, endpoint.indexOf(':'));
+  const http = searchParams.get('sslEnabled') === 'true' ? 'https' : 'http';
+  const protocol = scheme === 'rest' || scheme === 'http' ? http : scheme;
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port), protocol };
 }
 
 /** Returns the value of a successful write, and throws for a failed one. */

@@ -96,10 +96,12 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
     if (!group.concurrent) current = run;
     const ends: (() => Promise<void> | void)[] = [];
     let reason: string | undefined;
+    const skips: string[] = [];
     try {
       const context = {
         expect,
         onTestFinished: (end: () => Promise<void> | void) => ends.push(end),
+        skip: (why: string) => skips.push(why),
       };
       const trying = storage.run(run, async () => body(context as PromiseContext));
       await withDeadline(trying, deadlineMs);
@@ -114,11 +116,12 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
       }
     }
     const durationMs = Math.round(performance.now() - run.startedMs);
+    const unbroken = skips.length === 0 ? 'kept' : 'inapplicable';
     return {
       ...base,
       durationMs,
-      outcome: reason === undefined ? 'kept' : 'broken',
-      reason: reason ?? '',
+      outcome: reason === undefined ? unbroken : 'broken',
+      reason: reason ?? skips.join('; '),
       transcript: run.lines,
     };
   };

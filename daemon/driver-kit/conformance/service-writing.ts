@@ -1,5 +1,6 @@
 // Tests that a driver creates complete services, changes only its own, and releases them.
 
+import { consumerPromises } from './consumers.ts';
 import { afterAll, beforeAll, describe, expect, it } from './harness.ts';
 import { stampInstance, stampKeys, stampService } from '../../model/stamp.ts';
 import type { Service } from '../../model/service.ts';
@@ -180,5 +181,7 @@ export function serviceWritingContract(makeFixture: () => Promise<RegistryFixtur
       await observed.until(() => observed.instance(instance));
       expect(observed.service(ref)).toMatchObject({ domain: 'second', project: 'other' });
     });
+
+    consumerPromises(() => ({ native: fixture.native, observed }));
   });
 }

@@ -2,7 +2,11 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Instance, InstanceRef, Service } from '@servicecenter-syncer/driver-kit';
-import type { DriverFixture, NativeApplication } from '@servicecenter-syncer/driver-kit/testing';
+import {
+  targetIn,
+  type DriverFixture,
+  type NativeApplication,
+} from '@servicecenter-syncer/driver-kit/testing';
 import { FakeRegistry } from './fake-registry.ts';
 import { serviceIdOf } from './sink.ts';
 
@@ -95,5 +99,12 @@ function applicationAt(registry: FakeRegistry): NativeApplication {
       [...instances.values()]
         .filter(({ instance }) => instance.serviceId === ref.serviceId)
         .map(({ instance }) => instance.instanceId),
+    lookUp: async (name) =>
+      [...instances.values()]
+        .map(({ instance }) => instance)
+        .filter(
+          ({ serviceId, status }) => status === 'UP' && services.get(serviceId)?.name === name,
+        )
+        .flatMap(({ endpoints }) => endpoints.slice(0, 1).map(targetIn)),
   };
 }

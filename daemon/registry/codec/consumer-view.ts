@@ -3,7 +3,8 @@
 import type { ConsumerView, Defect, Target } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance, ServiceKey, StringMap } from '../../model/service.ts';
-import { endpointPartsOf, type Dial } from './endpoints.ts';
+import { dubboRoleOf } from './dubbo.ts';
+import { endpointPartsOf, portlessScheme, type Dial } from './endpoints.ts';
 import { defaultKey } from './service-ids.ts';
 
 /** A reason names this many keys at most. */
@@ -16,9 +17,6 @@ const maxNamedKeys = 20;
  */
 const inertKey =
   /^(syncer-|eureka-|consul-|kubernetes-|preserved\.|management\.|(jmx\.port|instance_status|secure|@class|syncSource|sourceClusterId|__sync__)$)/;
-
-/** The property of a native instance whose consumers get an address without a port, which makes no endpoint. */
-export const hostOnlyKey = 'syncer-host-only';
 
 /** Returns what a consumer calls if it gets these endpoints with their schemes: the first that can be called. */
 export function targetOf(endpoints: readonly string[]): Target | undefined {
@@ -39,7 +37,10 @@ export function httpTargetAt(dial: Dial | undefined): Target | undefined {
 /** Returns the keys in `wanted` that may affect calls, and that are missing or different in `seen`. */
 export function missingKeys(wanted: StringMap, seen: StringMap): readonly string[] {
   if (wanted === seen) return [];
-  return Object.keys(wanted).filter((key) => seen[key] !== wanted[key] && affectsCalls(key));
+  return Object.keys(wanted).filter(
+    (key) =>
+      seen[key] !== wanted[key] && affectsCalls(key) && dubboRoleOf(key, wanted) !== 'unread',
+  );
 }
 
 /** Whether a consumer may read this metadata key to make a call. */
@@ -87,7 +88,7 @@ export function qualifiedName({ domain, project, environment, app, name }: Servi
  * one is added.
  */
 export function viewOf(
-  copy: Pick<Instance, 'endpoints' | 'properties'>,
+  copy: Pick<Instance, 'endpoints'>,
   seen: Omit<ConsumerView, 'defects'>,
   ...found: readonly (Defect | undefined)[]
 ): ConsumerView {
@@ -100,11 +101,10 @@ export function viewOf(
 }
 
 /** Returns `undefined` for an application that only consumes, and has no address at its origin either. */
-function lostAddress({
-  endpoints,
-  properties,
-}: Pick<Instance, 'endpoints' | 'properties'>): Reason | undefined {
-  if (endpoints.length > 0) return because('view-no-address', { endpoints: endpoints.join(', ') });
-  const host = properties[hostOnlyKey];
-  return host === undefined ? undefined : because('view-host-only', { host });
+function lostAddress({ endpoints }: Pick<Instance, 'endpoints'>): Reason | undefined {
+  const [first] = endpoints;
+  if (first === undefined) return undefined;
+  return first.startsWith(portlessScheme)
+    ? because('view-host-only', { host: first.slice(portlessScheme.length) })
+    : because('view-no-address', { endpoints: endpoints.join(', ') });
 }

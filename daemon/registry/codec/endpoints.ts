@@ -20,6 +20,9 @@ export interface EndpointParts extends Dial {
 /** The HTTP schemes. Only consumers of ServiceCenter use other protocols. */
 const http = new Set(['http', 'https', 'rest']);
 
+/** The scheme of an endpoint without a port. Its consumers get the address from DNS, and know the port. */
+export const portlessScheme = 'ip://';
+
 /** Marks the endpoint that consumers at home use, where `dialOf` would choose another one without it. */
 const primaryMark = 'primary=true';
 const primaryPattern = /[?&]primary=true(?:&|#|$)/;

@@ -11,6 +11,7 @@ import {
   parseServiceId,
   serviceIdOf,
 } from '../../../daemon/registry/drivers/consul/service-id.ts';
+import { consulTarget, type ConsulJson } from '../../contract/consumers/readers.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 
 /** In Consul, a service needs an instance. This one only keeps the service there. */
@@ -160,6 +161,10 @@ export function consulNative(base: string): ConsulNative {
     async instanceIds(service) {
       const all = await entries(service);
       return all.filter((id) => !id.startsWith(anchorPrefix));
+    },
+    async lookUp(name) {
+      const found = await call('GET', `/health/service/${encodeURIComponent(name)}?passing`);
+      return (found as { Service: ConsulJson }[]).map(({ Service }) => consulTarget(Service));
     },
     close: () => clearInterval(reaping),
   };

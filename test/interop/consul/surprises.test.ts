@@ -285,6 +285,37 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     expect(await resolver.resolve4('com.acme.orders.query.consul')).toEqual(['10.0.0.9']);
   });
 
+  it('a copy has a defect exactly if DNS does not find its name', async () => {
+    const consul = await server();
+    const observed = driverAt(consul.url);
+    await observed.untilCondition('answering', limitMs);
+    const resolver = new Resolver();
+    resolver.setServers([`127.0.0.1:${consul.port + 5}`]);
+    const names = [
+      'Pay',
+      'user_center',
+      '3d-render',
+      'x'.repeat(63),
+      'x'.repeat(64),
+      'acme.bill',
+      'a b',
+      'a:b',
+      '订单',
+    ];
+    const [answered, said] = [new Map<string, boolean>(), new Map<string, boolean>()];
+    for (const name of names) {
+      const service = { ...sampleService(), name };
+      const { serviceId } = value(await observed.driver.ensureService(service, 'south', never));
+      const copy = copyUnder(serviceId, { endpoints: ['rest://10.0.0.9:8080'] });
+      value(await observed.driver.putInstance(service, copy, never));
+      const found = await resolver.resolve4(`${name}.service.consul`).catch(() => []);
+      answered.set(name, found.length > 0);
+      said.set(name, observed.driver.consumerView?.(copy, service).defects === undefined);
+    }
+    expect(said).toEqual(answered);
+    expect([...answered.values()].filter(Boolean)).toHaveLength(4);
+  });
+
   it('no removals are reported while two addresses lead to different registries', async () => {
     const [first, second] = await Promise.all([server({ data: true }), server()]);
     // A lease of 6 s, after which the instance could be considered gone.

@@ -16,6 +16,7 @@ import {
   encodeRegistration,
   type EurekaInstance,
 } from '../../../daemon/registry/drivers/eureka/wire.ts';
+import { eurekaTargets, type EurekaJson } from '../../contract/consumers/readers.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 
 /** In Eureka, a service needs an instance. This one only keeps the service there, with a lease of ten days. */
@@ -136,6 +137,15 @@ export function eurekaNative(base: string): NativeApplication {
     async instanceIds(service) {
       const all = await instances(service);
       return all.map(({ id }) => id).filter((id) => !id.startsWith(anchorPrefix));
+    },
+    async lookUp(name) {
+      const { applications } = (await call('GET', '/apps')) as {
+        applications: { application: { instance: EurekaJson[] }[] };
+      };
+      return eurekaTargets(
+        applications.application.flatMap(({ instance }) => instance),
+        name,
+      );
     },
   };
 }

@@ -18,6 +18,11 @@ import {
 } from '../../../daemon/registry/drivers/kubernetes/service-id.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
+import {
+  kubernetesTargets,
+  type ServiceJson,
+  type SliceJson,
+} from '../../contract/consumers/readers.ts';
 import type { NativeApplication } from '../../contract/native-application.ts';
 import type { ApiServer } from './api-server.ts';
 
@@ -155,6 +160,19 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
       const identity = identityIn(serviceId);
       const all = new Set([...known, ...copyIds(items)]);
       return [...all].filter((id) => names.has(sliceNameOf(identity, id)));
+    },
+    async lookUp(name) {
+      const [service = '', inNamespace = namespace] = name.split('.');
+      const selector = `labelSelector=kubernetes.io/service-name=${service}`;
+      const found = await server.call(
+        'GET',
+        `/api/v1/namespaces/${inNamespace}/services/${service}`,
+      );
+      const { items } = (await server.call(
+        'GET',
+        `/apis/discovery.k8s.io/v1/namespaces/${inNamespace}/endpointslices?${selector}`,
+      )) as { items: SliceJson[] };
+      return kubernetesTargets(found as ServiceJson, items);
     },
     async lose() {
       leases.clear();

@@ -18,6 +18,7 @@ import {
   serviceIdOf,
 } from '../../../daemon/registry/drivers/nacos/service-id.ts';
 import type { NacosInstance } from '../../../daemon/registry/drivers/nacos/wire.ts';
+import { nacosTargets, type NacosJson } from '../../contract/consumers/readers.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 import { poll } from '../../support/poll.ts';
 
@@ -163,6 +164,14 @@ export function nacosNative(
     },
     async instanceIds(service) {
       return (await list(service)).map(idOf).filter((id) => !id.startsWith(anchorPrefix));
+    },
+    async lookUp(name) {
+      const query = new URLSearchParams({ serviceName: name, namespaceId: namespace }).toString();
+      const current = await fetch(`${base}/v3/client/ns/instance/list?${query}`);
+      const body = (await current.json()) as { data?: NacosJson[] };
+      if (current.status !== 404) return nacosTargets(body.data ?? []);
+      const older = await fetch(`${base}/v1/ns/instance/list?${query}`);
+      return nacosTargets(((await older.json()) as { hosts: NacosJson[] }).hosts);
     },
     async wipe() {
       for (const project of projects) {

@@ -19,7 +19,13 @@ import { overrideKeys } from '../../../daemon/registry/drivers/zookeeper/layouts
 import { nodeName, recordText } from '../../../daemon/registry/drivers/zookeeper/records.ts';
 import { serviceIdOf } from '../../../daemon/registry/drivers/zookeeper/service-id.ts';
 import { leaseSecondsOf } from '../../../daemon/model/service.ts';
-import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
+import { defaultKey } from '../../../daemon/registry/codec/service-ids.ts';
+import { springTargets, type SpringJson } from '../../contract/consumers/readers.ts';
+import {
+  sampleInstance,
+  targetIn,
+  type NativeApplication,
+} from '../../contract/native-application.ts';
 
 const root = '/servicecomb/registry';
 const anchorPrefix = 'anchor-';
@@ -183,6 +189,25 @@ export function zookeeperNative(address: string): NativeApplication & { close():
       return names
         .map((name) => decodeURIComponent(name.replace(/^syncer-copy-/, '')))
         .filter((name) => !name.startsWith(anchorPrefix));
+    },
+    async lookUp(name) {
+      const client = await control();
+      const read = async <T>(folder: string): Promise<T[]> => {
+        const isThere = (await client.exists(folder)) !== undefined;
+        const names = isThere ? await client.children(folder) : [];
+        const nodes = await Promise.all(names.map((each) => client.get(`${folder}/${each}`)));
+        return nodes.flatMap(({ data }) =>
+          data.length === 0 ? [] : [JSON.parse(data.toString()) as T],
+        );
+      };
+      // Copies are only written for the kinds of applications that are here.
+      const spring = await read<SpringJson>(`/services/${name}`);
+      if (spring.length > 0) return springTargets(spring);
+      const folder = chassisFolder({ ...defaultKey, name });
+      const chassis = await read<{ payload: Instance }>([root, ...folder].join('/'));
+      return chassis
+        .filter(({ payload }) => payload.status === 'UP')
+        .flatMap(({ payload }) => payload.endpoints.slice(0, 1).map(targetIn));
     },
     close: async () => shared?.close(),
   };

@@ -209,7 +209,12 @@ describe('an ordinary application', () => {
     expect(decoded({ Checks: [{ Node: 'host-1', CheckID, Status }] }).status).toBe(status);
   });
 
-  it.each([-1, 0, 70_000])('with port %i has no endpoint', (Port) => {
+  it('without a port has only the address that DNS answers with', () => {
+    const Service = { ...plain.Service, Address: 'fd00::1', Port: 0 };
+    expect(decoded({ Service }).endpoints).toEqual(['ip://[fd00::1]']);
+  });
+
+  it.each([-1, 70_000])('with port %i has no endpoint', (Port) => {
     expect(decoded({ Service: { ...plain.Service, Port } }).endpoints).toEqual([]);
   });
 

@@ -17,7 +17,7 @@ import {
 import { tagsForNacosSync } from '../../codec/other-tools.ts';
 import { modelVersion } from '../../codec/metadata-keys.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { endpointsOf, hostOnlyProperty, noAddress, addressIn, addressOf } from './endpoints.ts';
+import { endpointsOf, nativeEndpointsOf, noAddress, addressIn, addressOf } from './endpoints.ts';
 import { contentKeys, pairsOf, propertiesIn, valueIn, type Pairs } from './metadata.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
@@ -100,12 +100,12 @@ export function decodeInstance(from: ConsulInstance): Instance {
   const instance: Instance = {
     serviceId,
     instanceId: instanceIdOf(from, serviceId),
-    endpoints: listIn(valueIn(meta, contentKeys.endpoints)) ?? endpointsOf(addressIn(from)),
+    endpoints:
+      listIn(valueIn(meta, contentKeys.endpoints)) ??
+      (modelled ? endpointsOf : nativeEndpointsOf)(addressIn(from)),
     hostName: valueIn(meta, contentKeys.hostName) ?? from.node,
     status: statusOf(from),
-    properties: modelled
-      ? propertiesIn(meta)
-      : { ...nativeProperties(from), ...hostOnlyProperty(from), ...meta },
+    properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
     healthCheck: healthFrom(stored) ?? defaultHealthCheck,
     dataCenterInfo: modelled
       ? dataCenterFrom(valueIn(meta, contentKeys.dataCenter))

@@ -1,9 +1,8 @@
 // Converts addresses. Consul has one host and one port, the common model a list of endpoints with
 // schemes.
 
-import type { StringMap } from '../../../model/service.ts';
-import { hostOnlyKey } from '../../codec/consumer-view.ts';
-import { dialOf, endpointAt } from '../../codec/endpoints.ts';
+import { bracketed } from '../../../support/address.ts';
+import { dialOf, endpointAt, portlessScheme } from '../../codec/endpoints.ts';
 import { contentKeys } from './metadata.ts';
 import type { ConsulInstance } from './wire.ts';
 
@@ -38,12 +37,11 @@ export function endpointsOf({ address, port, secure }: Address): readonly string
   return [endpointAt({ host: address, port, secure })];
 }
 
-/** Returns the property of an instance without a port. DNS answers with its address, and consumers know the port. */
-export function hostOnlyProperty(
-  instance: Pick<ConsulInstance, 'address' | 'nodeAddress' | 'port'>,
-): StringMap {
-  const host = instance.address || instance.nodeAddress;
-  return instance.port === 0 && host !== '' ? { [hostOnlyKey]: host } : {};
+/** Returns the endpoints of an application's own instance. Without a port, DNS still answers with its address. */
+export function nativeEndpointsOf(at: Address): readonly string[] {
+  return at.port === 0 && at.address !== ''
+    ? [portlessScheme + bracketed(at.address)]
+    : endpointsOf(at);
 }
 
 /** Returns `undefined` if none of the endpoints can be called. */

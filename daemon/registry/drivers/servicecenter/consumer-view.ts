@@ -4,6 +4,7 @@ import type { ConsumerView, Defect } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Instance, Service } from '../../../model/service.ts';
 import { qualifiedName, targetOf, viewOf } from '../../codec/consumer-view.ts';
+import { portlessScheme } from '../../codec/endpoints.ts';
 import { fitKey } from './codec.ts';
 
 export function consumerView(copy: Instance, service: Service): ConsumerView {
@@ -25,7 +26,8 @@ export function consumerView(copy: Instance, service: Service): ConsumerView {
     isRenamed: fitted.name !== name || fitted.app !== app,
     target: targetOf(copy.endpoints),
   };
-  // Endpoints without a host or a port arrive unchanged, too.
-  const isUnchanged = seen.target === undefined && copy.endpoints.length > 0;
+  // Consumers of a ServiceCenter may understand endpoints that we cannot read. These arrive unchanged, too.
+  const isUnchanged =
+    seen.target === undefined && copy.endpoints[0]?.startsWith(portlessScheme) !== true;
   return isUnchanged ? { ...seen, defects } : viewOf(copy, seen, ...defects);
 }
