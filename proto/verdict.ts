@@ -91,7 +91,7 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'unexported-there':
       return { do: 'site', site: subject };
     case 'unexported-services':
-      return undefined;
+      return { do: 'site', site: '' };
     case 'private-copies':
       return subject === '' ? undefined : { do: 'site', site: subject };
     default:
@@ -211,10 +211,12 @@ function troubleVerdict(
   const cause = conditions.find(
     ({ subject, code }) => (subject === site || subject === '') && causes[kind]?.includes(code),
   );
+  // The page of this site lists what it cannot export.
+  const shown = cause?.code === 'unexported-services' ? '' : site;
   const action: Action =
     tone === 'silent'
       ? { do: 'diagnose', site: '' }
-      : { do: kind === 'paused' ? 'resume' : 'site', site };
+      : { do: kind === 'paused' ? 'resume' : 'site', site: shown };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
   const silent = troubled.filter((one) => one.tone === 'silent');
   if (tone === 'silent' && silent.length > 1) {

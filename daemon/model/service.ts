@@ -111,7 +111,7 @@ export function serviceKeyText(key: ServiceKey): string {
 
 /** Escapes the separator, so that `a|b` and `c` do not give the same text as `a` and `b|c`. */
 function withoutBars(part: string): string {
-  if (!part.includes('|') && !part.includes('¦')) return part;
+  if (!/[|¦]/.test(part)) return part;
   return part.replaceAll('¦', '¦¦').replaceAll('|', '¦!');
 }
 

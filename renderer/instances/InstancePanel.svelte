@@ -81,13 +81,16 @@
         {#if isSettled(syncState(row))}
           <span class="tag">{stateLabel(syncState(row))}</span>
         {:else}
-          <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} chip />
+          <StateBadge tone={toneOf(syncState(row))} word={stateLabel(syncState(row))} chip />
         {/if}
       </div>
       {#if row.status !== 'UP'}<p>{t('ui.instance.not-up', { status: row.status })}</p>{/if}
       {#if row.unreachable !== undefined}
         <p class="note" data-tone="warn">{reasonText(row.unreachable)}</p>
       {/if}
+      {#each row.view?.differences ?? [] as { kind, reason }, index (index)}
+        <p class="note" data-tone={toneOf(kind)}>{reasonText(reason)}</p>
+      {/each}
       {#if row.stateReason !== undefined}<p class="quiet">{reasonText(row.stateReason)}</p>{/if}
       {#if row.expiresAtMs !== undefined}
         <p>{t('ui.instance.expires')}: <Time timeMs={row.expiresAtMs} as="left" /></p>

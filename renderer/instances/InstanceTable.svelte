@@ -88,7 +88,7 @@
     <!-- A tick here would read as the health of the instance. -->
     <span class="quiet">{stateLabel(word)}</span>
   {:else}
-    <span title={reasonText(unreachable)}
+    <span title={reasonText(unreachable ?? row.view?.differences[0]?.reason)}
       ><StateBadge tone={toneOf(word)} word={stateLabel(word)} /></span
     >
   {/if}

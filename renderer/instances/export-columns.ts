@@ -27,7 +27,8 @@ export function exportColumns(t: Translate): ExportColumn<InstanceRow>[] {
     {
       id: 'reason',
       title: t('ui.column.reason'),
-      value: (row) => reasonText(row.unreachable ?? row.stateReason),
+      value: (row) =>
+        reasonText(row.unreachable ?? row.stateReason ?? row.view?.differences[0]?.reason),
     },
     { id: 'since', title: t('ui.column.since'), value: (row) => dateOf(row.sinceMs) },
     {

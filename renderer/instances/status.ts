@@ -13,18 +13,30 @@ const tones: Readonly<Record<string, Tone>> = {
 
 /** Only an instance that consumers here can use, as far as anybody knows, gets a tick. */
 export function statusTone(
-  { status, state, unreachable }: Pick<InstanceRow, 'status' | 'state' | 'unreachable'>,
+  {
+    status,
+    state,
+    unreachable,
+    view,
+  }: Pick<InstanceRow, 'status' | 'state' | 'unreachable' | 'view'>,
   isRegistryRead: boolean,
 ): Tone {
   if (status !== 'UP') return tones[status] ?? 'unknown';
-  return isRegistryRead && isSettled(state) && unreachable === undefined ? 'good' : 'unknown';
+  const isCallable =
+    unreachable === undefined && view?.differences.some(({ kind }) => kind !== 'renamed') !== true;
+  return isRegistryRead && isSettled(state) && isCallable ? 'good' : 'unknown';
 }
 
-/** During a move, an instance that is left out because it also registers here is as it should be. */
+/**
+ * A copy is only in sync if consumers get the same as at its origin. During a move, an instance that is left out
+ * because it also registers here is as it should be.
+ */
 export function syncState({
   state,
   stateReason,
-}: Pick<InstanceRow, 'state' | 'stateReason'>): string {
+  view,
+}: Pick<InstanceRow, 'state' | 'stateReason' | 'view'>): string {
+  if (state === 'in-sync') return view?.differences[0]?.kind ?? state;
   return state === 'left-out' && stateReason?.key === 'reason.registered-twice' ? 'twice' : state;
 }
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
+  import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
@@ -69,13 +70,25 @@
               <tr>
                 <td><StateBadge tone={toneOf(row.kind)} word={stateLabel(row.kind)} /></td>
                 <td>
-                  <a
-                    href={formatRoute({ page: 'instances', query: { text: row.originInstanceId } })}
-                    >{row.service?.name} {row.service?.version}</a
-                  >
+                  {#if row.kind === 'unexported'}
+                    <Name text={row.service?.name ?? ''} />
+                  {:else}
+                    <a
+                      href={formatRoute({
+                        page: 'instances',
+                        query: { text: row.originInstanceId },
+                      })}>{row.service?.name} {row.service?.version}</a
+                    >
+                  {/if}
                 </td>
                 <td><code>{row.endpoints[0] ?? '–'}</code></td>
-                <td><Time timeMs={row.sinceMs} as="age" brief /></td>
+                <td
+                  >{#if row.sinceMs === 0}–{:else}<Time
+                      timeMs={row.sinceMs}
+                      as="age"
+                      brief
+                    />{/if}</td
+                >
                 <td class="words">{reasonText(row.reason)}</td>
               </tr>
             {/each}

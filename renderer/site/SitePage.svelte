@@ -51,7 +51,9 @@
   const troubles = $derived(
     passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
       // The card with the rule says the same as `private-copies`.
-      isOwn ? code.startsWith('registry-') : subject === name && code !== 'private-copies',
+      isOwn
+        ? code.startsWith('registry-') || code === 'unexported-services'
+        : subject === name && code !== 'private-copies',
     ),
   );
   const members = $derived(
@@ -142,6 +144,9 @@
       <Directions {site} {current} />
       <Impact site={name} />
     </div>
+    <Differences cluster={name} />
+  {/if}
+  {#if troubles.some(({ code }) => code === 'unexported-services')}
     <Differences cluster={name} />
   {/if}
   {#if isKnown && isOwn}<ReplicasCard />{/if}

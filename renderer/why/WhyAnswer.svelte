@@ -7,6 +7,7 @@
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';
+  import { syncState } from '../instances/status.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel, toneOf } from '../lib/labels.ts';
@@ -60,7 +61,7 @@
     <ul>
       {#each instances as row (`${row.serviceId}/${row.instanceId}/${row.originCluster}`)}
         <li>
-          <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} />
+          <StateBadge tone={toneOf(syncState(row))} word={stateLabel(syncState(row))} />
           <code>{row.endpoints[0]?.split('?')[0] ?? row.hostName}</code>
           <span class="quiet"
             >{row.key?.name} {row.key?.version} · {row.originCluster} · {row.status}</span

@@ -64,12 +64,14 @@ export function compareSites(
   }
   const status = sites.status();
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
-  if (cluster !== '' && peers.length === 0) {
+  const { unexported = [] } = status;
+  const isOwnAsked = cluster === '' || (cluster === status.cluster && unexported.length > 0);
+  if (!isOwnAsked && peers.length === 0) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
   const counts = new Map<string, number>();
   const unreachable = new Map<string, Unreachable>();
-  const own = cluster === '' && !except.includes('unexported') ? (status.unexported ?? []) : [];
+  const own = isOwnAsked && !except.includes('unexported') ? unexported : [];
   /** Those that their site counts, but does not name. */
   let unnamed = 0;
   const wanted = function* (): Iterable<Listed> {

@@ -122,8 +122,9 @@ function emptySupply(key: ServiceKey): Supply {
   };
 }
 
-function isDoubtful({ state, unreachable }: InstanceRow): boolean {
-  return ['kept', 'held', 'pending'].includes(state) || unreachable !== undefined;
+function isDoubtful({ state, unreachable, view }: InstanceRow): boolean {
+  if (['kept', 'held', 'pending'].includes(state) || unreachable !== undefined) return true;
+  return view?.differences[0]?.kind === 'unusable';
 }
 
 /** Returns `undefined` if every version would have an instance left. */

@@ -50,8 +50,8 @@ function print(session: Session, answer: DifferencesResponse): void {
   const { sites, total, nowMs, proposals } = answer;
   const { t, words } = session;
   if (sites.length === 0) {
-    session.line(t('cli.empty.diff'));
     if (total > 0) printDifferences(session, answer);
+    else session.line(t('cli.empty.diff'));
     return;
   }
   const count = (value: number | undefined): string =>

@@ -55,7 +55,7 @@ export const instancesCommand: CommandSpec = {
         // Unreachable instances are marked, even if the registry reports them as down.
         cell: (row) =>
           row.unreachable === undefined
-            ? stateCell(session, row.state)
+            ? stateCell(session, row.view?.differences[0]?.kind ?? row.state)
             : { text: `▲ ${session.renderText(row.unreachable)}`, tone: 'warning' },
       },
       {

@@ -55,7 +55,10 @@ function printFindings(session: Session, { sites, instances, total, history }: W
   if (instances.length > 0) {
     session.line();
     session.table(instances, [
-      { title: t('cli.column.state'), cell: (row) => stateCell(session, row.state) },
+      {
+        title: t('cli.column.state'),
+        cell: (row) => stateCell(session, row.view?.differences[0]?.kind ?? row.state),
+      },
       { title: t('cli.column.service'), cell: ({ key }) => `${key?.name} ${key?.version}` },
       {
         title: t('cli.column.endpoint'),

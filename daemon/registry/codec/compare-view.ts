@@ -5,17 +5,22 @@ import type { ConsumerView, Target, ViewDifference } from '../../model/consumer-
 import { because } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
-import { targetOf } from './consumer-view.ts';
+import { hostOnlyKey, targetOf } from './consumer-view.ts';
 
 const none: readonly ViewDifference[] = [];
+const twinProtocols = new Map([
+  ['http', ['https']],
+  ['highway', ['http', 'https']],
+]);
 
 /** Returns the differences, the worst first. `origin` is the exported instance, after the user's rules. */
 export function compareView(
   view: ConsumerView,
-  origin: Pick<Instance, 'endpoints' | 'status'>,
+  origin: Pick<Instance, 'endpoints' | 'status'> & Partial<Pick<Instance, 'properties'>>,
 ): readonly ViewDifference[] {
   // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
-  const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
+  const hasAddress = origin.endpoints.length > 0 || origin.properties?.[hostOnlyKey] !== undefined;
+  const isCalled = origin.status === 'UP' && hasAddress;
   const found = isCalled ? callDifferences(view, origin.endpoints) : none;
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
@@ -44,12 +49,23 @@ function targetDifference(
     const reason = because('view-no-address', { endpoints: endpoints.join(', ') });
     return { kind: 'unusable', reason };
   }
-  // Consumers that get several endpoints may also take the first.
-  if (fits(target, there) || fits(target, targetOf(endpoints.slice(0, 1)) ?? there)) {
+  if (fits(target, there) || twinsOf(there, endpoints).some((twin) => fits(target, twin))) {
     return undefined;
   }
   const values = { here: textOf(target), there: textOf(there) };
   return { kind: 'changed', reason: because('view-other-target', values) };
+}
+
+/**
+ * Returns the other endpoints that serve the same calls. An application offers the same operations with and without TLS,
+ * and over Highway and HTTP. Any other port may serve something else, such as metrics.
+ */
+function twinsOf(first: Target, endpoints: readonly string[]): readonly Target[] {
+  const others = endpoints.flatMap((endpoint) => targetOf([endpoint]) ?? []);
+  return (twinProtocols.get(first.protocol) ?? []).flatMap(
+    (protocol) =>
+      others.find((each) => each.protocol === protocol && each.host === first.host) ?? [],
+  );
 }
 
 function fits(here: Target, there: Target): boolean {

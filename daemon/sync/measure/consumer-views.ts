@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { affectsCalls, type ComparedView, type ViewDifference } from '../../model/consumer-view.ts';
+import { maxGaps } from '../../model/import-report.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceKeyText, serviceTitle, type ServiceKey } from '../../model/service.ts';
 import { compareView } from '../../registry/codec/compare-view.ts';
@@ -23,7 +24,7 @@ const restMs = 5;
 const restWhileWritingMs = 500;
 
 /** The written copies of one site. */
-export interface ViewCounts {
+interface ViewCounts {
   /** Copies with a difference that affects calls. */
   impaired: number;
   /** Those of them that are only merged with another service. */
@@ -31,6 +32,8 @@ export interface ViewCounts {
   renamed: number;
   /** Copies that have not been compared yet. */
   unchecked: number;
+  /** The ids at the origin of the services with impaired copies. It stops growing once there are too many to report. */
+  impairedServices: readonly string[];
   impairedExample: ViewExample | undefined;
   renamedExample: ViewExample | undefined;
 }
@@ -40,11 +43,12 @@ const noViewCounts: Readonly<ViewCounts> = {
   merged: 0,
   renamed: 0,
   unchecked: 0,
+  impairedServices: [],
   impairedExample: undefined,
   renamedExample: undefined,
 };
 
-export interface ConsumerViewsOptions {
+interface ConsumerViewsOptions {
   readonly driver: Pick<RegistryDriver, 'consumerView'>;
   readonly state: Pick<SyncState, 'desired' | 'view'>;
   readonly plans: Pick<Plans, 'all' | 'counts'>;
@@ -129,6 +133,7 @@ export class ConsumerViews {
         sum.merged += counts.merged;
         sum.renamed += counts.renamed;
         sum.unchecked += counts.unchecked;
+        for (const serviceId of counts.impairedServices) noteService(sum, serviceId);
         sum.impairedExample ??= counts.impairedExample;
         sum.renamedExample ??= counts.renamedExample;
       }
@@ -149,7 +154,7 @@ export class ConsumerViews {
     const counts = new Map<string, ViewCounts>();
     let left = plan.unchanged.length;
     for (const { wanted } of plan.unchanged) {
-      const { peer, service } = wanted.contribution;
+      const { peer, source, service } = wanted.contribution;
       if (driver.consumerView !== undefined && this.#cached(wanted) === undefined) {
         if (this.#budget === 0) {
           // Walking over the rest would cost each portion as much as a whole count.
@@ -164,7 +169,10 @@ export class ConsumerViews {
       if (worst === undefined) continue;
       const ofSite = entryOf(counts, peer.cluster);
       const example = (): ViewExample => ({ service: serviceTitle(service), reason: worst.reason });
-      if (affectsCalls(worst)) ofSite.impaired += 1;
+      if (affectsCalls(worst)) {
+        ofSite.impaired += 1;
+        noteService(ofSite, source.serviceId);
+      }
       if (worst.kind === 'merged') ofSite.merged += 1;
       else if (affectsCalls(worst)) ofSite.impairedExample ??= example();
       else {
@@ -209,6 +217,12 @@ function entryOf(counts: Map<string, ViewCounts>, cluster: string): ViewCounts {
   let entry = counts.get(cluster);
   if (entry === undefined) counts.set(cluster, (entry = { ...noViewCounts }));
   return entry;
+}
+
+function noteService(counts: ViewCounts, serviceId: string): void {
+  const { impairedServices: known } = counts;
+  if (known.length > maxGaps || known.includes(serviceId)) return;
+  counts.impairedServices = [...known, serviceId];
 }
 
 function hasUnchecked(counts: CountsBySite): boolean {

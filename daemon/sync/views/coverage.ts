@@ -2,6 +2,7 @@
 
 import { textArgument } from '../../../proto/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
+import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans } from '../plan/plans.ts';
@@ -22,7 +23,16 @@ const byPlan = new WeakMap<ServicePlan, PlanGaps>();
 /** `Plans.counts` is a new object after every change of a plan. */
 const byCounts = new WeakMap<object, ReadonlyMap<string, Gaps>>();
 
-export function coverageFor(state: SyncState, plans: Plans, reader: PeerState): Coverage {
+interface CoverageSources {
+  readonly state: SyncState;
+  readonly plans: Plans;
+  readonly consumerViews: Pick<ConsumerViews, 'countsOf'>;
+}
+
+export function coverageFor(
+  { state, plans, consumerViews }: CoverageSources,
+  reader: PeerState,
+): Coverage {
   const { peers, isAnswering } = state;
   const known = peers.all.size > maxOrigins ? [reader] : [...peers.all.values()];
   const origins = known.flatMap((peer) => {
@@ -32,7 +42,9 @@ export function coverageFor(state: SyncState, plans: Plans, reader: PeerState): 
     if (!isAnswering || !provesAbsence || isClosed) return [];
     // A site without counts has nothing that differs, which saves a pass over all plans.
     const gaps = plans.counts.has(cluster) ? gapsOf(plans, state.cluster).get(cluster) : undefined;
-    const { leftOut = [], incomplete = [] } = gaps ?? {};
+    const { leftOut = [], incomplete: unwritten = [] } = gaps ?? {};
+    const impaired = consumerViews.countsOf(cluster).impairedServices.map(serviceDigest);
+    const incomplete = [...new Set([...unwritten, ...impaired])];
     return leftOut.length + incomplete.length > maxGaps ? [] : [{ cluster, leftOut, incomplete }];
   });
   return { origins };

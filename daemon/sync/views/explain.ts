@@ -46,10 +46,12 @@ export function explain(facts: ExplainFacts): Explanation {
   return { subject, found: 'service', verdict: [verdict], steps, history };
 }
 
-function verdictOf({ state, stateReason, originCluster: cluster }: InstanceRow): readonly Reason[] {
+function verdictOf(row: InstanceRow): readonly Reason[] {
+  const { state, stateReason, originCluster: cluster } = row;
   if (state === 'native') return [because('verdict-native')];
   const verdict = because(`verdict-${state}`, { cluster });
-  return stateReason === undefined ? [verdict] : [verdict, stateReason];
+  const differences = row.view?.differences.map(({ reason }) => reason) ?? [];
+  return [verdict, ...(stateReason === undefined ? [] : [stateReason]), ...differences];
 }
 
 function nativeSteps({ key }: InstanceRow, exported: ExportProvenance): readonly ExplainStep[] {
@@ -74,12 +76,16 @@ function copySteps(
   );
   if (imported !== undefined) steps.push(importStep(imported));
   steps.push(...losses.map((loss) => lossStep(loss, cluster)));
+  const differences = row.view?.differences ?? [];
+  steps.push(...differences.map(({ kind, reason }) => step(kind, reason)));
   const site = sites.find((each) => each.cluster === cluster);
   if (site !== undefined && site.link !== 'connected') {
     const detail = site.linkReason === '' ? 'none' : site.linkReason;
     steps.push(step('peer', because('peer-away', { cluster, state: site.link, detail })));
   }
-  const equal = because(losses.length === 0 ? 'copy-in-sync' : 'copy-equals-rest');
+  const equal = because(
+    losses.length + differences.length === 0 ? 'copy-in-sync' : 'copy-equals-rest',
+  );
   steps.push(step(row.state, row.stateReason ?? equal));
   if (row.leaseUntilMs !== undefined)
     steps.push(step('lease', because('lease-end'), row.leaseUntilMs));

@@ -10,7 +10,7 @@ import { choiceFor, type CompiledRules } from '../rules/rules.ts';
 import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
 
-type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable'>;
+type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable' | 'consumerViews'>;
 type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] } & { twice: number };
 
 interface Cached {
@@ -75,7 +75,7 @@ function hasInstanceUp({ natives, copies }: LocalService): boolean {
 }
 
 function countOrigins(
-  { state, whyUnreachable }: Sources,
+  { state, whyUnreachable, consumerViews }: Sources,
   local: LocalService | undefined,
   plan: ServicePlan | undefined,
 ): readonly OriginCounts[] {
@@ -113,7 +113,10 @@ function countOrigins(
     const counts = register(wanted, status);
     if (!isUpHere || status !== 'UP' || wanted.source.unproven) continue;
     counts.outdated -= 1;
-    if (wanted.isHostLocal || whyUnreachable(wanted) !== undefined) counts.unreachable += 1;
+    const isUnusable = consumerViews.of(wanted)?.differences[0]?.kind === 'unusable';
+    if (isUnusable || wanted.isHostLocal || whyUnreachable(wanted) !== undefined) {
+      counts.unreachable += 1;
+    }
   }
   for (const leftOut of plan?.desired.leftOut ?? []) {
     const { code } = leftOut;

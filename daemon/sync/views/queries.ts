@@ -121,7 +121,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
     ...backlogOf(deps, cluster),
     lag: deps.readBack.meter(cluster).figures(peer.quietMs),
     ...figuresOf(deps, peer),
-    coverage: coverageFor(deps.state, deps.plans, peer),
+    coverage: coverageFor(deps, peer),
   };
 }
 

@@ -102,6 +102,8 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const copies = sources.state.view.copiesOf(cluster);
   const pause = sources.state.peers.pauseOf(cluster);
   const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
+  const { merged, unchecked, impairedExample, renamedExample } =
+    sources.consumerViews.countsOf(cluster);
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
   return {
     cluster,
@@ -135,7 +137,10 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     links: peer.health.links,
     registryVersion: peer.health.registryVersion,
     move: peer.health.move,
-    ...sources.consumerViews.countsOf(cluster),
+    merged,
+    unchecked,
+    impairedExample,
+    renamedExample,
     ...sources.differences(peer),
     objective: sources.objectives.status(cluster),
   };

@@ -817,7 +817,7 @@ export interface LeftOut {
 }
 
 export interface DifferencesRequest {
-  /** Empty: all. */
+  /** Empty: all. The name of this site: what it cannot export, if anything. */
   cluster: string;
   /** Kinds that are not asked for. */
   except: string[];
