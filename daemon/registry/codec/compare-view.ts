@@ -5,7 +5,7 @@ import type { ConsumerView, Target, ViewDifference } from '../../model/consumer-
 import { because } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
-import { hostOnlyKey, targetOf } from './consumer-view.ts';
+import { targetOf } from './consumer-view.ts';
 
 const none: readonly ViewDifference[] = [];
 const twinProtocols = new Map([
@@ -16,11 +16,10 @@ const twinProtocols = new Map([
 /** Returns the differences, the worst first. `origin` is the exported instance, after the user's rules. */
 export function compareView(
   view: ConsumerView,
-  origin: Pick<Instance, 'endpoints' | 'status'> & Partial<Pick<Instance, 'properties'>>,
+  origin: Pick<Instance, 'endpoints' | 'status'>,
 ): readonly ViewDifference[] {
   // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
-  const hasAddress = origin.endpoints.length > 0 || origin.properties?.[hostOnlyKey] !== undefined;
-  const isCalled = origin.status === 'UP' && hasAddress;
+  const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
   const found = isCalled ? callDifferences(view, origin.endpoints) : none;
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
