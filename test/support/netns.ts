@@ -14,6 +14,8 @@ export interface Network {
   readonly hosts: readonly Host[];
   /** The address of the test process on the bridge. */
   readonly ownAddress: string;
+  /** The name of that interface. */
+  readonly bridge: string;
   /** Drops everything that `from` sends to `to`. The other direction still works. */
   cut(from: Host, to: Host): void;
   heal(from: Host, to: Host): void;
@@ -74,6 +76,7 @@ export function createNetwork(count: number): Network {
     return {
       hosts,
       ownAddress: `${subnet}.254`,
+      bridge,
       cut: (from, to) => ip('-n', from.name, 'route', 'add', 'blackhole', `${to.address}/32`),
       heal: (from, to) => ip('-n', from.name, 'route', 'del', 'blackhole', `${to.address}/32`),
       close,
