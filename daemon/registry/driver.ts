@@ -124,6 +124,8 @@ export type WriteFailure =
     }
   | { readonly code: 'quota'; readonly retry: true; readonly detail: string }
   | { readonly code: 'rights'; readonly retry: true; readonly detail: string }
+  /** A rule of the registry's administrator refuses it. The rule may be lifted. */
+  | { readonly code: 'policy'; readonly retry: true; readonly detail: string }
   /** The service went away meanwhile: ensure it again, then retry. */
   | { readonly code: 'service-gone'; readonly retry: true; readonly detail: string }
   | {

@@ -29,6 +29,12 @@ const permanent = new Set<WriteFailure['code']>([
 export function failedAs(code: WriteFailure['code'], detail: string): Failed {
   return { ok: false, failure: { code, retry: !permanent.has(code), detail } as WriteFailure };
 }
+
+/** Returns whether the registry works, and refuses a write until somebody changes its limits, permissions or policies. */
+export function isRefusal({ code }: WriteFailure): boolean {
+  return code === 'quota' || code === 'rights' || code === 'policy';
+}
+
 export const serviceGone = (serviceId: string): Failed =>
   failedAs('service-gone', `service ${serviceId} does not exist`);
 export const notOurs = (detail: string): Failed => failedAs('not-ours', detail);

@@ -103,7 +103,15 @@ const facts = z.object({
 
 const failure: z.ZodType<WriteFailure> = z.union([
   z.object({
-    code: z.enum(['unreachable', 'server-error', 'timeout', 'quota', 'rights', 'service-gone']),
+    code: z.enum([
+      'unreachable',
+      'server-error',
+      'timeout',
+      'quota',
+      'rights',
+      'policy',
+      'service-gone',
+    ]),
     retry: z.literal(true),
     detail: text,
   }),

@@ -30,13 +30,32 @@ export function isConflict(result: Result<unknown>): boolean {
   return hasStatus(result, 409);
 }
 
+export function isForbidden(result: Result<unknown>): boolean {
+  return hasStatus(result, 403) && !isDeniedByPolicy(result);
+}
+
+/** Admission policies and webhooks choose their own status, so only the message tells. */
+export function isDeniedByPolicy(result: Result<unknown>): boolean {
+  return !result.ok && result.error.kind === 'refused' && policyPattern.test(result.error.message);
+}
+
+const policyPattern =
+  /admission webhook ".*" denied the request|ValidatingAdmissionPolicy '.*' .*denied request/;
+
 function hasStatus(result: Result<unknown>, status: number): boolean {
   return !result.ok && result.error.kind === 'refused' && result.error.status === status;
 }
 
-/** The API server rejects a write over a full quota like one without permission. */
+/** The API server reports a full quota like a missing permission, and a full address range like a fault of its own. */
 export function kubernetesFailure(error: RegistryError, action: string): Failed {
   const failed = failedBy(error, action);
-  const isQuota = error.kind === 'refused' && error.message.includes('exceeded quota');
-  return isQuota ? failedAs('quota', failed.failure.detail) : failed;
+  if (error.kind !== 'refused') return failed;
+  const { detail } = failed.failure;
+  if (policyPattern.test(error.message)) {
+    return failedAs(
+      'policy',
+      `${detail} (registry.options.addLabels and addAnnotations add what a policy demands)`,
+    );
+  }
+  return /exceeded quota|range is full/.test(error.message) ? failedAs('quota', detail) : failed;
 }

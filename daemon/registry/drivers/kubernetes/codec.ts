@@ -22,6 +22,7 @@ import {
   type ServiceObject,
   type SliceObject,
 } from './wire.ts';
+import { isOurs } from './ownership.ts';
 import { isCallable, type NamedPort } from './ports.ts';
 import {
   asServiceName,
@@ -196,21 +197,23 @@ function sorted(map: Readonly<Record<string, string>>): string {
 }
 
 /**
- * Returns whether only the syncer needs a Service. If somebody has given it a selector, it is
- * theirs.
- */
-export function isOurs({ metadata, spec }: ServiceObject): boolean {
-  return metadata.labels[manager] === owner && Object.keys(spec.selector).length === 0;
-}
-
-/**
  * Returns whether a copy may have its slice under this Service. An `ExternalName` Service is only an
  * alias for an outside name, and has no instances.
  */
 export function takesCopies(service: ServiceObject): boolean {
-  return (
-    service.spec.type !== 'ExternalName' && (isOurs(service) || !isSystemService(service.metadata))
-  );
+  if (isOurs(service)) return movedTo(service) === undefined;
+  return service.spec.type !== 'ExternalName' && !isSystemService(service.metadata);
+}
+
+/** For a former name (former-names.ts), returns the name of the Service that has the copies now. */
+export function movedTo(service: ServiceObject): string | undefined {
+  const target = service.metadata.annotations['moved-to'];
+  return target !== undefined && isOurs(service) ? target : undefined;
+}
+
+/** Returns whether a slice repeats a copy under a former name. */
+export function isMirror({ metadata }: SliceObject): boolean {
+  return metadata.annotations['mirror-of'] !== undefined && metadata.labels[sliceManager] === owner;
 }
 
 /** Returns whether consul-k8s has created a Service, as an alias for the name in Consul's DNS. */

@@ -6,7 +6,7 @@ import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { targetOf, viewOf } from '../../codec/consumer-view.ts';
 import { endpointPartsOf, mainEndpointOf } from '../../codec/endpoints.ts';
-import { isOurs } from './codec.ts';
+import { isOurs } from './ownership.ts';
 import { isCallable, offerOf, portsProperty, type Offer, type OfferedPort } from './ports.ts';
 import type { ObjectName } from './service-id.ts';
 import { callableFamilies, familyOfAddress, hostOf, slicePortsOf } from './service-shape.ts';

@@ -8,6 +8,7 @@ import {
   type BuiltInEnvironment,
   type OptionValues,
 } from '../../plugin/definition.ts';
+import { AddressRange } from './address-range.ts';
 import { createClient } from './client.ts';
 import { ClusterFamilies } from './cluster-families.ts';
 import { ClusterWatches } from './cluster-watches.ts';
@@ -18,10 +19,12 @@ import { createLogins } from './login.ts';
 import { ManagedServices } from './managed-services.ts';
 import { kubernetes } from './options.ts';
 import { createOwnerLease } from './owner-lease.ts';
-import { preferredPlace } from './placement.ts';
+import { Placement, preferredPlace } from './placement.ts';
+import { Relocation } from './relocation.ts';
 import { settingsFrom, type KubernetesOptions } from './settings.ts';
 import { createSink, type Registration } from './sink.ts';
 import { KubernetesSource } from './source.ts';
+import { createWarnings } from './warnings.ts';
 import { objectKey, type SliceObject } from './wire.ts';
 
 /** A ship's wheel, as in the logo of Kubernetes. */
@@ -56,6 +59,8 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     requestTimeoutMs,
   );
   const watches = new ClusterWatches(client, settings, environment);
+  const placement = new Placement(watches.view, settings);
+  const range = new AddressRange(client, watches.view, settings, nowMs);
   const assembly = {
     kind: kubernetes.kind,
     pollMinMs: everyMs,
@@ -75,23 +80,32 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       };
       const families = new ClusterFamilies(client, nowMs);
       const shared = { client, watches, settings, families };
-      const managed = new ManagedServices({ ...shared, environment, rewrite });
-      const source = new KubernetesSource({ ...shared, environment, informer, tools });
+      const managed: ManagedServices = new ManagedServices({
+        ...shared,
+        environment,
+        placement,
+        range,
+        rewrite,
+        settle: (place, signal) => relocation.settle(place, signal),
+      });
+      const writing = { ...shared, managed, placement, hosts: createHostAddresses(nowMs) };
+      const relocation = new Relocation({ ...writing, moved: consumerViewChanged });
+      const warnings = createWarnings({ watches, settings, range, managed });
+      const source = new KubernetesSource({ ...shared, environment, informer, tools, warnings });
       return {
         source,
         sink: createSink({
-          ...shared,
+          ...writing,
           informer,
-          managed,
+          relocation,
           rewrite,
-          hosts: createHostAddresses(nowMs),
           ownerLease: createOwnerLease(client, settings, clock, logger),
         }),
         consumerView: createCopyViews({
           ...shared,
           view: watches.view,
           source,
-          placeOf: (key) => watches.view.placeOf(key) ?? preferredPlace(key, settings),
+          placeOf: (key) => placement.placeOf(key),
           changed: consumerViewChanged,
         }),
         blindSpots: () => source.blindSpots,

@@ -1,52 +1,72 @@
 // Writes the `Endpoints` object of one of our Services. Spring Cloud Kubernetes reads it, and Kubernetes does not create
 // one from slices.
 
-import { collectionPath, isNotFound, objectPath } from './api.ts';
+import type { WriteResult } from '../../driver.ts';
+import { done } from '../../write-failure.ts';
+import { collectionPath, isForbidden, isNotFound, kubernetesFailure, objectPath } from './api.ts';
 import type { Client } from './client.ts';
-import { manager, objectKey, owner, type ServiceObject, type SliceObject } from './wire.ts';
+import { isAppliedOver } from './ownership.ts';
+import { releaseEndpoints } from './takeover.ts';
+import {
+  historyOf,
+  manager,
+  objectKey,
+  owner,
+  skipMirrorLabel,
+  withMarks,
+  type Marks,
+  type RawMetadata,
+  type ServiceObject,
+  type SliceObject,
+} from './wire.ts';
 
-const labels = { [manager]: owner, 'endpointslice.kubernetes.io/skip-mirror': 'true' };
-
-interface EndpointsObject {
-  readonly metadata?: {
-    readonly resourceVersion: string;
-    readonly labels?: Readonly<Record<string, string>>;
-  };
-}
+const labels = { [manager]: owner, [skipMirrorLabel]: 'true' };
 
 export class LegacyEndpoints {
   readonly #client: Client;
+  readonly #marks: Marks;
   /** What was last written, by the key of the Service. */
   readonly #written = new Map<string, string>();
 
-  constructor(client: Client) {
+  constructor(client: Client, marks: Marks) {
     this.#client = client;
+    this.#marks = marks;
   }
 
-  /** Returns `retry` if the write failed. */
   async sync(
     { metadata: { namespace, name, uid } }: ServiceObject,
     copies: readonly SliceObject[],
     signal: AbortSignal,
-  ): Promise<'retry' | undefined> {
+  ): Promise<WriteResult<void>> {
     const client = this.#client;
     const place = { namespace, name };
     const subsets = subsetsOf(copies);
     // Kubernetes deletes the `Endpoints` of a Service with it, so a new Service needs new ones.
     const content = JSON.stringify([uid, subsets]);
-    if (this.#written.get(objectKey(place)) === content) return undefined;
+    if (this.#written.get(objectKey(place)) === content) return done;
+    const action = `writing the Endpoints ${objectKey(place)}`;
     const path = objectPath('endpoints', place);
     const found = await client.call('GET', path);
-    const existing = found.ok ? (found.value as EndpointsObject).metadata : undefined;
-    const mayWrite = found.ok ? existing?.labels?.[manager] === owner : isNotFound(found);
-    if (!mayWrite) return undefined;
-    const metadata = { namespace, name, labels, resourceVersion: existing?.resourceVersion };
+    if (isForbidden(found)) return done;
+    if (!found.ok && !isNotFound(found)) return kubernetesFailure(found.error, action);
+    const existing = found.ok
+      ? (found.value as { readonly metadata: RawMetadata }).metadata
+      : undefined;
+    if (existing !== undefined && existing.labels?.[manager] !== owner) return done;
+    if (existing !== undefined && isAppliedOver(historyOf(existing))) {
+      const released = await releaseEndpoints(client, place, this.#marks, signal);
+      return released.ok ? done : kubernetesFailure(released.error, action);
+    }
+    const metadata = withMarks(
+      { namespace, name, labels, resourceVersion: existing?.resourceVersion },
+      this.#marks,
+    );
     const written = await (found.ok
       ? client.call('PUT', path, { metadata, subsets }, signal)
       : client.call('POST', collectionPath('endpoints', namespace), { metadata, subsets }, signal));
-    if (!written.ok) return 'retry';
+    if (!written.ok) return kubernetesFailure(written.error, action);
     this.#written.set(objectKey(place), content);
-    return undefined;
+    return done;
   }
 
   forget(key: string): void {

@@ -4,38 +4,21 @@
 import type { Timer } from '../../../support/clock.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { WriteResult } from '../../driver.ts';
-import { failedAs } from '../../write-failure.ts';
+import { done, failedAs, isRefusal } from '../../write-failure.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
-import type { Result } from '../../result.ts';
-import { markForConsulK8s } from '../../codec/other-tools.ts';
-import { collectionPath, isConflict, kubernetesFailure, objectPath, slicesPath } from './api.ts';
-import type { Client } from './client.ts';
 import type { ClusterFamilies } from './cluster-families.ts';
-import type { ClusterWatches } from './cluster-watches.ts';
-import { decodeSlice, isOurs, prefixed } from './codec.ts';
+import { decodeSlice, isMirror, movedTo, takesCopies } from './codec.ts';
+import { mirrorCopies } from './former-names.ts';
 import { LegacyEndpoints } from './legacy-endpoints.ts';
+import { isOurs } from './ownership.ts';
+import type { Placement } from './placement.ts';
 import type { Copy } from './ports.ts';
-import { syncSecondFamily } from './second-family.ts';
-import {
-  familyIn,
-  familyOf,
-  identityAnnotations,
-  identityOf,
-  type Identity,
-  type ObjectName,
-} from './service-id.ts';
+import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from './service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
-import { changeTo, hasPortsFor, shapeOf, type Shape } from './service-shape.ts';
-import type { Settings } from './settings.ts';
-import {
-  manager,
-  objectKey,
-  owner,
-  serviceShape,
-  sliceManager,
-  type ServiceObject,
-  type SliceObject,
-} from './wire.ts';
+import { hasPortsFor, shapeOf, type Shape } from './service-shape.ts';
+import { ServiceWrites, type ServiceWritesOptions } from './service-writes.ts';
+import { Takeovers } from './takeover.ts';
+import { objectKey, owner, sliceManager, type ServiceObject, type SliceObject } from './wire.ts';
 
 /** Changes within this time are written together. */
 const debounceMs = 200;
@@ -49,35 +32,47 @@ const keepEmptyMs = 10_000;
  * Pods cannot call the copies meanwhile.
  */
 const keepFreeMs = 10_000;
+const retryMs = 5_000;
 
-export interface ManagedServicesOptions {
-  readonly client: Client;
-  readonly watches: ClusterWatches;
-  readonly settings: Settings;
-  readonly families: ClusterFamilies;
+export interface ManagedServicesOptions extends ServiceWritesOptions {
   readonly environment: BuiltInEnvironment;
+  readonly families: ClusterFamilies;
+  readonly placement: Placement;
   /** Adapts a copy of this site to the current state of its Service. */
   rewrite(copy: SliceObject): Promise<void>;
+  /** Moves the copies that may not stay at a place. */
+  settle(place: ObjectName, signal: AbortSignal): Promise<WriteResult<void>>;
 }
 
 export class ManagedServices {
   readonly #options: ManagedServicesOptions;
-  readonly #client: Client;
+  readonly #writes: ServiceWrites;
   readonly #imports: ServiceImports;
   readonly #endpoints: LegacyEndpoints;
+  readonly #takeovers: Takeovers;
   // The lock and the maps are by the key of the Service.
   readonly #lock = createKeyedLock();
   readonly #scheduled = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
   readonly #lastCostMs = new Map<string, number>();
   readonly #withoutServiceSinceMs = new Map<string, number>();
+  /** The key of its former name. */
+  readonly #formerNames = new Map<string, string>();
+  /** Why the server refuses what is due for a Service. */
+  readonly failures = new Map<string, string>();
   #state: 'idle' | 'active' | 'stopped' = 'idle';
 
   constructor(options: ManagedServicesOptions) {
+    const { client, settings } = options;
     this.#options = options;
-    this.#client = options.client;
-    this.#imports = createServiceImports(options.client, () => this.#now());
-    this.#endpoints = new LegacyEndpoints(options.client);
-    options.watches.groupChanged.on((key) => this.#schedule(key));
+    this.#writes = new ServiceWrites(options);
+    this.#imports = createServiceImports(client, settings.marks, () => this.#now());
+    this.#endpoints = new LegacyEndpoints(client, settings.marks);
+    this.#takeovers = new Takeovers(client, settings.marks);
+    options.watches.groupChanged.on((key) => {
+      this.#schedule(key);
+      const former = this.#formerNames.get(key);
+      if (former !== undefined) this.#schedule(former);
+    });
   }
 
   /** Starts to maintain the Services, which is the job of the process that writes the copies. */
@@ -101,22 +96,46 @@ export class ManagedServices {
     signal: AbortSignal,
   ): Promise<WriteResult<ServiceObject>> {
     const key = objectKey(identity.place);
-    const watched = this.#serviceAt(key);
-    const service: WriteResult<ServiceObject> =
-      watched === undefined
-        ? await this.#lock.run(key, () => this.#getOrCreate(identity, copy, signal))
-        : { ok: true, value: watched };
-    if (!service.ok || familyIn(service.value) === familyOf(identity.key)) return service;
+    const watched = (): WriteResult<ServiceObject> | undefined => {
+      const value = this.#serviceAt(key);
+      return value && { ok: true, value };
+    };
+    const create = async () =>
+      watched() ??
+      this.#writes.create(identity, await this.#shapeOf(identity.place, [copy], undefined), signal);
+    const service = watched() ?? (await this.#lock.run(key, create));
+    if (!service.ok) return service;
+    this.#options.placement.release(identity);
+    if (takesCopies(service.value) && familyIn(service.value) === familyOf(identity.key))
+      return service;
     // Somebody created it after the name was assigned to the copy.
     return failedAs('service-gone', `the Service ${key} is another application's by now`);
   }
 
-  /** Deletes a Service at once, if it is ours and has no slices. */
-  deleteIfEmpty(place: ObjectName, signal: AbortSignal): Promise<void> {
-    const key = objectKey(place);
-    return this.#lock.run(key, async () => {
-      const service = this.#serviceAt(key);
-      if (service !== undefined && isOurs(service)) await this.#deleteEmpty(service, signal);
+  /** Deletes the Service of an identity at once, if it is ours and has no slices. */
+  deleteIfEmpty({ place, key }: Identity, signal: AbortSignal): Promise<void> {
+    return this.#lock.run(objectKey(place), async () => {
+      const service = this.#serviceAt(objectKey(place));
+      if (service !== undefined && familyIn(service) === familyOf(key))
+        await this.#deleteEmpty(service, signal);
+    });
+  }
+
+  /** Frees the name of a Service whose copies have moved. Its owner gets another cluster IP, which nobody has cached. */
+  vacate(place: ObjectName, signal: AbortSignal): Promise<WriteResult<void>> {
+    return this.#lock.run(objectKey(place), async () => {
+      const cleared = await mirrorCopies(this.#options, place, [], signal);
+      const service = this.#serviceAt(objectKey(place));
+      return cleared.ok && service !== undefined ? this.#deleteEmpty(service, signal) : cleared;
+    });
+  }
+
+  /** Lets a Service lead to the copies under another name, so that its own can go. */
+  forward(place: ObjectName, target: string, signal: AbortSignal): Promise<WriteResult<unknown>> {
+    return this.#lock.run(objectKey(place), async () => {
+      const service = this.#serviceAt(objectKey(place));
+      const forwarded = service && (await this.#writes.forward(service, target, signal));
+      return forwarded?.ok === false ? forwarded : this.#reconcile(place, signal);
     });
   }
 
@@ -132,7 +151,8 @@ export class ManagedServices {
     if (this.#state !== 'active') return;
     const { clock, logger } = this.#options.environment;
     const group = this.#options.watches.view.group(key);
-    const isEmpty = group?.service !== undefined && group.slices.size === 0;
+    const isEmpty =
+      group?.service !== undefined && group.slices.size === 0 && isOurs(group.service);
     const pauseMs = pauseFactor * (this.#lastCostMs.get(key) ?? 0);
     const delayMs = isEmpty ? keepEmptyMs : Math.max(minDelayMs, pauseMs);
     const dueMs = this.#now() + delayMs;
@@ -149,109 +169,103 @@ export class ManagedServices {
   }
 
   async #run(key: string): Promise<void> {
-    const { background } = this.#options.environment;
+    if (this.#keepsFree(key)) return;
+    const [namespace = '', name = ''] = key.split('/');
+    const place = { namespace, name };
     const beganMs = this.#now();
-    const copies = await this.#lock.run(key, () =>
-      background.run(({ signal }) => this.#reconcile(key, signal)),
-    );
-    if (copies === 'fenced') {
+    const outcome = await this.#options.environment.background.run(async ({ signal }) => {
+      const reconciled = await this.#lock.run(key, () => this.#reconcile(place, signal));
+      // This and the rewrites run without the lock, because whoever writes a copy may be waiting for it.
+      return { reconciled, settled: await this.#options.settle(place, signal) };
+    });
+    if (outcome === 'fenced') {
       // The next write or renewal of this process activates it again, which checks all Services.
       if (this.#state === 'active') this.#state = 'idle';
+      this.failures.clear();
       return;
     }
-    // Without the lock, because whoever writes one of these copies may be waiting for it.
-    for (const slice of copies) await this.#options.rewrite(slice);
+    const failure = Object.values(outcome).find((result) => !result.ok)?.failure;
+    if (failure !== undefined) this.#schedule(key, retryMs);
+    if (failure !== undefined && isRefusal(failure)) this.failures.set(key, failure.detail);
+    else this.failures.delete(key);
+    const service = this.#serviceAt(key);
+    if (service !== undefined && takesCopies(service)) {
+      // An application may have taken over the Service, or changed its ports.
+      const outdated = this.#copiesAt(key).filter(
+        (slice) => !isOurs(service) || isStandby(slice, service),
+      );
+      for (const slice of outdated) await this.#options.rewrite(slice);
+    }
     const tookMs = this.#now() - beganMs;
     // With few copies, this is only the time that calls had to wait.
     if (tookMs > debounceMs) this.#lastCostMs.set(key, Math.min(tookMs, maxCostMs));
     else this.#lastCostMs.delete(key);
   }
 
-  /** Adapts a Service of ours to its copies. Returns the copies that must be adapted to their Service. */
-  async #reconcile(key: string, signal: AbortSignal): Promise<readonly SliceObject[]> {
-    const { watches, settings } = this.#options;
-    const { service, slices } = watches.view.group(key) ?? {};
-    const copies = [...(slices?.values() ?? [])].filter(
-      ({ metadata }) => metadata.labels[sliceManager] === owner,
-    );
-    const [first] = copies;
-    if (service !== undefined || first === undefined) this.#withoutServiceSinceMs.delete(key);
-    const group = watches.view.group(key);
-    const { known } = this.#options.families;
-    if (group && (await syncSecondFamily(this.#client, group, known, signal)) === 'retry') {
-      this.#schedule(key);
+  /** Returns whether the Service of copies was deleted so recently that its name has to stay free. */
+  #keepsFree(key: string): boolean {
+    if (this.#serviceAt(key) !== undefined || this.#copiesAt(key).length === 0) {
+      this.#withoutServiceSinceMs.delete(key);
+      return false;
     }
-    // An application may have taken over the Service, or changed its ports.
-    if (service !== undefined && !isOurs(service)) return copies;
-    if (first === undefined) {
-      if (service !== undefined) await this.#deleteEmpty(service, signal);
-      return [];
-    }
-    const instances = copies.flatMap((slice) => decodeSlice(slice)?.instance ?? []);
-    const shape = await this.#shapeOf(first.metadata, instances, service);
-    const reconciled = await (service === undefined
-      ? this.#recreate(key, first, shape, signal)
-      : this.#reshape(service, shape, signal));
-    if (reconciled === undefined) return [];
-    await this.#imports.sync(reconciled, signal);
-    if (settings.options.endpoints) {
-      if ((await this.#endpoints.sync(reconciled, copies, signal)) === 'retry') this.#schedule(key);
-    }
-    return copies.filter((slice) => isStandby(slice, reconciled));
-  }
-
-  async #getOrCreate(
-    identity: Identity,
-    copy: Copy,
-    signal: AbortSignal,
-  ): Promise<WriteResult<ServiceObject>> {
-    signal.throwIfAborted();
-    const key = objectKey(identity.place);
-    const watched = this.#serviceAt(key);
-    if (watched !== undefined) return { ok: true, value: watched };
-    const shape = await this.#shapeOf(identity.place, [copy], undefined);
-    let answer = await this.#create(identity, shape, signal);
-    if (isConflict(answer)) {
-      answer = await this.#client.call('GET', objectPath('services', identity.place));
-    }
-    if (!answer.ok) return kubernetesFailure(answer.error, `making the Service ${key}`);
-    const service = this.#record(answer);
-    if (service === undefined) return failedAs('server-error', `the Service ${key} cannot be read`);
-    return { ok: true, value: service };
-  }
-
-  /** Creates the Service of copies that somebody has deleted, once its name has been free for long enough. */
-  async #recreate(
-    key: string,
-    copy: SliceObject,
-    shape: Shape,
-    signal: AbortSignal,
-  ): Promise<ServiceObject | undefined> {
     const sinceMs = this.#withoutServiceSinceMs.get(key) ?? this.#now();
     this.#withoutServiceSinceMs.set(key, sinceMs);
     const waitMs = sinceMs + keepFreeMs - this.#now();
-    if (waitMs > 0) {
-      this.#schedule(key, waitMs);
-      return undefined;
-    }
-    const [namespace = '', name = ''] = key.split('/');
-    const identity = identityOf({ namespace, name }, copy.metadata.annotations);
-    return this.#record(await this.#create(identity, shape, signal));
+    if (waitMs > 0) this.#schedule(key, waitMs);
+    return waitMs > 0;
   }
 
-  #create(identity: Identity, shape: Shape, signal: AbortSignal): Promise<Result<unknown>> {
-    const { namespace, name } = identity.place;
-    const { version: _, ...family } = identityAnnotations(identity);
-    const body = {
-      metadata: {
-        name,
-        namespace,
-        labels: { ...shape.labels, [manager]: owner },
-        annotations: { ...prefixed(family), ...markForConsulK8s },
-      },
-      spec: shape.spec,
-    };
-    return this.#client.call('POST', collectionPath('services', namespace), body, signal);
+  #copiesAt(key: string): readonly SliceObject[] {
+    const slices = this.#options.watches.view.group(key)?.slices.values() ?? [];
+    return [...slices].filter(
+      (slice) => slice.metadata.labels[sliceManager] === owner && !isMirror(slice),
+    );
+  }
+
+  /** Adapts a Service of ours to its copies, or leaves it to the application that has taken it. */
+  async #reconcile(place: ObjectName, signal: AbortSignal): Promise<WriteResult<unknown>> {
+    const { placement, settings } = this.#options;
+    const key = objectKey(place);
+    const service = this.#serviceAt(key);
+    const forwarded = service && this.#forwardedCopies(service);
+    const copies = forwarded ?? this.#copiesAt(key);
+    const [first] = copies;
+    const isTaken = service !== undefined && !isOurs(service);
+    const released = isTaken
+      ? await this.#takeovers.release(service, first !== undefined, signal)
+      : done;
+    const mirrored = await mirrorCopies(this.#options, place, forwarded ?? [], signal);
+    if (isTaken || !mirrored.ok) return released.ok ? mirrored : released;
+    if (first === undefined)
+      return service === undefined ? done : this.#deleteEmpty(service, signal);
+    const identity = identityOf(place, first.metadata.annotations);
+    if (service === undefined && !placement.admits(identity)) return done;
+    const instances = copies.flatMap((slice) => decodeSlice(slice)?.instance ?? []);
+    const content = await this.#shapeOf(place, instances, service);
+    const written = await (service === undefined
+      ? this.#writes.create(identity, content, signal)
+      : this.#writes.update(service, content, signal));
+    // A policy that refuses the update must not keep the `Endpoints` from following the copies.
+    const current = written.ok ? written.value : service;
+    if (current === undefined || !isOurs(current)) return written;
+    await this.#imports.sync(current, signal);
+    const synced = settings.options.endpoints
+      ? await this.#endpoints.sync(current, copies, signal)
+      : done;
+    return written.ok ? synced : written;
+  }
+
+  /** Returns the copies that a former name leads to. `undefined` for any other Service. */
+  #forwardedCopies(service: ServiceObject): readonly SliceObject[] | undefined {
+    const name = movedTo(service);
+    if (name === undefined) return undefined;
+    const target = objectKey({ ...service.metadata, name });
+    this.#formerNames.set(target, objectKey(service.metadata));
+    const family = familyIn(service);
+    return this.#copiesAt(target).filter((slice) => {
+      const key = decodeSlice(slice)?.identity.key;
+      return key !== undefined && familyOf(key) === family;
+    });
   }
 
   async #shapeOf(
@@ -264,56 +278,10 @@ export class ManagedServices {
     return shapeOf(copies, { headless, families: await families.find(namespace), current });
   }
 
-  async #reshape(
-    service: ServiceObject,
-    shape: Shape,
-    signal: AbortSignal,
-  ): Promise<ServiceObject | undefined> {
-    const change = changeTo(service, shape);
-    if (change === 'none') return service;
-    const { metadata } = service;
-    const path = objectPath('services', metadata);
-    if (change === 'replace') {
-      const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
-      if (!(await this.#client.call('DELETE', path, { preconditions }, signal)).ok)
-        return undefined;
-      const identity = identityOf(metadata, metadata.annotations);
-      return this.#record(await this.#create(identity, shape, signal));
-    }
-    // The watch drops most fields, but the update must keep everything that others have added.
-    const found = await this.#client.call('GET', path);
-    if (!found.ok) return undefined;
-    const full = found.value as { readonly metadata: object; readonly spec: object };
-    const current = serviceShape.safeParse(full).data;
-    if (current === undefined || !isOurs(current)) return undefined;
-    const { 'primary-port-name': _, secured: __, ...labels } = current.metadata.labels;
-    const body = {
-      metadata: { ...full.metadata, labels: { ...labels, ...shape.labels } },
-      spec: { ...full.spec, ...shape.spec },
-    };
-    return this.#record(await this.#client.call('PUT', path, body, signal));
-  }
-
-  async #deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<void> {
-    const { metadata } = service;
-    const slices = await this.#client.call('GET', `${slicesPath(metadata)}&limit=1`);
-    const { items } = (slices.ok ? slices.value : {}) as { readonly items?: readonly unknown[] };
-    if (items?.length !== 0) return;
-    // The server rejects the deletion if somebody has changed the Service meanwhile.
-    const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
-    const path = objectPath('services', metadata);
-    const deleted = await this.#client.call('DELETE', path, { preconditions }, signal);
-    if (deleted.ok) this.#options.watches.services(metadata.namespace)?.removed(service);
-    this.#endpoints.forget(objectKey(metadata));
-  }
-
-  /** Adds the Service in an answer to the view, before the watch reports it. */
-  #record(answer: Result<unknown>): ServiceObject | undefined {
-    const service = answer.ok ? serviceShape.safeParse(answer.value).data : undefined;
-    if (service !== undefined) {
-      this.#options.watches.services(service.metadata.namespace)?.wrote(service);
-    }
-    return service;
+  async #deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
+    if (!isOurs(service)) return done;
+    this.#endpoints.forget(objectKey(service.metadata));
+    return this.#writes.deleteEmpty(service, signal);
   }
 }
 

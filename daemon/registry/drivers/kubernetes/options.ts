@@ -36,6 +36,15 @@ export const kubernetes = {
         'zh-CN': '其他站点的服务所在的命名空间；{app} 代表其应用名。未给出时为同步器自己的命名空间',
       },
     },
+    isolate: {
+      type: 'boolean',
+      default: false,
+      about: {
+        en: 'Create Services only in a namespace of their own, where they cannot block deployments: “imported”, unless namespace is given. Pods call http://orders.imported',
+        'zh-CN':
+          '仅在专用命名空间中创建 Service，以免妨碍应用部署：未给出 namespace 时为 imported。Pod 调用 http://orders.imported',
+      },
+    },
     namespaces: {
       type: 'list',
       default: [],
@@ -112,6 +121,22 @@ export const kubernetes = {
       about: {
         en: 'Also write Endpoints objects, which Spring Cloud Kubernetes needs',
         'zh-CN': '同时写入 Endpoints 对象（Spring Cloud Kubernetes 需要）',
+      },
+    },
+    addLabels: {
+      type: 'list',
+      default: [],
+      about: {
+        en: 'Labels (name=value) for every object that the syncer creates, such as an admission policy demands',
+        'zh-CN': '为同步器创建的每个对象添加的标签（name=value），例如准入策略所要求的标签',
+      },
+    },
+    addAnnotations: {
+      type: 'list',
+      default: [],
+      about: {
+        en: 'Annotations (name=value) for every object that the syncer creates',
+        'zh-CN': '为同步器创建的每个对象添加的注解（name=value）',
       },
     },
     everyMs: {

@@ -9,7 +9,7 @@ import { detailOf } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
 import { isConflict, isNotFound } from './api.ts';
 import type { Client } from './client.ts';
-import { owner } from './wire.ts';
+import { owner, withMarks, type RawMetadata } from './wire.ts';
 import type { Settings } from './settings.ts';
 
 /** How often the `Lease` is renewed while copies are written or renewed. */
@@ -25,13 +25,13 @@ export interface OwnerLease {
 }
 
 interface LeaseObject {
-  readonly metadata?: object;
+  readonly metadata?: RawMetadata;
   readonly spec?: { readonly holderIdentity?: string };
 }
 
 export function createOwnerLease(
   client: Client,
-  { latinSite, home }: Pick<Settings, 'latinSite' | 'home'>,
+  { latinSite, home, marks }: Pick<Settings, 'latinSite' | 'home' | 'marks'>,
   clock: Clock,
   logger: Logger,
 ): OwnerLease {
@@ -48,7 +48,8 @@ export function createOwnerLease(
       leaseDurationSeconds: leaseDurationSeconds,
       renewTime: new Date(clock.nowMs()).toISOString().replace('Z', '000Z'),
     };
-    const { metadata = { name, namespace: home } } = (found.ok ? found.value : {}) as LeaseObject;
+    const existing = (found.ok ? found.value : {}) as LeaseObject;
+    const metadata = withMarks<RawMetadata>(existing.metadata ?? { name, namespace: home }, marks);
     const written = isNotFound(found)
       ? await client.call('POST', folder, { metadata, spec })
       : found.ok

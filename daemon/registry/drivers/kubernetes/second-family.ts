@@ -3,7 +3,8 @@
 
 import { collectionPath, isConflict, isNotFound, objectPath } from './api.ts';
 import type { Client } from './client.ts';
-import { decodeSlice, isOurs } from './codec.ts';
+import { decodeSlice } from './codec.ts';
+import { isOurs } from './ownership.ts';
 import { isCallable, offerOf } from './ports.ts';
 import { familyOfAddress } from './service-shape.ts';
 import type { Group } from './view.ts';

@@ -4,7 +4,7 @@
 
 import type { Result } from '../../result.ts';
 import type { Client } from './client.ts';
-import { manager, owner, objectKey, type ServiceObject } from './wire.ts';
+import { manager, owner, objectKey, type Marks, type ServiceObject } from './wire.ts';
 
 const group = '/apis/multicluster.x-k8s.io';
 /** If the cluster lacks the API, it is asked again after this time. */
@@ -29,10 +29,14 @@ export interface ServiceImports {
 }
 
 interface Import {
-  readonly metadata: { readonly labels?: Readonly<Record<string, string>> };
+  readonly metadata: Partial<Marks>;
 }
 
-export function createServiceImports(client: Client, nowMs: () => number): ServiceImports {
+export function createServiceImports(
+  client: Client,
+  marks: Marks,
+  nowMs: () => number,
+): ServiceImports {
   let api: string | undefined;
   let absentUntilMs = -Infinity;
   const lastWritten = new Map<string, string>();
@@ -70,7 +74,8 @@ export function createServiceImports(client: Client, nowMs: () => number): Servi
           ...existing?.metadata,
           name,
           namespace,
-          labels: { [manager]: owner },
+          labels: { ...marks.labels, [manager]: owner },
+          annotations: { ...existing?.metadata.annotations, ...marks.annotations },
           ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid }],
         },
         spec: wanted,

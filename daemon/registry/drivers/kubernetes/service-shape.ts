@@ -1,7 +1,7 @@
 // Decides what a Service of ours looks like for its copies, and which address and ports the slice of a copy has. Pure.
 
 import { isIP } from 'node:net';
-import { isOurs } from './codec.ts';
+import { isOurs } from './ownership.ts';
 import {
   offerOf,
   portBesideNatives,

@@ -6,9 +6,28 @@ import { withConsulAnnotations } from './consul-annotations.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
 import type { Selection } from './left-out.ts';
-import { siteLabel, type ServiceObject, type SliceObject } from './wire.ts';
+import {
+  lastAppliedKey,
+  manager,
+  prefix,
+  serviceLabel,
+  siteLabel,
+  sliceManager,
+  type Marks,
+  type ServiceObject,
+  type SliceObject,
+} from './wire.ts';
 import type { kubernetes } from './options.ts';
 import { asObjectName, asServiceName } from './service-id.ts';
+
+/** Where Services of ours are created with the option `isolate`. */
+const isolatedNamespace = 'imported';
+
+const keyPattern =
+  /^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?\/)?[a-zA-Z0-9]([-\w.]{0,61}[a-zA-Z0-9])?$/;
+const labelValuePattern = /^([a-zA-Z0-9]([-\w.]{0,61}[a-zA-Z0-9])?)?$/;
+/** These decide what an object is, and whose. */
+const ownKeys = new Set([manager, sliceManager, serviceLabel, lastAppliedKey]);
 
 export type KubernetesOptions = OptionValuesOf<(typeof kubernetes)['options']>;
 
@@ -28,6 +47,7 @@ export interface Settings {
   /** The namespace of the `Lease`. */
   readonly home: string;
   readonly options: KubernetesOptions;
+  readonly marks: Marks;
   /** Returns a Service as the options read it. */
   readonly interpret: (service: ServiceObject) => ServiceObject;
   /** Which Services other sites may see. */
@@ -41,16 +61,17 @@ export interface Settings {
 export function settingsFrom(options: KubernetesOptions, registry: RegistryAccess): Settings {
   const context = findContext(options.kubeconfig, options.context, registry);
   const home = context.namespace ?? 'default';
-  const target = options.namespace ?? home;
+  const target = options.namespace ?? (options.isolate ? isolatedNamespace : home);
+  if (options.isolate && ['default', '{app}'].includes(target)) {
+    throw new Error(
+      `namespace: applications use '${target}', so it cannot be isolated: choose another one, such as ${isolatedNamespace}`,
+    );
+  }
   const { namespaces } = options;
   // The namespaces that copies are written to have to be read, too. With `{app}` they can be any.
   const isWhole = namespaces.length === 0 || target.includes('{app}');
   const read = isWhole ? [] : [...new Set([...namespaces, home, target])];
-  const labels = options.labels.map((pair): readonly [string, string] => {
-    const at = pair.indexOf('=');
-    if (at < 1) throw new Error(`labels: '${pair}' is no label: write name=value`);
-    return [pair.slice(0, at), pair.slice(at + 1)];
-  });
+  const labels = options.labels.map((pair) => splitPair('labels', pair));
   const site = asServiceName(registry.cluster);
   const latinSite = asObjectName(registry.cluster);
   return {
@@ -64,8 +85,38 @@ export function settingsFrom(options: KubernetesOptions, registry: RegistryAcces
     namespaceOf: (app) => target.replaceAll('{app}', app),
     home,
     options,
+    marks: {
+      labels: marksIn(options, 'addLabels'),
+      annotations: marksIn(options, 'addAnnotations'),
+    },
     interpret: (service) =>
       options.consulAnnotations ? withConsulAnnotations(service, namespaces) : service,
     selection: { export: options.export, namespaces, labels },
   };
+}
+
+function splitPair(option: string, pair: string): readonly [string, string] {
+  const at = pair.indexOf('=');
+  const kind = option === 'addAnnotations' ? 'annotation' : 'label';
+  if (at < 1) throw new Error(`${option}: '${pair}' is no ${kind}: write name=value`);
+  return [pair.slice(0, at), pair.slice(at + 1)];
+}
+
+function marksIn(
+  options: KubernetesOptions,
+  option: 'addLabels' | 'addAnnotations',
+): Marks['labels'] {
+  const pairs = options[option].map((pair) => splitPair(option, pair));
+  const allowed = "up to 63 letters, digits, '-', '_' and '.'";
+  for (const [key, value] of pairs) {
+    if (ownKeys.has(key) || key.startsWith(prefix))
+      throw new Error(`${option}: the syncer sets '${key}' itself: remove it`);
+    if (!keyPattern.test(key))
+      throw new Error(
+        `${option}: '${key}' is no valid name: use ${allowed}, with an optional prefix such as example.com/`,
+      );
+    if (option === 'addLabels' && !labelValuePattern.test(value))
+      throw new Error(`${option}: '${value}' is no valid value of a label: use ${allowed}`);
+  }
+  return Object.fromEntries(pairs);
 }

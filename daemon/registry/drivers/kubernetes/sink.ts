@@ -1,39 +1,21 @@
-// Writes copies. Each copy has its own slice, so that a write never affects another one. The API server rejects a write
-// if the slice has changed since it was read, which makes it safe to write on what the watch shows.
+// Writes copies. Each copy has its own slice, so that a write never affects another one.
 
 import type { Instance } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
-import type { ImpliedServices, InformerContext, Put, Sink, Written } from '../../assemble.ts';
-import type { InstanceRef, WriteResult } from '../../driver.ts';
+import type { ImpliedServices, InformerContext, Put, Sink } from '../../assemble.ts';
+import type { InstanceRef } from '../../driver.ts';
 import { done, failedAs, tooLarge } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
-import {
-  collectionPath,
-  isConflict,
-  isNotFound,
-  kubernetesFailure,
-  objectPath,
-  slicesPath,
-} from './api.ts';
+import { isConflict, isNotFound, kubernetesFailure, objectPath, slicesPath } from './api.ts';
 import type { Client } from './client.ts';
-import type { ClusterFamilies } from './cluster-families.ts';
-import type { ClusterWatches } from './cluster-watches.ts';
-import {
-  decodeSlice,
-  encodeSlice,
-  hasSameContent,
-  isOurs,
-  sliceNameOf,
-  type SliceBody,
-} from './codec.ts';
-import type { HostAddresses } from './host-address.ts';
-import type { ManagedServices } from './managed-services.ts';
+import { decodeSlice, sliceNameOf } from './codec.ts';
 import type { OwnerLease } from './owner-lease.ts';
-import { Placement } from './placement.ts';
+import { isOurs } from './ownership.ts';
+import type { Placement } from './placement.ts';
 import { hostAndPortsOf, isCallable } from './ports.ts';
+import type { Relocation } from './relocation.ts';
 import { identityOf, locate, parseServiceId, serviceIdOf, type ObjectName } from './service-id.ts';
-import { sliceTargetOf } from './service-shape.ts';
-import type { Settings } from './settings.ts';
+import { deleteSlice, putCopy, type SliceWriterOptions } from './slice-writer.ts';
 import type { Group } from './view.ts';
 import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
 
@@ -47,21 +29,17 @@ export interface Registration {
   readonly instance?: Instance | undefined;
 }
 
-export interface SinkOptions {
-  readonly client: Client;
-  readonly watches: ClusterWatches;
-  readonly settings: Settings;
+export interface SinkOptions extends SliceWriterOptions {
   readonly informer: Pick<InformerContext, 'current'>;
-  readonly managed: ManagedServices;
-  readonly hosts: HostAddresses;
-  readonly families: ClusterFamilies;
+  readonly placement: Placement;
+  readonly relocation: Relocation;
   readonly ownerLease: OwnerLease;
   /** Writes a copy of this site again, in the background. */
   rewrite(slice: SliceObject): Promise<void>;
 }
 
 export function createSink(options: SinkOptions): Sink<Registration> {
-  const { client, watches, settings, managed, hosts, ownerLease } = options;
+  const { client, watches, settings, managed, hosts, ownerLease, relocation } = options;
   const { view } = watches;
 
   const watchedSlice = (ref: InstanceRef): SliceObject | undefined => {
@@ -87,54 +65,10 @@ export function createSink(options: SinkOptions): Sink<Registration> {
     return isNative ? [{ instance }] : [];
   };
 
-  const deleteSlice = async (slice: SliceObject, signal: AbortSignal): Promise<Result<unknown>> => {
-    const { metadata } = slice;
-    const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
-    const path = objectPath('endpointslices', metadata);
-    const answer = await client.call('DELETE', path, { preconditions }, signal);
-    if (!answer.ok && !isNotFound(answer)) return answer;
-    watches.slices(metadata.namespace)?.removed(slice);
-    return { ok: true, value: undefined };
-  };
-
-  /** Creates the Service of the copy if there is none, because the slice depends on it. */
-  const sliceFor = async (
-    { copy, service: content }: Put<Registration>,
-    signal: AbortSignal,
-  ): Promise<WriteResult<SliceBody>> => {
-    const identity = locate(copy.serviceId);
-    const service = await managed.ensure(identity, copy, signal);
-    if (!service.ok) return service;
-    const { host, hostname, ports } = sliceTargetOf(service.value, copy, options.families.known);
-    const address = await hosts.of(host, service.value.spec.ipFamilies[0]);
-    const reserve = !isOurs(service.value) && settings.options.reserve;
-    const target = { address, hostname, ports, reserve };
-    return { ok: true, value: encodeSlice(identity, copy, content?.text, target, settings.site) };
-  };
-
-  const putSlice = async (
-    put: Put<Registration>,
-    signal: AbortSignal,
-  ): Promise<Written | 'unchanged'> => {
-    const wanted = await sliceFor(put, signal);
-    if (!wanted.ok) return wanted;
-    const body = wanted.value;
-    let slice = put.existing?.slice;
-    if (slice !== undefined && hasSameContent(slice, body)) return 'unchanged';
-    // The address type of a slice cannot be changed.
-    if (slice !== undefined && slice.addressType !== body.addressType) {
-      if ((await deleteSlice(slice, signal)).ok) slice = undefined;
-    }
-    const { namespace } = body.metadata;
-    const metadata = { ...body.metadata, resourceVersion: slice?.metadata.resourceVersion };
-    const written = await (slice === undefined
-      ? client.call('POST', collectionPath('endpointslices', namespace), body, signal)
-      : client.call('PUT', objectPath('endpointslices', metadata), { ...body, metadata }, signal));
-    signal.throwIfAborted();
-    if (written.ok) watches.slices(namespace)?.wrote(sliceShape.parse(written.value));
-    const isOvertaken = isConflict(written) || (isNotFound(written) && slice !== undefined);
-    return isOvertaken ? 'overtaken' : written;
-  };
+  const putSlice = ({ copy, service, existing }: Put<Registration>, signal: AbortSignal) =>
+    relocation.write(locate(copy.serviceId), signal, () =>
+      putCopy(options, copy, service?.text, existing?.slice, signal),
+    );
 
   /** Rewrites a copy if the address of its host has changed. */
   const followHost = async (slice: SliceObject, copy: Instance): Promise<void> => {
@@ -201,7 +135,7 @@ export function createSink(options: SinkOptions): Sink<Registration> {
 
     async delete({ slice }, _ref, signal) {
       if (slice === undefined) return done;
-      const deleted = await deleteSlice(slice, signal);
+      const deleted = await deleteSlice(options, slice, signal);
       signal.throwIfAborted();
       return isConflict(deleted) ? 'overtaken' : deleted;
     },
@@ -234,8 +168,8 @@ function createServices({
   watches,
   settings,
   managed,
+  placement,
 }: SinkOptions): ImpliedServices<Registration> {
-  const placement = new Placement(watches.view, settings);
   return {
     kind: 'implied',
     validate: ({ name }) =>
@@ -261,9 +195,9 @@ function createServices({
     },
 
     async cleanUp(serviceId, signal) {
-      const { place } = locate(serviceId);
-      placement.release(place);
-      await managed.deleteIfEmpty(place, signal);
+      const identity = locate(serviceId);
+      placement.release(identity);
+      await managed.deleteIfEmpty(identity, signal);
     },
   };
 }

@@ -2,6 +2,7 @@
 // silent both if nothing happens and if the server is gone.
 
 import { Emitter } from '../../../../proto/emitter.ts';
+import type { Reason } from '../../../model/reason.ts';
 import type { Instance } from '../../../model/service.ts';
 import {
   snapshotPage,
@@ -33,6 +34,7 @@ export interface KubernetesSourceOptions {
   readonly settings: Settings;
   readonly informer: InformerContext<Instance>;
   readonly tools: Tools;
+  warnings(): readonly Reason[];
   readonly environment: PluginEnvironment;
 }
 
@@ -113,7 +115,7 @@ export class KubernetesSource implements Source<Instance> {
     return {
       identity: settings.context.server,
       version: this.#version,
-      warnings: this.#problems.warnings.slice(0, maxWarnings),
+      warnings: [...this.#options.warnings(), ...this.#problems.warnings.slice(0, maxWarnings)],
       findings: {
         login: settings.context.source,
         'copies-in': settings.namespaceOf('{app}'),

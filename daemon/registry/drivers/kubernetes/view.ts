@@ -8,7 +8,7 @@ import { serviceFrom } from '../../codec/service-content.ts';
 import type { Snapshot } from '../../assemble.ts';
 import {
   isConsulAlias,
-  isOurs,
+  isMirror,
   nativeService,
   takesCopies,
   decodeSlice,
@@ -24,6 +24,7 @@ import {
 } from './wire.ts';
 import { outsideInstances, whyNoAddress, type AddressContext } from './outside-address.ts';
 import { hasPort } from './port-order.ts';
+import { isOurs } from './ownership.ts';
 import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 
 interface ViewOptions {
@@ -74,6 +75,9 @@ export class View {
   group(key: string): Group | undefined {
     return this.#groups.get(key);
   }
+  get groupCount(): number {
+    return this.#groups.size;
+  }
   groupKeys(): Iterable<string> {
     return this.#groups.keys();
   }
@@ -97,10 +101,12 @@ export class View {
    * Returns the place of a service with this key, whatever its version. A Service with the same
    * version is preferred, then one of an application.
    */
-  placeOf(key: ServiceKey): ObjectName | undefined {
+  placeOf(key: ServiceKey, accepts?: (service: ServiceObject) => boolean): ObjectName | undefined {
     const candidates = [...(this.#groupsByFamily.get(familyOf(key)) ?? [])].flatMap((groupKey) => {
       const service = this.#groups.get(groupKey)?.service;
-      return service !== undefined && takesCopies(service) ? [service] : [];
+      return service !== undefined && takesCopies(service) && accepts?.(service) !== false
+        ? [service]
+        : [];
     });
     const exact = candidates.find(
       ({ metadata }) => identityOf(metadata, metadata.annotations).key.version === key.version,
@@ -204,7 +210,8 @@ function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedG
   for (const slice of slices.values()) {
     const described = decodeSlice(slice);
     if (described === undefined) {
-      if (slice.metadata.labels[sliceManager] !== secondFamilyManager) plain.push(slice);
+      if (slice.metadata.labels[sliceManager] !== secondFamilyManager && !isMirror(slice))
+        plain.push(slice);
       continue;
     }
     instances.push(described.instance);

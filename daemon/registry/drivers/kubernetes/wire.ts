@@ -39,6 +39,60 @@ const metadata = z.object({
   ),
 });
 
+export const lastAppliedKey = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** A set of fields, as the server records it for each writer: `{ 'f:spec': { 'f:ports': {} } }`. */
+export interface FieldSet {
+  readonly [field: string]: FieldSet;
+}
+export interface ManagedFields {
+  readonly manager?: string;
+  readonly operation?: string;
+  readonly fieldsV1?: FieldSet;
+}
+/** The metadata of an object as the server has it. */
+export interface RawMetadata {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid?: string;
+  readonly resourceVersion?: string | undefined;
+  readonly labels?: StringMap;
+  readonly annotations?: StringMap;
+  readonly managedFields?: readonly ManagedFields[];
+}
+export interface Writer {
+  readonly name: string;
+  /** Whether it uses server-side apply. */
+  readonly isApply: boolean;
+  /** The fields of the spec that it has set, or `subsets` of `Endpoints`. */
+  readonly fields: readonly string[];
+}
+/** Who has written an object. */
+export interface History {
+  readonly lastApplied: string | undefined;
+  readonly writers: readonly Writer[];
+}
+
+export function historyOf({ annotations, managedFields = [] }: RawMetadata): History {
+  return { lastApplied: annotations?.[lastAppliedKey], writers: managedFields.map(writerOf) };
+}
+
+export function writerOf({ manager: name = '', operation, fieldsV1 = {} }: ManagedFields): Writer {
+  const fields = Object.keys(fieldsV1['f:spec'] ?? {}).map((field) => field.slice('f:'.length));
+  return {
+    name,
+    isApply: operation === 'Apply',
+    fields: 'f:subsets' in fieldsV1 ? ['subsets'] : fields,
+  };
+}
+
+/** The history is only kept for Services with our label. */
+const serviceMetadata = z.preprocess(
+  (raw: RawMetadata | null | undefined) =>
+    raw?.labels?.[manager] === owner ? { ...raw, history: historyOf(raw) } : raw,
+  metadata.extend({ history: z.custom<History>().optional() }),
+);
+
 const servicePort = z.object({
   name: z.string().prefault(''),
   port: z.number(),
@@ -49,7 +103,7 @@ const servicePort = z.object({
 });
 
 export const serviceShape = z.object({
-  metadata,
+  metadata: serviceMetadata,
   spec: z.object({
     type: z.string().prefault('ClusterIP'),
     clusterIP: z.string().optional(),
@@ -166,6 +220,19 @@ export const sliceManager = 'endpointslice.kubernetes.io/managed-by';
 /** The value of `sliceManager` for the slices of second-family.ts. */
 export const secondFamilyManager = `${owner}-dual-stack`;
 export const manager = 'app.kubernetes.io/managed-by';
+/** Keeps Kubernetes from making slices of an `Endpoints` object. */
+export const skipMirrorLabel = 'endpointslice.kubernetes.io/skip-mirror';
+
+/** The labels and annotations that the options add to every object of ours. */
+export interface Marks {
+  readonly labels: StringMap;
+  readonly annotations: StringMap;
+}
+
+export function withMarks<T extends Partial<Marks>>(given: T, marks: Marks): T & Marks {
+  const labels = { ...marks.labels, ...given.labels };
+  return { ...given, labels, annotations: { ...marks.annotations, ...given.annotations } };
+}
 
 /** Returns the key of an object: `namespace/name`. */
 export function objectKey({
