@@ -82,6 +82,7 @@ export const healthTable = {
   'services-unreadable': 'warning',
   'leases-late': 'error',
   'copies-contested': 'warning',
+  'writes-refused': 'warning',
   'own-copies': 'warning',
   'other-tool': 'info',
   'self-replication': 'info',

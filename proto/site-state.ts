@@ -245,7 +245,9 @@ function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
   if (state === 'refused') return { kind: 'refused-there', values: {} };
   if (state === 'silent') return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
-  if ((peer.impaired ?? 0) + (peer.unexported ?? 0) > 0) return { kind: 'differs', values: {} };
+  const isRefused = has('writes-refused') !== undefined;
+  if (isRefused || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)
+    return { kind: 'differs', values: {} };
   if (has('impaired-there') !== undefined || facts.hasUnexported) {
     return { kind: 'differs-there', values: {} };
   }

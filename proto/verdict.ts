@@ -85,6 +85,7 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':
+    case 'writes-refused':
     case 'impaired-copies':
     case 'impaired-there':
     case 'renamed-copies':
@@ -194,7 +195,7 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   'refused-there': ['refused-there'],
   'one-way': goCutOffCodes,
   foreign: ['peer-foreign-version'],
-  differs: ['impaired-copies', 'unexported-there'],
+  differs: ['writes-refused', 'impaired-copies', 'unexported-there'],
   'differs-there': ['impaired-there', 'unexported-services'],
   paused: ['peer-paused'],
   'paused-there': ['paused-there'],

@@ -28,6 +28,7 @@ const otherVariables = new Set([
   'SYNCER_CONFIG',
   'SYNCER_LANG',
   'SYNCER_NODE_BINARY',
+  'SYNCER_REGISTRY_DEFAULTS',
   'SYNCER_SOCKET',
   'SYNCER_TOKEN',
   'SYNCER_URL',

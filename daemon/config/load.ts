@@ -10,6 +10,7 @@ import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
+import { withOptionDefaults } from './option-defaults.ts';
 import { asGoSyncerReads, findGoSyncer, replaceGoSyncer } from './go-syncer/defaults.ts';
 import { readGoSyncerFile, type GoSyncerFile } from './go-syncer/file.ts';
 import type { GoSyncerMachine } from './go-syncer/types.ts';
@@ -97,7 +98,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   const goFile = goSyncerFileOf(input);
   const file = goFile === undefined ? configFileOf(input) : keptFileOf(input);
   const isNamed = goFile === undefined && isFileNamed(input);
-  const yaml = readConfigFile(input, file, isNamed);
+  const yaml = withOptionDefaults(readConfigFile(input, file, isNamed), input.environment);
   const below = [...(goFile === undefined ? [] : [goFile.layer]), yaml, environment];
 
   const combine = (layers: readonly Layer[]) => {

@@ -192,6 +192,7 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
     random,
     writesPerCall: driver.writesPerCall,
     progressed: parts.changed,
+    settled: (key) => plans.forgetRefusal(key),
     failed(job, failure) {
       recordFailure(parts, job, failure);
       logger.debug({ key: job.key, ...failure }, 'a write failed');

@@ -1,6 +1,12 @@
 # One syncer for which this cluster is the registry: kubectl apply -f registry.yaml
-# To be changed: what is marked HERE. Services from other sites appear in the namespace that this is applied to,
-# here "default"; another one is named in the two bindings, too.
+# To be changed: what is marked HERE. The syncer runs in the namespace "default". Services from other sites appear in
+# the namespace "imported", where no application may be installed: pods call http://orders.imported
+# For OpenShift, see openshift.yaml.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: imported
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -15,6 +21,8 @@ metadata:
 rules:
   - { apiGroups: [''], resources: [services], verbs: [get, list, watch] }
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch] }
+  # To leave part of the range of Service addresses to applications.
+  - { apiGroups: [networking.k8s.io], resources: [servicecidrs], verbs: [list] }
   # For the addresses of Services of type NodePort.
   - { apiGroups: [''], resources: [nodes], verbs: [list, watch] }
   # Only with "address: ingress", in the options or on a Service.
@@ -30,8 +38,8 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-
 subjects:
   - { kind: ServiceAccount, name: syncer, namespace: default }
 ---
-# What it writes. Bound in one namespace; bind it in others where instances of other sites are to stand by
-# for Services there.
+# What it writes. Bound in the namespace of the copies, and in its own for its Lease. Bind it in others
+# where instances of other sites are to stand by for Services there.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -39,7 +47,7 @@ metadata:
 rules:
   - { apiGroups: [''], resources: [services], verbs: [create, update, delete] }
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [create, update, delete] }
-  - { apiGroups: [''], resources: [endpoints], verbs: [get, create, update] }
+  - { apiGroups: [''], resources: [endpoints], verbs: [get, create, update, delete] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update] }
   # Only where the Multi-Cluster Services API is installed.
   - {
@@ -53,6 +61,15 @@ kind: RoleBinding
 metadata:
   name: syncer-write
   namespace: default
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-write }
+subjects:
+  - { kind: ServiceAccount, name: syncer, namespace: default }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: syncer-write
+  namespace: imported
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-write }
 subjects:
   - { kind: ServiceAccount, name: syncer, namespace: default }
@@ -106,6 +123,8 @@ spec:
           image: servicecenter-syncer:0.2.0
           env:
             - { name: SYNCER_SC_PLUGIN, value: kubernetes }
+            # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
+            - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: imported' }
             - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
             # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }

@@ -14,6 +14,9 @@ export const flags: Readonly<Record<string, string>> = {
   'rpc.bind': '--rpc-addr',
 };
 
+/** Options of the driver have no flags. */
+const optionPrefix = 'registry.options.';
+
 export interface Answers {
   /** By key of the configuration. */
   readonly values: ReadonlyMap<string, unknown>;
@@ -42,6 +45,13 @@ export function toCommands(
     : [`# ${t('ui.wizard.command.join')}`, `syncer join ${code.trim().replaceAll(/\W+/g, '-')}`];
   const syncers =
     addsSyncers === true ? [`# ${t('ui.wizard.command.three')}`, 'syncer cluster invite'] : [];
-  const daemon = ['syncer daemon', ...parts].join(' \\\n  ');
+  const options = [...values].flatMap(([key, value]) =>
+    key.startsWith(optionPrefix)
+      ? [`${key.slice(optionPrefix.length)}: ${JSON.stringify(value)}`]
+      : [],
+  );
+  const variable =
+    options.length === 0 ? '' : `SYNCER_REGISTRY_DEFAULTS=${shellWord(options.join(', '))} `;
+  const daemon = [`${variable}syncer daemon`, ...parts].join(' \\\n  ');
   return [...login, daemon, ...(code === '' ? [] : join), ...syncers].join('\n');
 }

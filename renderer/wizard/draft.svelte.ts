@@ -5,6 +5,7 @@ import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
+import { safeOptions } from './safe-options.ts';
 import { isPreset } from '../settings/keys.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 
@@ -138,6 +139,7 @@ class Draft {
     const ofSite: readonly (readonly [string, unknown])[] = [
       ['clusterName', trimmed(this.site)],
       ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
+      ...safeOptions(this.registryKind, this.inForce('registry.kind')),
       ['registry.addresses', readAddresses(this.registryAddress)],
       ['registry.credentials.account', trimmed(this.account)],
       ...(password === '' ? [] : [['registry.credentials.password', password] as const]),

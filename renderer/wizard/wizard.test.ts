@@ -8,6 +8,7 @@ import {
   readInviteCode,
   writeInvitation,
 } from './invitation.ts';
+import { safeOptions } from './safe-options.ts';
 
 describe('what the wizard’s answers equal', () => {
   const toCommand = (values: ReadonlyMap<string, unknown>, code = '', isCodeUsed = false): string =>
@@ -30,6 +31,13 @@ describe('what the wizard’s answers equal', () => {
       ].join(' \\\n  '),
     );
     expect(toCommand(new Map([['clusterName', "it's"]]))).toContain(`--cluster-name 'it'\\''s'`);
+  });
+
+  it('isolates the copies in a new Kubernetes site, and leaves an existing one as it is', () => {
+    expect(toCommand(new Map(safeOptions('kubernetes', 'servicecenter')))).toBe(
+      "SYNCER_REGISTRY_DEFAULTS='isolate: true' syncer daemon",
+    );
+    expect(safeOptions('kubernetes', 'kubernetes')).toEqual([]);
   });
 
   it('includes the join, but no code that is used up and no password', () => {

@@ -147,7 +147,7 @@ interface Resource {
   };
 }
 
-it.each(['one.yaml', 'three.yaml', 'registry.yaml'])(
+it.each(['one.yaml', 'three.yaml', 'registry.yaml', 'openshift.yaml'])(
   'docs/kubernetes/%s starts what the image has, and sets what the daemon takes',
   (file) => {
     const resources = parseAllDocuments(read(`docs/kubernetes/${file}`)).map(

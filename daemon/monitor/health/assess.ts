@@ -192,6 +192,9 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
       }),
     );
   }
+  for (const { cluster: subject, ...values } of sync.refusedWrites ?? []) {
+    found.push(condition('writes-refused', { subject, values }));
+  }
   if (sync.contested !== undefined) {
     const { copies: count, times, service, sinceMs } = sync.contested;
     const values = { count, times, service };

@@ -123,6 +123,7 @@ const clauseCodes = [
   'services-unreadable',
   'leases-late',
   'copies-contested',
+  'writes-refused',
   'unreachable-copies',
   'impaired-copies',
   'impaired-there',

@@ -40,6 +40,8 @@ export interface WriteQueueOptions {
   readonly writesPerCall?: number | undefined;
   /** Receives failed writes; `failure.retry` says whether it will be tried again. */
   readonly failed: (job: WriteJob, failure: WriteFailure) => void;
+  /** Receives the key of a write that is not retried (any more). */
+  readonly settled?: (key: string) => void;
   /** Runs whenever a write has finished. */
   readonly progressed: () => void;
 }
@@ -168,6 +170,7 @@ export class WriteQueue {
     if (state === undefined) return;
     state.repeats = false;
     if (state.job === undefined) return;
+    this.#options.settled?.(key);
     this.#unlist(key, state);
     state.job = undefined;
     this.#duplicates.delete(key);
@@ -322,7 +325,10 @@ export class WriteQueue {
         this.#afterFailure(state, job, result.failure);
       }
     }
-    if (!this.isPending(key) || state.backoff === undefined) state.sinceMs = Infinity;
+    if (!this.isPending(key) || state.backoff === undefined) {
+      state.sinceMs = Infinity;
+      this.#options.settled?.(key);
+    }
     if (!this.isPending(key)) this.#forgetLater(key);
     this.#list(key, state);
     this.#options.progressed();
@@ -399,5 +405,5 @@ export class WriteQueue {
 
 /** Whether a registry may fail like this because it has too much to do. */
 function isOverload({ code, retry }: WriteFailure): boolean {
-  return retry && code !== 'service-gone' && code !== 'rights';
+  return retry && code !== 'service-gone' && code !== 'rights' && code !== 'policy';
 }

@@ -2,6 +2,7 @@
 
 import { addressed, because, type Reason } from '../../model/reason.ts';
 import type { WriteFailure } from '../../registry/driver.ts';
+import { isRefusal } from '../../registry/write-failure.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { Plans } from '../plan/plans.ts';
@@ -72,16 +73,20 @@ export function measureDelay(
   });
 }
 
-/** Records a failed write, in the registry's own words, unless the queue will retry it. */
+/** Records a failed write, in the registry's own words, unless the next attempt may simply succeed. */
 export function recordFailure(
   { plans, decisions }: { readonly plans: Plans; readonly decisions: DecisionLog },
   job: WriteJob,
-  { code, retry, detail }: WriteFailure,
+  failure: WriteFailure,
 ): void {
-  if (retry) return;
+  const { code, retry, detail } = failure;
+  if (retry && !isRefusal(failure)) return;
   const reason = because(`failed-${code}`, { detail });
-  plans.noteRejection(job, reason);
-  const { cluster, service, instance } = job;
+  const { key, cluster, service, instance } = job;
+  const isKnown = retry && plans.rejection(key) !== undefined;
+  if (retry) plans.noteRefusal(key, { cluster, service, code, reason });
+  else plans.noteRejection(job, reason);
+  if (isKnown) return;
   const action = code === 'not-ours' ? 'refused' : 'failed';
   decisions.add({ action, cluster, service, instance, reason });
 }

@@ -3,6 +3,7 @@
 import type { Reason } from '../../model/reason.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LocalView } from '../local/local-view.ts';
+import type { RefusedWrites } from '../types.ts';
 import {
   countPlans,
   differingSince,
@@ -26,6 +27,8 @@ interface WriteId {
   readonly contentKey: string;
 }
 
+type Refusal = Omit<RefusedWrites, 'count'>;
+
 interface Rejection {
   readonly contentKey: string;
   readonly reason: Reason;
@@ -40,6 +43,8 @@ export class Plans {
   #counts: ReadonlyMap<string, PlanCounts> | undefined;
   readonly #withMissingCopies = new Set<string>();
   readonly #rejections = new Map<string, Rejection>();
+  /** Writes that the queue retries, by their key. */
+  readonly #refusals = new Map<string, Refusal>();
 
   constructor(view: Pick<LocalView, 'byKey'>, clock: Clock, isUnreachable: IsUnreachable) {
     this.#view = view;
@@ -91,7 +96,20 @@ export class Plans {
   }
   /** Returns why the registry rejected the last write of a copy or service, if it did. */
   rejection(jobKey: string): Reason | undefined {
-    return this.#rejections.get(jobKey)?.reason;
+    return (this.#refusals.get(jobKey) ?? this.#rejections.get(jobKey))?.reason;
+  }
+  noteRefusal(jobKey: string, refusal: Refusal): void {
+    this.#refusals.set(jobKey, refusal);
+  }
+  forgetRefusal(jobKey: string): void {
+    this.#refusals.delete(jobKey);
+  }
+  /** Returns the first refused write for each cluster, and how many there are. */
+  refusedWrites(): readonly RefusedWrites[] {
+    const byCluster = Map.groupBy(this.#refusals.values(), ({ cluster }) => cluster);
+    return [...byCluster.values()].flatMap((all) =>
+      all.slice(0, 1).map((first) => ({ ...first, count: all.length })),
+    );
   }
   /** Whether the same write was rejected recently. */
   isRejected({ key, contentKey }: WriteId): boolean {

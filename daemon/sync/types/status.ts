@@ -152,6 +152,18 @@ export interface SyncStatus {
   readonly moves?: readonly Move[];
   /** Copies that somebody else removes or changes again and again; missing if there are none. */
   readonly contested?: TamperFigures | undefined;
+  /** One entry for each cluster. */
+  readonly refusedWrites?: readonly RefusedWrites[];
   /** What is wrong with the store (disk full, ...), if anything. */
   readonly storeTrouble: string | undefined;
+}
+
+/** Writes for a cluster that the registry refuses until somebody changes its limits, permissions or policies. */
+export interface RefusedWrites {
+  readonly cluster: string;
+  readonly count: number;
+  /** The service, the code of the failure and the reason of the first one. */
+  readonly service: string;
+  readonly code: string;
+  readonly reason: Reason;
 }

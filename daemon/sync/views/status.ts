@@ -93,6 +93,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
+    refusedWrites: sources.plans.refusedWrites(),
     storeTrouble: sources.store.writeError,
   };
 }

@@ -1,0 +1,163 @@
+# registry.yaml for OpenShift: oc apply -f openshift.yaml
+# To be changed: what is marked HERE. The syncer runs in the namespace "syncer". Services from other sites appear in
+# the namespace "imported", where no application may be installed: pods call http://orders.imported
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: syncer
+  labels: { pod-security.kubernetes.io/enforce: restricted }
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: imported
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: syncer
+  namespace: syncer
+---
+# What it reads: Services and where they lead, in every namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: syncer-read
+rules:
+  - { apiGroups: [''], resources: [services], verbs: [get, list, watch] }
+  - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch] }
+  # To leave part of the range of Service addresses to applications.
+  - { apiGroups: [networking.k8s.io], resources: [servicecidrs], verbs: [list] }
+  # For the addresses of Services of type NodePort.
+  - { apiGroups: [''], resources: [nodes], verbs: [list, watch] }
+  # Only with "address: ingress", in the options or on a Service.
+  - { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [list, watch] }
+  # Only with "export: service-export" in the options.
+  - { apiGroups: [multicluster.x-k8s.io], resources: [serviceexports], verbs: [list, watch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: syncer-read
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-read }
+subjects:
+  - { kind: ServiceAccount, name: syncer, namespace: syncer }
+---
+# What it writes. Bound in the namespace of the copies, and in its own for its Lease. Bind it in others
+# where instances of other sites are to stand by for Services there.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: syncer-write
+rules:
+  - { apiGroups: [''], resources: [services], verbs: [create, update, delete] }
+  - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [create, update, delete] }
+  - { apiGroups: [''], resources: [endpoints], verbs: [get, create, update, delete] }
+  # OpenShift demands these for addresses that lie in its own pod or service network.
+  - { apiGroups: [discovery.k8s.io], resources: [endpointslices/restricted], verbs: [create] }
+  - { apiGroups: [''], resources: [endpoints/restricted], verbs: [create] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update] }
+  # Only where the Multi-Cluster Services API is installed.
+  - {
+      apiGroups: [multicluster.x-k8s.io],
+      resources: [serviceimports],
+      verbs: [get, create, update],
+    }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: syncer-write
+  namespace: syncer
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-write }
+subjects:
+  - { kind: ServiceAccount, name: syncer, namespace: syncer }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: syncer-write
+  namespace: imported
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-write }
+subjects:
+  - { kind: ServiceAccount, name: syncer, namespace: syncer }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: syncer
+  namespace: syncer
+  labels: { app: syncer }
+  annotations:
+    # It is no application: other sites need not see it.
+    servicecenter-syncer/export: 'false'
+spec:
+  # Other sites have to reach it. The address that it gets goes into SYNCER_ADVERTISE_ADDR below.
+  # Load balancers of some clouds, and all before Kubernetes 1.24, cannot mix TCP and UDP. Then use "type: NodePort"
+  # with "nodePort: 30190" for both gossip ports and "nodePort: 30191" for rpc, and the address of a node.
+  type: LoadBalancer
+  selector: { app: syncer }
+  ports:
+    - { name: gossip, port: 30190, protocol: TCP }
+    - { name: gossip-udp, port: 30190, protocol: UDP }
+    - { name: rpc, port: 30191, protocol: TCP }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: syncer
+  namespace: syncer
+  labels: { app: syncer }
+spec:
+  serviceName: syncer
+  replicas: 1
+  selector:
+    matchLabels: { app: syncer }
+  template:
+    metadata:
+      labels: { app: syncer }
+    spec:
+      serviceAccountName: syncer
+      # What Kubernetes tells of every Service would look like settings of the syncer.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 30
+      # OpenShift assigns the user and the group of the volume, and refuses a pod that names its own.
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: syncer
+          image: servicecenter-syncer:0.2.0
+          env:
+            - { name: SYNCER_SC_PLUGIN, value: kubernetes }
+            # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
+            - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: imported' }
+            - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
+            # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
+            # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
+          ports:
+            - { name: gossip, containerPort: 30190, protocol: TCP }
+            - { name: gossip-udp, containerPort: 30190, protocol: UDP }
+            - { name: rpc, containerPort: 30191 }
+            - { name: metrics, containerPort: 30193 }
+          startupProbe:
+            httpGet: { path: /healthz, port: metrics }
+            failureThreshold: 30
+            periodSeconds: 2
+          livenessProbe:
+            httpGet: { path: /healthz, port: metrics }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          resources:
+            requests: { cpu: 100m, memory: 256Mi }
+            # Enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
+            limits: { memory: 1Gi }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/syncer }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 1Gi } }

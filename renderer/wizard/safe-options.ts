@@ -1,0 +1,13 @@
+// Options that a new site should have, and that are not the default because they would change an existing one.
+
+const byKind: Readonly<Record<string, readonly (readonly [string, unknown])[]>> = {
+  kubernetes: [['registry.options.isolate', true]],
+};
+
+/** Returns them by their keys. A site that has this kind already keeps its options. */
+export function safeOptions(
+  kind: string,
+  kindInForce: string,
+): readonly (readonly [string, unknown])[] {
+  return kind === kindInForce ? [] : (byKind[kind] ?? []);
+}
