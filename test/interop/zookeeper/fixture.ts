@@ -10,11 +10,14 @@ import type {
   RegistryFixture,
 } from '../../../daemon/driver-kit/conformance/fixture.ts';
 import { zookeeperNative } from './zookeeper-native.ts';
-import { startZooKeeper } from './zookeeper-server.ts';
+import { startZooKeeper, type ZooKeeperServer } from './zookeeper-server.ts';
 
 /** Returns a fixture with its own server, for `syncer driver test`. */
 export async function makeFixture(): Promise<DriverFixture> {
-  const server = await startZooKeeper();
+  return fixtureAt(await startZooKeeper());
+}
+
+function fixtureAt(server: ZooKeeperServer): DriverFixture {
   const native = zookeeperNative(server.address);
   return {
     native,
@@ -50,9 +53,9 @@ export async function makeFixture(): Promise<DriverFixture> {
   };
 }
 
-/** Returns the same fixture with the built-in driver. */
-export async function zookeeperFixture(): Promise<RegistryFixture> {
-  const fixture = await makeFixture();
+/** Returns the same fixture with the built-in driver. `flags` are for the server's JVM. */
+export async function zookeeperFixture(flags: readonly string[] = []): Promise<RegistryFixture> {
+  const fixture = fixtureAt(await startZooKeeper({ flags }));
   const registry = { addresses: [], cluster: 'north', ...fixture.registry };
   return {
     ...fixture,

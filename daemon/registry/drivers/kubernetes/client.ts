@@ -2,7 +2,7 @@
 // because the shared one knows neither proxies, nor client certificates that are renewed, nor streams.
 
 import type { IncomingHttpHeaders } from 'node:http';
-import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import type { Dispatcher } from 'undici';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
@@ -11,6 +11,7 @@ import { classifyError } from '../../http/call-failure.ts';
 import { credentialsOf } from '../../http/credentials.ts';
 import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
+import { dispatcherOf } from './dispatcher.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import type { Login, Logins } from './login.ts';
 
@@ -77,8 +78,8 @@ export function createClient(
     void open?.watches.close();
     open = {
       tls,
-      calls: dispatcherOf(login, proxy, timeoutMs, maxConcurrentCalls),
-      watches: dispatcherOf(login, proxy, timeoutMs, undefined),
+      calls: dispatcherOf(login.tls, proxy, timeoutMs, maxConcurrentCalls),
+      watches: dispatcherOf(login.tls, proxy, timeoutMs),
     };
     return open;
   };
@@ -92,14 +93,18 @@ export function createClient(
   };
   /** Returns whether to repeat a rejected call, after the pause that the server has asked for. */
   const shouldRetry = async (
+    login: Login,
     status: number,
     headers: IncomingHttpHeaders,
     tries: number,
     signal: AbortSignal | undefined,
   ): Promise<boolean> => {
-    // The token may have been renewed after we read it.
-    if (status === 401) logins.refused();
-    if (status === 401) return tries === 1;
+    if (status === 401) {
+      // The token may have been renewed after we read it.
+      logins.refused(login);
+      return tries === 1;
+    }
+    logins.accepted(login);
     const seconds = status === 429 ? Number(headers['retry-after']) : NaN;
     if (!(seconds <= maxRetryAfterSeconds) || tries > maxRetries) return false;
     await sleep(systemClock, 1_000 * seconds, signal);
@@ -133,13 +138,13 @@ export function createClient(
       };
       let answer;
       try {
-        const dispatcher = connected(login.value)[use];
-        answer = await exchange(withOrigin(dispatcher, origin), request, timeoutMs, signal);
+        const dispatcher = bound(connected(login.value)[use], origin, login.value);
+        answer = await exchange(dispatcher, request, timeoutMs, signal);
       } catch (error) {
         signal?.throwIfAborted();
         return { ok: false, error: failed(error) };
       }
-      if (await shouldRetry(answer.status, answer.headers, tries, signal)) continue;
+      if (await shouldRetry(login.value, answer.status, answer.headers, tries, signal)) continue;
       const read = await readAnswer(answer, format);
       return read.kind === 'ok' ? { ok: true, value: read.body } : { ok: false, error: read };
     }
@@ -164,14 +169,19 @@ export function createClient(
         origin,
         method: 'GET',
         path: prefix + path,
-        headers: { ...agent, ...login.value.headers, accept: 'application/json' },
+        headers: {
+          ...agent,
+          ...login.value.headers,
+          ...login.value.impersonation,
+          accept: 'application/json',
+        },
         headersTimeout: timeoutMs,
         bodyTimeout: 0,
         signal: AbortSignal.any([signal, silence.signal]),
       });
       if (statusCode !== 200) {
         const text = redact(await body.text(), credentialsOf(login.value));
-        const isPassing = await shouldRetry(statusCode, headers, tries, signal);
+        const isPassing = await shouldRetry(login.value, statusCode, headers, tries, signal);
         return isPassing ? 'again' : rejectionIn(statusCode, text);
       }
       isBegun = true;
@@ -225,39 +235,25 @@ export function createClient(
     },
 
     async close() {
+      logins.close();
       await Promise.all([open?.calls.destroy(), open?.watches.destroy()]);
     },
   };
 }
 
-function dispatcherOf(
-  { tls }: Login,
-  proxy: string | undefined,
-  timeoutMs: number,
-  connections: number | undefined,
-): Dispatcher {
-  // Half of a call's time, to distinguish an unreachable server from a slow one.
-  const connect = { ...defined(tls), timeout: timeoutMs / 2 };
-  const limits = connections === undefined ? {} : { connections };
-  return proxy === undefined
-    ? new Agent({ connect, ...limits })
-    : new ProxyAgent({ uri: proxy, requestTls: connect, ...limits });
-}
-
-/** An agent can call several servers, but `exchange` expects only one. */
-function withOrigin(dispatcher: Dispatcher, origin: string): Pick<Dispatcher, 'dispatch'> {
+/** An agent can call several servers, but `exchange` expects only one, and one value for each header. */
+function bound(
+  dispatcher: Dispatcher,
+  origin: string,
+  { impersonation }: Login,
+): Pick<Dispatcher, 'dispatch'> {
   return {
-    dispatch: (options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler) =>
+    dispatch(options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler) {
+      const headers = { ...(options.headers as ExchangeRequest['headers']), ...impersonation };
       // By default, undici would close the connection after each DELETE with a body.
-      dispatcher.dispatch({ ...options, origin, reset: false }, handler),
+      return dispatcher.dispatch({ ...options, origin, headers, reset: false }, handler);
+    },
   };
-}
-
-/** Undici treats a key with the value `undefined` as given. */
-function defined<Given extends object>(given: Given): Partial<Given> {
-  return Object.fromEntries(
-    Object.entries(given).filter(([, value]) => value !== undefined),
-  ) as Partial<Given>;
 }
 
 export function rejectionIn(status: number, body: string): RegistryError {

@@ -7,13 +7,8 @@ import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
 import { environmentProxy } from '../../../support/proxy/environment-proxy.ts';
-import {
-  contextOf,
-  readKubeconfig,
-  defaultKubeconfigs,
-  type KubeContext,
-  type Material,
-} from './kubeconfig.ts';
+import { contextOf, readKubeconfig, defaultKubeconfigs, type KubeContext } from './kubeconfig.ts';
+import type { Material } from './material.ts';
 
 /**
  * The address of the API server for every pod. If no other address is configured, the kubeconfig or
@@ -26,8 +21,8 @@ const podSource = 'the service account of this pod';
 
 /**
  * Returns how to connect to the cluster: with the given file, the given address, the service
- * account of the pod, or the files of kubectl, in this order. If `KUBECONFIG` is set, the files of
- * kubectl have precedence over the service account.
+ * account of the pod, or the files of kubectl, in this order. If `KUBECONFIG` names files that exist,
+ * they have precedence over the service account.
  */
 export function findContext(
   file: string | undefined,
@@ -52,12 +47,13 @@ function foundContext(
     const [address = defaultAddress] = registry.addresses;
     if (address !== defaultAddress) {
       const given = atAddress(address, registry);
-      const isOpen = given.token === undefined && given.cert === undefined;
+      const isOpen = given.user.token === undefined && given.user.cert === undefined;
       return (isOpen ? contextOf(given.server, files, context) : undefined) ?? given;
     }
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
     const isPod = host !== undefined && existsSync(`${account}/token`);
-    if (process.env.KUBECONFIG === undefined && isPod) return ownPod(host, port);
+    const isNamed = process.env.KUBECONFIG !== undefined && files.length > 0;
+    if (isPod && !isNamed) return ownPod(host, port);
     if (files.length > 0) return readKubeconfig(files, context);
   } catch (error) {
     const reason = errorMessage(error);
@@ -80,39 +76,25 @@ function atAddress(address: string, { credentials, tls = {} }: RegistryAccess): 
   const textOf = (text: string | undefined): Material | undefined =>
     text === undefined ? undefined : { text };
   return {
-    ...emptyContext,
     source: 'registry.credentials',
     server: address.replace(/\/+$/, ''),
     ca: textOf(tls.ca),
-    cert: textOf(tls.cert),
-    key: textOf(tls.key),
-    insecure: tls.insecure === true,
-    token: tokenFile === undefined ? textOf(token) : { file: tokenFile },
+    insecure: tls.insecure,
+    user: {
+      cert: textOf(tls.cert),
+      key: textOf(tls.key),
+      token: tokenFile === undefined ? textOf(token) : { file: tokenFile },
+    },
   };
 }
-
-const emptyContext: Omit<KubeContext, 'source' | 'server'> = {
-  namespace: undefined,
-  ca: undefined,
-  insecure: false,
-  serverName: undefined,
-  proxy: undefined,
-  cert: undefined,
-  key: undefined,
-  token: undefined,
-  basic: undefined,
-  impersonate: undefined,
-  exec: undefined,
-};
 
 function ownPod(host: string, port: string): KubeContext {
   const address = bracketed(host);
   return {
-    ...emptyContext,
     source: podSource,
     server: `https://${address}:${port}`,
     namespace: readFileSync(`${account}/namespace`, 'utf8').trim(),
     ca: { file: `${account}/ca.crt` },
-    token: { file: `${account}/token` },
+    user: { token: { file: `${account}/token` } },
   };
 }

@@ -55,7 +55,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const { everyMs, ownersWaitMs, requestTimeoutMs } = settings.options;
   const client = createClient(
     settings.context,
-    createLogins(settings.context, nowMs),
+    createLogins(settings.context, () => clock.nowMs()),
     requestTimeoutMs,
   );
   const watches = new ClusterWatches(client, settings, environment);

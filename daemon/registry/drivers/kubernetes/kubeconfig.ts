@@ -1,85 +1,65 @@
-// Reads kubeconfig files like kubectl: several files together, contexts, and paths relative to a
-// file.
+// Chooses the cluster and the login from kubeconfig files like kubectl: several files together,
+// contexts, and paths relative to a file.
 
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { readFileSync } from 'node:fs';
-import { LineCounter, parseDocument } from 'yaml';
-import * as z from 'zod';
-import { errorMessage } from '../../../../proto/error-message.ts';
-import { decodeText } from '../../../../proto/decode-text.ts';
+import { isDeepStrictEqual } from 'node:util';
 import { nearest } from '../../../support/nearest.ts';
-import { yamlCause } from '../../../support/yaml-cause.ts';
+import {
+  emptyUser,
+  readKubeconfigFile,
+  type Cluster,
+  type KubeconfigFile,
+  type User,
+} from './kubeconfig-file.ts';
+import { material, type Material } from './material.ts';
 
-/** YAML reads `name: 2024` and `value: true` as other types. */
-const word = z.union([z.string(), z.number(), z.boolean()], 'expected a text').transform(String);
-const text = word.optional();
-/** An entry that is not used may be incomplete. */
-const name = word.default('');
-/** kubectl reads YAML 1.1, which has more words for true and false. */
-const flag = z.union([z.boolean(), z.stringbool()], 'expected true or false').optional();
-const list = <Item extends z.ZodType>(item: Item) => z.array(item).default([]);
+export type ExecHelper = NonNullable<User['exec']> & {
+  /** The folder to which the path of the command is relative. */
+  readonly folder: string;
+};
 
-const clusterShape = z.object({
-  server: name,
-  'certificate-authority': text,
-  'certificate-authority-data': text,
-  'insecure-skip-tls-verify': flag,
-  'tls-server-name': text,
-  'proxy-url': text,
-});
-const execShape = z.object({
-  apiVersion: name,
-  command: name,
-  args: list(word),
-  env: list(z.object({ name, value: name })),
-  installHint: text,
-  provideClusterInfo: flag,
-});
-const userShape = z.object({
-  token: text,
-  tokenFile: text,
-  username: text,
-  password: text,
-  'client-certificate': text,
-  'client-certificate-data': text,
-  'client-key': text,
-  'client-key-data': text,
-  as: text,
-  'auth-provider': z.object({ name }).optional(),
-  exec: execShape.optional(),
-});
-const contextShape = z.object({ cluster: name, user: text, namespace: text });
-const fileShape = z.object({
-  'current-context': text,
-  clusters: list(z.object({ name, cluster: clusterShape.prefault({}) })),
-  users: list(z.object({ name, user: userShape.optional() })),
-  contexts: list(z.object({ name, context: contextShape.prefault({}) })),
-});
+/** A user of the auth-provider `oidc`. The tokens are read from the file, because kubectl renews them too. */
+export interface OidcUser {
+  readonly file: string;
+  readonly name: string;
+  readonly issuer: string | undefined;
+  readonly clientId: string | undefined;
+}
 
-type ExecHelper = z.output<typeof execShape>;
+/** Who the syncer is at the cluster. All paths are absolute. */
+export interface KubeUser {
+  readonly cert?: Material | undefined;
+  readonly key?: Material | undefined;
+  readonly token?: Material | undefined;
+  readonly basic?: string | undefined;
+  readonly exec?: ExecHelper | undefined;
+  readonly oidc?: OidcUser | undefined;
+  /** The values of the `Impersonate-` headers. */
+  readonly impersonation?: Readonly<Record<string, string[]>> | undefined;
+}
 
-/** How to connect to a cluster. All paths are absolute. */
+/** How to connect to a cluster. */
 export interface KubeContext {
   /** For people: the file and the context. */
   readonly source: string;
   readonly server: string;
-  readonly namespace: string | undefined;
-  readonly ca: Material | undefined;
-  readonly insecure: boolean;
-  readonly serverName: string | undefined;
-  readonly proxy: string | undefined;
-  readonly cert: Material | undefined;
-  readonly key: Material | undefined;
-  readonly token: Material | undefined;
-  readonly basic: string | undefined;
-  readonly impersonate: string | undefined;
-  /** The folder to which the path of the command is relative. */
-  readonly exec: (ExecHelper & { readonly folder: string }) | undefined;
+  readonly namespace?: string | undefined;
+  readonly ca?: Material | undefined;
+  readonly insecure?: boolean | undefined;
+  readonly serverName?: string | undefined;
+  readonly proxy?: string | undefined;
+  readonly user: KubeUser;
+  /** Missing if the context is not from a kubeconfig. */
+  readonly origin?: {
+    readonly files: readonly string[];
+    readonly name: string;
+    /** Whether the settings name the context. */
+    readonly isWanted: boolean;
+    readonly cluster: Cluster;
+  };
 }
-
-/** A string, or a file that contains it and may be renewed. */
-export type Material = { readonly text: string } | { readonly file: string };
 
 /** Returns the files that kubectl would read. */
 export function defaultKubeconfigs(): readonly string[] {
@@ -92,63 +72,13 @@ export function defaultKubeconfigs(): readonly string[] {
  * and how to correct it.
  */
 export function readKubeconfig(files: readonly string[], wanted: string | undefined): KubeContext {
-  const read = files.map(readOne);
-  // If two entries have the same name, the first one counts, as in kubectl.
-  const find = <Item extends { readonly name: string }>(
-    name: string,
-    items: readonly (Item & { readonly folder: string })[],
-    what: string,
-  ): Item & { readonly folder: string } => {
-    const found = items.find((item) => item.name === name);
-    if (found !== undefined) return found;
-    const names = items.map((item) => item.name);
-    const near = nearest(name, names);
-    const hint =
-      near === undefined ? `there are: ${names.join(', ') || 'none'}` : `the nearest is '${near}'`;
-    throw new Error(`${files.join(', ')} has no ${what} '${name}'; ${hint}`);
-  };
-  const all = <Key extends 'clusters' | 'users' | 'contexts'>(key: Key) =>
-    read.flatMap(({ content, folder }) =>
-      (content[key] as readonly object[]).map((item) => ({ ...item, folder })),
-    ) as unknown as readonly ((typeof read)[number]['content'][Key][number] & {
-      readonly folder: string;
-    })[];
-  const current = read.map(({ content }) => content['current-context']).find((name) => name);
-  const contexts = all('contexts');
+  const config = merged(files);
+  const { contexts, current } = config;
   const name = wanted ?? current ?? (contexts.length === 1 ? contexts[0]?.name : undefined);
   if (name === undefined) {
     throw new Error(`${files.join(', ')} has no current context: name one as 'context'`);
   }
-  const { context } = find(name, contexts, 'context');
-  const { cluster, folder } = find(context.cluster, all('clusters'), 'cluster');
-  const owner = context.user === undefined ? undefined : find(context.user, all('users'), 'user');
-  const user = owner?.user ?? {};
-  const beside = owner?.folder ?? folder;
-  const provider = user['auth-provider'];
-  if (provider !== undefined) {
-    throw new Error(
-      `user '${context.user}' logs in by auth-provider '${provider.name}', which Kubernetes has given up: ` +
-        'use an exec helper or a token',
-    );
-  }
-  return {
-    source: `${files.join(', ')}, context ${name}`,
-    server: serverOf(cluster.server, context.cluster),
-    namespace: context.namespace,
-    ca: material(cluster, 'certificate-authority', folder),
-    insecure: cluster['insecure-skip-tls-verify'] ?? false,
-    serverName: cluster['tls-server-name'],
-    proxy: cluster['proxy-url'],
-    cert: material(user, 'client-certificate', beside),
-    key: material(user, 'client-key', beside),
-    token: tokenOf(user, beside),
-    basic:
-      user.username === undefined
-        ? undefined
-        : Buffer.from(`${user.username}:${user.password ?? ''}`).toString('base64'),
-    impersonate: user.as,
-    exec: user.exec && { ...user.exec, folder: beside },
-  };
+  return contextIn(config, name, name === wanted);
 }
 
 /**
@@ -160,96 +90,182 @@ export function contextOf(
   files: readonly string[],
   wanted: string | undefined,
 ): KubeContext | undefined {
-  const read = files.map((file) => readOne(file).content);
-  const clusters = read.flatMap((content) => content.clusters);
-  const isThere = (name: string): boolean => {
-    const found = clusters.find((each) => each.name === name);
-    return found?.cluster.server.replace(/\/+$/, '') === server;
-  };
-  // Other contexts may be useless by now, which does not matter here.
-  const names = read
-    .flatMap((content) => content.contexts)
-    .flatMap(({ name, context }) => (isThere(context.cluster) ? [name] : []));
-  const current = read.map((content) => content['current-context']).find(Boolean);
-  const name = [wanted, current, names[0]].find(
+  const config = merged(files);
+  const names = contextsAt(config, (cluster) => addressOf(cluster.server) === server);
+  const name = [wanted, config.current, names[0]].find(
     (each) => each !== undefined && names.includes(each),
   );
-  return name === undefined ? undefined : readKubeconfig(files, name);
+  return name === undefined ? undefined : contextIn(config, name, name === wanted);
 }
 
-function readOne(file: string) {
-  let content: unknown;
-  try {
-    content = withoutEmpty(parseYaml(decodeText(readFileSync(file), file))) ?? {};
-  } catch (error) {
-    const reason = errorMessage(error);
-    throw new Error(`the kubeconfig ${file} cannot be read: ${reason}`, { cause: error });
-  }
-  const checked = fileShape.safeParse(content);
-  if (checked.success) return { content: checked.data, folder: dirname(resolve(file)) };
-  const [issue] = checked.error.issues;
-  const path = issue?.path.join('.') ?? '';
-  throw new Error(`${file} is no kubeconfig: ${path === '' ? '' : `${path}: `}${issue?.message}`);
+/**
+ * Returns the context with the user that its files have now. The cluster never changes, and a user of
+ * another cluster is never taken. `oc login` may write a new context and make it the current one. That
+ * one is taken if ours is gone, or if it was refused and cannot renew itself.
+ */
+export function withCurrentUser(context: KubeContext, isRefused: boolean): KubeContext {
+  const { origin } = context;
+  if (origin === undefined) return context;
+  const config = merged(origin.files.filter((file) => existsSync(file)));
+  const names = contextsAt(config, (cluster) => isSameCluster(cluster, origin.cluster));
+  const named = (name: string | undefined): KubeContext | undefined =>
+    name === undefined || !names.includes(name)
+      ? undefined
+      : { ...context, user: contextIn(config, name, false).user, origin: { ...origin, name } };
+  const own = named(origin.name);
+  const isUseless =
+    own === undefined ||
+    (isRefused && isFixed(own.user) && isDeepStrictEqual(own.user, context.user));
+  return (isUseless && !origin.isWanted ? named(config.current) : undefined) ?? own ?? context;
 }
 
-/** Throws with the line and the cause of a syntax error, but without quoting the line, which may hold a token. */
-function parseYaml(source: string): unknown {
-  const lines = new LineCounter();
-  const document = parseDocument(source, { lineCounter: lines, prettyErrors: false, merge: true });
-  const [syntaxError] = document.errors;
-  if (syntaxError !== undefined) {
-    // An open quote is only noticed at the end of the file.
-    const start = syntaxError.message.includes('quote') ? openQuoteAt(source) : undefined;
-    throw new Error(
-      `line ${start ?? lines.linePos(syntaxError.pos[0]).line}: ${yamlCause(syntaxError)}`,
-    );
-  }
-  try {
-    return document.toJS();
-  } catch (error) {
-    // eslint-disable-next-line preserve-caught-error -- it quotes the file
-    throw new Error(yamlCause(error));
-  }
+function isFixed({ exec, oidc, token, cert }: KubeUser): boolean {
+  return (exec ?? oidc) === undefined && [token, cert].every((each) => !each || 'text' in each);
 }
 
-function openQuoteAt(source: string): number | undefined {
-  const at = source.split('\n').findIndex((line) => /: +(?:"[^"]*|'[^']*)$/.test(line));
-  return at === -1 ? undefined : at + 1;
+/** Tunnels and local clusters use one address for several clusters, so the authority counts too. */
+function isSameCluster(left: Cluster, right: Cluster): boolean {
+  const [one = '', other = ''] = [left, right].map((cluster) =>
+    Buffer.from(cluster['certificate-authority-data'] ?? '', 'base64')
+      .toString()
+      .trim(),
+  );
+  const keys = ['proxy-url', 'tls-server-name', 'certificate-authority'] as const;
+  return (
+    addressOf(left.server) === addressOf(right.server) &&
+    keys.every((key) => left[key] === right[key]) &&
+    // While an authority is replaced, the kubeconfig has the old and the new one.
+    (one.includes(other) || other.includes(one))
+  );
 }
 
-/** For kubectl, a key with an empty value is the same as none. */
-function withoutEmpty(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutEmpty);
-  if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).filter(([, inner]) => inner !== null && inner !== '');
-  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutEmpty(inner)]));
+type Merged = ReturnType<typeof merged>;
+
+/** If two entries have the same name, the first one counts, as in kubectl. */
+function merged(files: readonly string[]) {
+  const read = files.map(readKubeconfigFile);
+  const all = <Item>(itemsOf: (content: KubeconfigFile) => readonly Item[]) =>
+    read.flatMap((content) => itemsOf(content).map((item) => ({ ...item, file: content.file })));
+  return {
+    files,
+    current: read.map((content) => content['current-context']).find(Boolean),
+    clusters: all(({ clusters }) => clusters),
+    users: all(({ users }) => users),
+    contexts: all(({ contexts }) => contexts),
+  };
 }
 
-function serverOf(server: string, cluster: string): string {
+/** Returns names. Other contexts may be useless by now, which does not matter here. */
+function contextsAt({ contexts, clusters }: Merged, isMeant: (cluster: Cluster) => boolean) {
+  const clusterOf = (name: string): Cluster | undefined => {
+    const found = contexts.find((each) => each.name === name);
+    return clusters.find((each) => each.name === found?.context.cluster)?.cluster;
+  };
+  return contexts.flatMap(({ name }) => {
+    const cluster = clusterOf(name);
+    return cluster !== undefined && isMeant(cluster) ? [name] : [];
+  });
+}
+
+function contextIn(config: Merged, name: string, isWanted: boolean): KubeContext {
+  const { files, users } = config;
+  const find = <Item extends { readonly name: string }>(
+    wanted: string,
+    items: readonly Item[],
+    what: string,
+  ): Item => {
+    const found = items.find((item) => item.name === wanted);
+    if (found !== undefined) return found;
+    const names = items.map((item) => item.name);
+    const near = nearest(wanted, names);
+    const hint =
+      near === undefined ? `there are: ${names.join(', ') || 'none'}` : `the nearest is '${near}'`;
+    throw new Error(`${files.join(', ')} has no ${what} '${wanted}'; ${hint}`);
+  };
+  const { context } = find(name, config.contexts, 'context');
+  const { cluster, file } = find(context.cluster, config.clusters, 'cluster');
+  const server = addressOf(cluster.server);
   if (!URL.canParse(server) || !/^https?:/.test(server)) {
     throw new Error(
-      `cluster '${cluster}': server '${server}' is no address like https://host:6443`,
+      `cluster '${context.cluster}': server '${cluster.server}' is no address like https://host:6443`,
     );
   }
-  return server.replace(/\/+$/, '');
-}
-
-/** Inline data has precedence over a file, as in kubectl. */
-function material<Name extends string>(
-  from: Readonly<Partial<Record<Name | `${Name}-data`, unknown>>>,
-  name: Name,
-  folder: string,
-): Material | undefined {
-  const data = from[`${name}-data`];
-  if (typeof data === 'string') {
-    return { text: Buffer.from(data, 'base64').toString('utf8') };
+  // Without TLS, as behind `kubectl proxy`, kubectl needs no login.
+  const isSecure = server.startsWith('https:');
+  const owner =
+    isSecure && context.user !== ''
+      ? find(context.user, users, 'user')
+      : (users.find((each) => each.name === context.user) ?? { name: '', user: emptyUser, file });
+  const provider = owner.user['auth-provider']?.name ?? 'oidc';
+  if (isSecure && provider !== 'oidc') {
+    throw new Error(
+      `user '${owner.name}' logs in by auth-provider '${provider}', but kubectl only has 'oidc' ` +
+        'since 1.26: use an exec helper or a token',
+    );
   }
-  const file = from[name];
-  return typeof file === 'string' ? { file: resolve(folder, file) } : undefined;
+  return {
+    source: `${files.join(', ')}, context ${name}`,
+    server,
+    namespace: context.namespace,
+    ca: material(cluster, 'certificate-authority', dirname(file)),
+    insecure: cluster['insecure-skip-tls-verify'],
+    serverName: cluster['tls-server-name'],
+    proxy: cluster['proxy-url'],
+    user: {
+      // A secret is only sent unencrypted if the address says so.
+      ...(cluster.server.includes('://') ? loginOf(owner, new URL(server)) : {}),
+      impersonation: impersonationOf(owner.user),
+    },
+    origin: { files, name, isWanted, cluster },
+  };
 }
 
-function tokenOf(user: z.output<typeof userShape> | object, folder: string): Material | undefined {
-  const { token, tokenFile } = user as z.output<typeof userShape>;
-  if (tokenFile !== undefined) return { file: resolve(folder, tokenFile) };
+/** kubectl speaks plain HTTP with a server without a scheme, even if it has an authority. */
+function addressOf(server: string): string {
+  const address = server.includes('://') ? server : `http://${server}`;
+  return address.replace(/^\w+/, (scheme) => scheme.toLowerCase()).replace(/\/+$/, '');
+}
+
+function loginOf({ name, user, file }: Merged['users'][number], server: URL): KubeUser {
+  const folder = dirname(file);
+  const cert = material(user, 'client-certificate', folder);
+  const token = tokenOf(user, folder);
+  const account =
+    user.username === undefined
+      ? server.username && decodeURIComponent(`${server.username}:${server.password}`)
+      : `${user.username}:${user.password ?? ''}`;
+  const basic = account === '' ? undefined : Buffer.from(account).toString('base64');
+  const given = { cert, key: cert && material(user, 'client-key', folder), token, basic };
+  if (token !== undefined || basic !== undefined) return given;
+  const config = user['auth-provider']?.config;
+  return {
+    ...given,
+    // kubectl runs a helper only for a user that has no other login.
+    exec: cert === undefined && user.exec !== undefined ? { ...user.exec, folder } : undefined,
+    oidc: config && { file, name, issuer: config['idp-issuer-url'], clientId: config['client-id'] },
+  };
+}
+
+function impersonationOf(user: User): KubeUser['impersonation'] {
+  if (user.as === undefined) return undefined;
+  const extra = Object.entries(user['as-user-extra']).map(([key, values]): [string, string[]] => [
+    `extra-${encodeURIComponent(key).replaceAll('(', '%28').replaceAll(')', '%29')}`,
+    values,
+  ]);
+  const headers: [string, string[]][] = [
+    ['user', [user.as]],
+    ['uid', user['as-uid'] === undefined ? [] : [user['as-uid']]],
+    ['group', user['as-groups']],
+    ...extra,
+  ];
+  // The server reads UTF-8, and Node sends each character as one byte.
+  const asBytes = (value: string): string => Buffer.from(value).toString('latin1');
+  return Object.fromEntries(
+    headers.map(([name, values]) => [`impersonate-${name}`, values.map(asBytes)]),
+  );
+}
+
+function tokenOf({ token, tokenFile }: User, folder: string): Material | undefined {
+  if (tokenFile !== undefined) return { file: resolve(folder, tokenFile), otherwise: token };
   return token === undefined ? undefined : { text: token };
 }

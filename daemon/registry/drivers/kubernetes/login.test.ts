@@ -44,13 +44,13 @@ it('uses the current context or the given one, and resolves paths relative to th
     server: 'https://10.0.0.1:6443',
     namespace: 'shop',
     ca: { text: 'pem' },
-    token: { text: 'secret' },
+    user: { token: { text: 'secret' } },
   });
   expect(readKubeconfig([file], 'testing')).toMatchObject({
     server: 'https://10.0.0.2:6443',
     proxy: 'http://proxy:3128',
     serverName: 'kube',
-    token: { file: join(folder, 'robot', 'token') },
+    user: { token: { file: join(folder, 'robot', 'token') } },
   });
 });
 
@@ -60,7 +60,7 @@ it('logs in at a given address like kubectl, whatever is wrong with other contex
   onTestFinished(() => void vi.unstubAllEnvs());
   const at = (address: string) =>
     findContext(undefined, undefined, { addresses: [address], cluster: 'c', pollMinMs: 1 });
-  expect(at('https://10.0.0.2:6443').token).toEqual({ file: join(folder, 'robot', 'token') });
+  expect(at('https://10.0.0.2:6443').user.token).toEqual({ file: join(folder, 'robot', 'token') });
   expect(() => at('https://10.0.0.1:6443')).toThrow(/auth-provider 'gcp'/);
 });
 
@@ -74,8 +74,8 @@ it('logs in as the current user of a given address if several are known, or with
   vi.stubEnv('KUBECONFIG', write('config', text));
   onTestFinished(() => void vi.unstubAllEnvs());
   const access = { addresses: ['https://10.0.0.1:6443'], cluster: 'c', pollMinMs: 1 };
-  expect(findContext(undefined, undefined, access).token).toEqual({ text: 'secret' });
-  expect(findContext(undefined, 'viewing', access).token).toEqual({ text: 'weak' });
+  expect(findContext(undefined, undefined, access).user.token).toEqual({ text: 'secret' });
+  expect(findContext(undefined, 'viewing', access).user.token).toEqual({ text: 'weak' });
 });
 
 it('reaches the cluster through the proxy of kubectl: that of the kubeconfig, or else of the environment', () => {
@@ -110,12 +110,17 @@ it.each([
     'testing',
     /no user/,
   ],
-  ['no address', baseConfig.replace('https://10.0.0.1:6443/', 'kube'), undefined, /server 'kube'/],
+  [
+    'no address',
+    baseConfig.replace('https://10.0.0.1:6443/', 'ftp://kube'),
+    undefined,
+    /server 'ftp:..kube'/,
+  ],
   ['another file', 'registry: { kind: consul }', undefined, /has no current context/],
   ['no YAML', 'clusters: [', undefined, /cannot be read/],
   ['a list that is none', 'clusters: here', undefined, /is no kubeconfig: clusters/],
   [
-    'a login that Kubernetes has given up',
+    'a login that kubectl no longer has',
     baseConfig.replace('{ token: secret }', '{ auth-provider: { name: gcp } }'),
     undefined,
     /auth-provider 'gcp'.*use an exec helper/,
@@ -139,7 +144,7 @@ users: null
     insecure: true,
     namespace: undefined,
     proxy: undefined,
-    token: undefined,
+    user: { token: undefined },
   });
 });
 
@@ -176,7 +181,7 @@ it('reads a token file again after a minute, or if the server rejects the token'
   nowMs = 61_000;
   expect(await said()).toBe('Bearer second');
   write(token, 'third');
-  keeper.refused();
+  keeper.refused(await keeper.now());
   expect(await said()).toBe('Bearer third');
 });
 

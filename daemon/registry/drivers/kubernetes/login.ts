@@ -1,36 +1,29 @@
-// The login at the API server: the current content of the files with certificates and tokens, and
-// the results of exec helpers.
+// The login at the API server: the current content of the kubeconfig and of the files with
+// certificates and tokens, and the credentials from exec helpers and identity providers.
 
-import { execFile, type ExecFileException } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { isAbsolute, resolve } from 'node:path';
-import { promisify } from 'node:util';
-import * as z from 'zod';
-import { isSecretName, redact } from '../../../../proto/redact.ts';
-import { readPem } from '../../../support/pem-file.ts';
+import { statSync } from 'node:fs';
+import { systemClock } from '../../../support/clock.ts';
 import { trustSystemCas } from '../../../support/system-ca.ts';
-import type { KubeContext, Material } from './kubeconfig.ts';
+import type { Tls } from './dispatcher.ts';
+import { runHelper } from './exec-helper.ts';
+import { withCurrentUser, type KubeContext, type KubeUser } from './kubeconfig.ts';
+import { pemOf, readToken } from './material.ts';
+import { oidcTokens } from './oidc.ts';
+import { Renewal, type Credential, type Issue } from './renewal.ts';
 
 /**
  * After this time, files are read again, as in client-go, because the token of a pod is renewed
  * while it runs.
  */
 const maxAgeMs = 60_000;
-/** Timeout of an exec helper, which may have to call a cloud. */
-const helperTimeoutMs = 30_000;
-/** The result of a helper is renewed this long before it expires. */
-const refreshMarginMs = 30_000;
+/** Calls fail after this time, while a helper goes on waiting for somebody to log in. */
+const maxWaitMs = 30_000;
 
 /** The headers of each request, and the TLS settings of each connection. */
 export interface Login {
   readonly headers: Readonly<Record<string, string>>;
-  readonly tls: {
-    readonly ca: string | undefined;
-    readonly cert: string | undefined;
-    readonly key: string | undefined;
-    readonly servername: string | undefined;
-    readonly rejectUnauthorized: boolean;
-  };
+  readonly impersonation: KubeUser['impersonation'];
+  readonly tls: Tls;
 }
 
 export interface Logins {
@@ -38,159 +31,114 @@ export interface Logins {
    * Returns the current login. Rejects with an error that says what is wrong and how to correct it.
    */
   now(): Promise<Login>;
-  /** Discards a login that the server has rejected. */
-  refused(): void;
+  /** Discards a login that the server has refused, unless it was replaced already. */
+  refused(login: Login): void;
+  accepted(login: Login): void;
+  /** Ends a helper that still runs. */
+  close(): void;
 }
 
-/** Returns the logins of one context. */
-export function createLogins(context: KubeContext, nowMs: () => number): Logins {
-  let cached: { readonly login: Promise<Login>; readonly untilMs: () => number } | undefined;
+/** Returns the logins of one context. `nowMs` is the wall clock, because credentials expire by it. */
+export function createLogins(first: KubeContext, nowMs: () => number): Logins {
+  const closing = new AbortController();
+  let context = first;
+  let filesStamp: string | undefined;
+  let issuer: { readonly id: string; readonly renewal: Renewal; readonly issue: Issue } | undefined;
+  let current: { readonly login: Login; readonly madeMs: number } | undefined;
+  let making: Promise<Login> | undefined;
+  let refused: Login | undefined;
 
-  const begin = (): Promise<Login> => {
-    let untilMs = nowMs() + maxAgeMs;
-    const login = make(context).then(({ expiresMs, ...made }) => {
-      if (expiresMs !== undefined) untilMs = Math.max(nowMs() + 1_000, expiresMs - refreshMarginMs);
-      return made;
-    });
-    login.catch(() => {
-      cached = undefined;
-    });
-    cached = { login, untilMs: () => untilMs };
+  const readAgain = (isRefused: boolean): void => {
+    try {
+      const stamp = stampOf(context.origin?.files ?? []);
+      if (isRefused || stamp !== filesStamp) context = withCurrentUser(context, isRefused);
+      filesStamp = stamp;
+    } catch {
+      // Somebody is editing the file, so the last user stays.
+    }
+  };
+  const issued = async ({ exec, oidc }: KubeUser): Promise<Credential | undefined> => {
+    const id = JSON.stringify([exec, oidc]);
+    if (issuer?.id !== id) {
+      const issue = exec
+        ? () => runHelper(context, exec, closing.signal)
+        : oidc && oidcTokens(oidc, nowMs);
+      issuer = issue && { id, issue, renewal: new Renewal(nowMs) };
+    }
+    return issuer?.renewal.get(issuer.issue);
+  };
+  const configured = async (): Promise<Login> => loginOf(context, await issued(context.user));
+  /** Over plain HTTP, kubectl sends no login. So one that does not work is left out. */
+  const optional = async (last: Login | undefined): Promise<Login> => {
+    const login = await configured().catch(() => undefined);
+    const isUseful =
+      login !== undefined && login.headers.authorization !== last?.headers.authorization;
+    return isUseful ? login : { headers: {}, impersonation: context.user.impersonation, tls: {} };
+  };
+  const make = async (): Promise<Login> => {
+    const last = refused;
+    refused = undefined;
+    current = undefined;
+    readAgain(last !== undefined);
+    const isOptional = context.origin !== undefined && context.server.startsWith('http:');
+    const login = await (isOptional ? optional(last) : configured());
+    current = { login, madeMs: nowMs() };
     return login;
   };
+
   return {
-    now: () => (cached !== undefined && nowMs() < cached.untilMs() ? cached.login : begin()),
-    refused() {
-      cached = undefined;
+    async now() {
+      const ageMs = nowMs() - (current?.madeMs ?? 0);
+      const isFresh =
+        ageMs >= 0 && ageMs < maxAgeMs && nowMs() < (issuer?.renewal.dueMs ?? Infinity);
+      if (current !== undefined && isFresh) return current.login;
+      making ??= inTime(
+        make().finally(() => {
+          making = undefined;
+        }),
+      );
+      return making;
     },
+    refused(login) {
+      if (login !== current?.login) return;
+      current = undefined;
+      refused = login;
+      issuer?.renewal.refused();
+    },
+    accepted(login) {
+      if (login === current?.login) issuer?.renewal.accepted();
+    },
+    close: () => closing.abort(),
   };
 }
 
-async function make(
-  context: KubeContext,
-): Promise<Login & { readonly expiresMs: number | undefined }> {
-  const { server, insecure, impersonate, basic } = context;
-  const isVerified = server.startsWith('https:') && !insecure;
-  if (isVerified && context.ca === undefined) trustSystemCas();
-  const helped = context.exec === undefined ? undefined : await runHelper(context, context.exec);
-  const token = helped?.token ?? textOf(context.token)?.trim();
-  const authorization = token === undefined ? basic && `Basic ${basic}` : `Bearer ${token}`;
-  return {
-    headers: {
-      ...(authorization === undefined ? {} : { authorization }),
-      ...(impersonate === undefined ? {} : { 'impersonate-user': impersonate }),
-    },
-    tls: {
-      ca: insecure ? undefined : pemOf(context.ca),
-      cert: helped?.clientCertificateData ?? pemOf(context.cert),
-      key: helped?.clientKeyData ?? pemOf(context.key),
-      servername: context.serverName,
-      rejectUnauthorized: !insecure,
-    },
-    // If a helper returns no expiry time, its result is used until the server rejects it.
-    expiresMs:
-      helped === undefined ? undefined : Date.parse(helped.expirationTimestamp ?? '9999-12-31'),
+function loginOf(context: KubeContext, issued: Credential | undefined): Login {
+  const { server, insecure, serverName, user } = context;
+  const token = issued?.token ?? readToken(user.token);
+  const authorization =
+    token === undefined ? user.basic && `Basic ${user.basic}` : `Bearer ${token}`;
+  const login = {
+    headers: authorization === undefined ? {} : { authorization },
+    impersonation: user.impersonation,
   };
+  if (!server.startsWith('https:')) return { ...login, tls: {} };
+  const ca = insecure === true ? undefined : pemOf(context.ca);
+  if (insecure !== true && ca === undefined) trustSystemCas();
+  const cert = issued?.cert ?? pemOf(user.cert);
+  return { ...login, tls: { ca, cert, key: issued?.key ?? pemOf(user.key), serverName, insecure } };
 }
 
-const helped = z.object({
-  status: z.object({
-    token: z.string().optional(),
-    clientCertificateData: z.string().optional(),
-    clientKeyData: z.string().optional(),
-    expirationTimestamp: z.string().optional(),
-  }),
-});
+/** Changes if one of the files does. A large kubeconfig takes long to parse. */
+function stampOf(files: readonly string[]): string {
+  const stats = files.map((file) => statSync(file, { throwIfNoEntry: false }));
+  return stats.map((stat) => `${stat?.ino} ${stat?.size} ${stat?.ctimeMs}`).join();
+}
 
-/**
- * Runs the helper of the kubeconfig, like kubectl. It must not ask questions, because nobody could
- * answer them.
- */
-async function runHelper(
-  { server, ca, insecure, serverName }: KubeContext,
-  {
-    command,
-    args,
-    env,
-    apiVersion,
-    provideClusterInfo,
-    installHint,
-    folder,
-  }: NonNullable<KubeContext['exec']>,
-) {
-  const authority = pemOf(ca);
-  const cluster = {
-    server,
-    ...(authority === undefined
-      ? {}
-      : { 'certificate-authority-data': Buffer.from(authority).toString('base64') }),
-    ...(insecure ? { 'insecure-skip-tls-verify': true } : {}),
-    ...(serverName === undefined ? {} : { 'tls-server-name': serverName }),
-  };
-  const spec = { interactive: false, ...(provideClusterInfo === true ? { cluster } : {}) };
-  // A path is relative to the folder of the file. A plain name is searched in PATH.
-  const program =
-    /[/\\]/.test(command) && !isAbsolute(command) ? resolve(folder, command) : command;
-  try {
-    const { stdout } = await promisify(execFile)(program, args, {
-      timeout: helperTimeoutMs,
-      maxBuffer: 1_048_576,
-      env: {
-        ...process.env,
-        ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
-        KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
-      },
+function inTime(login: Promise<Login>): Promise<Login> {
+  return new Promise((resolve, reject) => {
+    const timer = systemClock.after(maxWaitMs, () => {
+      reject(new Error('the login of the kubeconfig has not ended yet; it may wait for a browser'));
     });
-    return credentialIn(stdout);
-  } catch (error) {
-    const reason = redact(helperFailure(error as ExecFileException), secretsOf(args, env));
-    const hint = installHint === undefined ? '' : ` (${installHint.trim()})`;
-    // eslint-disable-next-line preserve-caught-error -- it contains the arguments and the output of the helper
-    throw new Error(
-      `the login helper '${command}' of the kubeconfig failed: ${reason.slice(0, 500)}${hint}`,
-    );
-  }
-}
-
-/** Throws without quoting the output, as a parser would. */
-function credentialIn(output: string): z.output<typeof helped>['status'] {
-  let status;
-  try {
-    ({ status } = helped.parse(JSON.parse(output)));
-  } catch {
-    throw new Error('it did not print an ExecCredential in JSON');
-  }
-  if (status.token === undefined && status.clientCertificateData === undefined) {
-    throw new Error('it gave neither a token nor a certificate');
-  }
-  return status;
-}
-
-/** Node's own message for a program that failed repeats its arguments. */
-function helperFailure({ message, code, signal, killed, stderr = '' }: ExecFileException): string {
-  if (!message.startsWith('Command failed')) return message;
-  if (killed === true) return `it did not end within ${helperTimeoutMs / 1_000} s`;
-  return stderr.trim() || `it ended with ${code ?? signal ?? 'an error'}`;
-}
-
-/** Returns the values that a helper is given under the name of a secret. Its usage text may repeat them. */
-function secretsOf(
-  args: readonly string[],
-  env: NonNullable<KubeContext['exec']>['env'],
-): readonly string[] {
-  const flags = args.map((word, at) => {
-    const [name = '', value = args[at + 1] ?? ''] = word.split(/=(.*)/s);
-    return { name: name.startsWith('-') ? name : '', value };
+    void login.then(resolve, reject).finally(() => timer.cancel());
   });
-  return [...flags, ...env].flatMap(({ name, value }) => (isSecretName(name) ? [value] : []));
-}
-
-function textOf(from: Material | undefined): string | undefined {
-  if (from === undefined) return undefined;
-  return 'text' in from ? from.text : readFileSync(from.file, 'utf8');
-}
-
-function pemOf(from: Material | undefined): string | undefined {
-  if (from === undefined) return undefined;
-  return 'text' in from ? from.text : readPem(from.file);
 }

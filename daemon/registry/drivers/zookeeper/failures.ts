@@ -5,6 +5,7 @@ import type { ReadError, Written } from '../../assemble.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { Failed } from '../../write-failure.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
+import { SaslRefused } from './client/sasl.ts';
 
 export type ReadFailure = Extract<ReadError, { interrupts: boolean }>;
 
@@ -14,7 +15,7 @@ export function readErrorOf(error: unknown, permissionsHelp: string): ReadFailur
     const other = error.code === errors.noNode ? 'bad-answer' : 'server-error';
     return {
       reason: isDenied(error) ? 'refused-rights' : other,
-      detail: isDenied(error) ? `${permissionsHelp}: ${error.message}` : error.message,
+      detail: isDenied(error) ? denialOf(error, permissionsHelp) : error.message,
       interrupts: false,
     };
   }
@@ -59,12 +60,18 @@ function failureOf(error: unknown, permissionsHelp: string): Failed {
   if (error instanceof ZooKeeperError) {
     const detail = error.message;
     if (isDenied(error))
-      return failed({ code: 'rights', retry: true, detail: `${permissionsHelp}: ${detail}` });
+      return failed({ code: 'rights', retry: true, detail: denialOf(error, permissionsHelp) });
     const code = error.code === errors.quota ? 'quota' : 'server-error';
     return failed({ code, retry: true, detail });
   }
   const { code, detail } = classifyError(error);
   return failed({ code: code === 'bad-answer' ? 'server-error' : code, retry: true, detail });
+}
+
+function denialOf(error: ZooKeeperError, permissionsHelp: string): string {
+  return error instanceof SaslRefused
+    ? `${error.message}; check registry.credentials and registry.options.authScheme`
+    : `${permissionsHelp}: ${error.message}`;
 }
 
 /** Returns true if our user may not do this. */

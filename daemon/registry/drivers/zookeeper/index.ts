@@ -23,8 +23,9 @@ export const driver = defineDriver({
   ...zookeeper,
   errors: {
     rights: {
-      en: 'ZooKeeper refuses it: set registry.credentials to the user that applications there log in as',
-      'zh-CN': 'ZooKeeper 拒绝访问：请将 registry.credentials 设为该处应用登录所用的用户',
+      en: 'ZooKeeper refuses it: set registry.credentials to the user that applications there log in as, and registry.options.authScheme to sasl if they use SASL',
+      'zh-CN':
+        'ZooKeeper 拒绝访问：请将 registry.credentials 设为该处应用登录所用的用户；若应用使用 SASL，还需将 registry.options.authScheme 设为 sasl',
     },
   },
   renewBatchSize: 1_000,

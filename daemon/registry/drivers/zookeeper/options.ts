@@ -50,6 +50,16 @@ export const zookeeper = {
         'zh-CN': '同步器自身记录的目录；同一 ZooKeeper 的所有同步器相同',
       },
     },
+    authScheme: {
+      type: 'text',
+      words: ['auto', 'sasl', 'both'],
+      default: 'auto',
+      about: {
+        en: 'How the account logs in. auto: by digest, and also by SASL (DIGEST-MD5) if the server demands it. sasl: only by SASL, for sasl: ACLs. both: for digest: and sasl: ACLs',
+        'zh-CN':
+          '账号的登录方式。auto：使用 digest，服务器要求时同时使用 SASL（DIGEST-MD5）；sasl：仅使用 SASL，适用于 sasl: ACL；both：适用于同时有 digest: 和 sasl: ACL 的情况',
+      },
+    },
     requestTimeoutMs,
     ownersWaitMs,
     ...toolOptions,
@@ -76,6 +86,13 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
       'some are http and some https; ZooKeeper speaks TLS at all, or at none',
       { is: 'one-scheme' },
     );
+  }
+  if (settings.authScheme !== 'auto' && settings.credentials === undefined) {
+    const reason = `'${settings.authScheme}' needs registry.credentials.account and .password; Kerberos is not supported`;
+    throw new InvalidSettingError('authScheme', reason, {
+      is: 'partner',
+      of: 'registry.credentials.account',
+    });
   }
   return {
     ...settings,

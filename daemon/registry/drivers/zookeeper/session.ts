@@ -52,15 +52,16 @@ export class Session implements Calls, SessionState {
   }
 
   #open(): ZooKeeperClient {
-    const { servers, secure, credentials, requestTimeoutMs } = this.#settings;
+    const { servers, secure, credentials, authScheme, requestTimeoutMs } = this.#settings;
     const events = this.#events;
     return (this.#client ??= new ZooKeeperClient({
       servers,
       tls: secure,
       auth:
-        credentials === undefined
+        credentials === undefined || authScheme === 'sasl'
           ? []
           : [{ scheme: 'digest', id: `${credentials.name}:${credentials.password}` }],
+      sasl: credentials && { ...credentials, always: authScheme !== 'auto' },
       answerTimeoutMs: requestTimeoutMs,
       onEvent: events.onEvent,
       onConnected: (connection) => {

@@ -1,6 +1,7 @@
 // Tests how the nodes of applications are found, on old and new servers.
 
 import { beforeEach, expect, it } from 'vitest';
+import { errors, ZooKeeperError } from './client/protocol.ts';
 import { FakeServer } from './fake-server.fixture.ts';
 import { never, plain, providers, springInstance, syncerAt, url } from './site.fixture.ts';
 
@@ -78,4 +79,14 @@ it('a server without recursive watches is read with one watch for each node', as
   expect(await idsAfter(() => server.put(path, springInstance))).toEqual(['6a156682 UP']);
   expect(await idsAfter(() => server.remove(path))).toEqual([]);
   expect(await idsAfter(() => server.put(path, away))).toEqual(['6a156682 DOWN']);
+});
+
+it('a new server whose watch manager has no recursive watches is read too, and is not taken for an old one', async () => {
+  server.isLegacy = true;
+  server.watchTree = () => Promise.reject(new ZooKeeperError(errors.marshalling, 'watch'));
+  await syncer.reconcile();
+  server.put('/services/stock/6a156682', springInstance);
+  await syncer.reconcile();
+  expect(syncer.instances()).toMatchObject([{ status: 'UP' }]);
+  expect(syncer.tree).toMatchObject({ watching: 'a watch for each node', isLegacy: false });
 });

@@ -7,6 +7,7 @@ import { createSharedRead } from '../../../support/single-flight.ts';
 import type { ZooKeeperClient } from './client/client.ts';
 import {
   errors,
+  lacksTreeWatches,
   ZooKeeperError,
   type NodeEvent,
   type Write,
@@ -72,9 +73,11 @@ export class Tree<T> {
   /** True after a new connection, when there are no watches yet. */
   #isUnwatched = true;
   /**
-   * Whether the server is older than 3.6, and has no recursive watches. It closes the connection
-   * of a client that asks for one, so the driver asks only once.
+   * Whether the server has no recursive watches. An old one closes the connection of a client that
+   * asks for one, so the driver asks only once.
    */
+  #watchesEachNode = false;
+  /** Whether the server is older than 3.6, and may have no containers. */
   isLegacy = false;
   #isWhole = false;
   /** Grows with every change. */
@@ -101,7 +104,7 @@ export class Tree<T> {
   }
   /** How changes are reported, for people. */
   get watching(): string {
-    return this.isLegacy ? 'a watch for each node' : 'a watch for each tree';
+    return this.#watchesEachNode ? 'a watch for each node' : 'a watch for each tree';
   }
 
   /** Marks everything as dirty, because no watch has reported the changes before a new connection. */
@@ -122,7 +125,7 @@ export class Tree<T> {
    */
   markUnwatchedDirty(): void {
     for (const path of this.denied.keys()) this.#changed.add(path);
-    let count = this.isLegacy ? 0 : maxRelistedFolders;
+    let count = this.#watchesEachNode ? 0 : maxRelistedFolders;
     for (const path of this.#nameFolders) {
       if (count === 0) break;
       count -= 1;
@@ -134,7 +137,7 @@ export class Tree<T> {
    * anyway.
    */
   wrote(writes: readonly Write[], { change }: Written): void {
-    if (this.isLegacy || this.#isUnwatched) return;
+    if (this.#watchesEachNode || this.#isUnwatched) return;
     for (const write of writes) {
       const { path } = write;
       if (write.kind === 'check' || this.#options.interestIn(path) === undefined) continue;
@@ -165,7 +168,7 @@ export class Tree<T> {
       // Anything written there would create a folder that nobody reads.
       throw new ZooKeeperError(errors.noNode, 'look for the folder that registry.addresses names');
     }
-    if (isNew && !this.isLegacy) await this.#watchTrees();
+    if (isNew && !this.#watchesEachNode) await this.#watchTrees();
     this.#isUnwatched = false;
     try {
       if (isNew) {
@@ -195,15 +198,16 @@ export class Tree<T> {
     try {
       for (const root of this.#options.roots) await this.#options.client.watchTree(root);
     } catch (error) {
-      if (!(error instanceof ZooKeeperError) || error.code !== errors.unimplemented) throw error;
-      this.isLegacy = true;
+      if (!(error instanceof ZooKeeperError) || !lacksTreeWatches(error.code)) throw error;
+      this.#watchesEachNode = true;
+      this.isLegacy = error.code === errors.unimplemented;
     }
   }
 
   /** Reads a node, and everything in it. `again` includes nodes that were read before. */
   async #fetch(path: string, again: boolean): Promise<void> {
     const { client, interestIn, read } = this.#options;
-    const watch = this.isLegacy;
+    const watch = this.#watchesEachNode;
     try {
       switch (interestIn(path)) {
         case 'folder':

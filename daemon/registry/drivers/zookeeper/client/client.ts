@@ -9,6 +9,7 @@ import {
   encodeMulti,
   encodeWrite,
   errors,
+  lacksTreeWatches,
   noSession,
   operationOf,
   operations,
@@ -24,6 +25,7 @@ import {
   type Write,
   type Written,
 } from './protocol.ts';
+import { logInBySasl, SaslRefused, type Account } from './sasl.ts';
 import { Watches } from './watches.ts';
 
 export interface ClientOptions {
@@ -33,6 +35,8 @@ export interface ClientOptions {
   readonly tls?: (() => ConnectionOptions) | undefined;
   /** Logins, such as `{ scheme: 'digest', id: 'user:password' }`. */
   readonly auth?: readonly { readonly scheme: string; readonly id: string }[];
+  /** A login by SASL. Unless `always` is set, it is used only if a server demands a login in spite of `auth`. */
+  readonly sasl?: (Account & { readonly always: boolean }) | undefined;
   readonly sessionTimeoutMs?: number;
   /** If a server does not answer a call for this long, the client connects to the next one. */
   readonly answerTimeoutMs?: number;
@@ -73,6 +77,10 @@ export class ZooKeeperClient {
   #failures = 0;
   /** Number of servers in a row that closed the connection after its first message. */
   #rejectedHandshakes = 0;
+  /** Whether a server has demanded a login, and SASL has not failed since. */
+  #needsSasl = false;
+  /** The session of the last `onConnected`. */
+  #reportedId: bigint;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -83,6 +91,7 @@ export class ZooKeeperClient {
     this.#servers = servers;
     this.#chroot = chroot;
     this.#session = options.session ?? noSession;
+    this.#reportedId = this.#session.id;
     this.#at = Math.floor(Math.random() * servers.length);
     this.#ready.promise.catch(() => undefined);
     this.#connect();
@@ -158,8 +167,8 @@ export class ZooKeeperClient {
     checked(await this.#call(operations.sync, body), 'sync', path);
   }
   /**
-   * Reports every change of `path` and below it, until the client is closed. Servers before 3.6
-   * reject this.
+   * Reports every change of `path` and below it, until the client is closed. Not every server can
+   * (`lacksTreeWatches`).
    */
   async watchTree(path: string): Promise<void> {
     const body = new ByteWriter().text(this.#absolute(path)).int(1);
@@ -250,18 +259,21 @@ export class ZooKeeperClient {
       const answer = await connection.call(operations.auth, body, xids.auth);
       if (answer.error !== 0) throw new ZooKeeperError(answer.error, `log in by ${scheme}`);
     }
-    const renewed = session.id !== this.#session.id;
     this.#session = session;
+    const { sasl } = this.#options;
+    if (sasl !== undefined && (sasl.always || this.#needsSasl)) await logInBySasl(connection, sasl);
     for (const { body, withTrees } of this.#watches.requests(this.#lastSeen)) {
       const operation = withTrees ? operations.setWatches2 : operations.setWatches;
       const answer = await connection.call(operation, body, xids.setWatches);
-      // This server is older than the last one: an upgrade is under way, or was undone.
-      if (answer.error === errors.unimplemented) this.#watches.forgetTrees();
+      // This server differs from the last one: an upgrade is under way, or was undone.
+      if (lacksTreeWatches(answer.error)) this.#watches.forgetTrees();
       if (answer.error !== 0) throw new ZooKeeperError(answer.error, 'set the watches again');
     }
     // A server may require a login (`enforce.auth.enabled`), and only says so in answers.
     const { error } = await connection.call(operations.ping, new ByteWriter(), xids.ping);
     if (error !== 0) throw new ZooKeeperError(error, 'use the server');
+    const renewed = session.id !== this.#reportedId;
+    this.#reportedId = session.id;
     this.#failures = 0;
     this.#rejectedHandshakes = 0;
     this.#isReady = true;
@@ -272,6 +284,14 @@ export class ZooKeeperClient {
 
   #ended(error: Error): void {
     const was = this.#isReady;
+    if (error instanceof SaslRefused) this.#needsSasl = false;
+    const isDemanded = error instanceof ZooKeeperError && error.code === errors.loginRequired;
+    if (isDemanded && !this.#needsSasl && this.#options.sasl?.always === false) {
+      // The attempt has not failed yet, but the server has closed this connection.
+      this.#needsSasl = true;
+      this.#connect();
+      return;
+    }
     const { lastSeen = 0n } = this.#connection ?? {};
     if (lastSeen > this.#lastSeen) this.#lastSeen = lastSeen;
     this.#isReady = false;

@@ -20,6 +20,7 @@ export const operations = {
   createContainer: 19,
   auth: 100,
   setWatches: 101,
+  sasl: 102,
   setWatches2: 105,
   addWatch: 106,
   close: -11,
@@ -53,6 +54,8 @@ const errorNames = {
 
 export const errors = {
   connectionLoss: -4,
+  /** Also the answer to an operation that threw an exception in the server. */
+  marshalling: -5,
   unimplemented: -6,
   noNode: -101,
   noAuth: -102,
@@ -80,6 +83,12 @@ export class ZooKeeperError extends Error {
     this.code = code;
     this.index = index;
   }
+}
+
+/** Returns whether the answer to a recursive watch says that the server has none. */
+export function lacksTreeWatches(code: number): boolean {
+  // The first is that of servers before 3.6, the second that of `WatchManagerOptimized`.
+  return code === errors.unimplemented || code === errors.marshalling;
 }
 
 /** The server's data about a node. */
