@@ -136,7 +136,9 @@ describe.skipIf(skipped !== '')(`SASL at a ZooKeeper${skipped}`, { timeout: 180_
   it('says what is wrong with a login', async () => {
     const wrong = /refuses the SASL login of '\w+': the account or the password is wrong/;
     expect(await refusalOf(driverAt('/site', { ...app, password: 'wrong' }))).toMatch(wrong);
-    expect(await refusalOf(driverAt('/site', { ...app, name: 'nobody' }, 'sasl'))).toMatch(wrong);
+    expect(
+      await refusalOf(driverAt('/site', { name: 'nobody', password: 'other' }, 'sasl')),
+    ).toMatch(wrong);
     expect(await refusalOf(driverAt('/site'))).toMatch(
       /set registry.credentials.*login is required/,
     );

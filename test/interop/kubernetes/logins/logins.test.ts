@@ -62,10 +62,10 @@ describe.skipIf(skipped !== '')(`logins at Kubernetes${skipped}`, { timeout: 120
     expect(JSON.parse(p.read('info'))).toEqual(expected);
   });
 
-  /** A helper that counts its runs, and prints what `give` was last called with. */
-  const countingHelper = () => {
+  /** A helper that counts its runs, prints the last result from `give`, and then runs `afterwards`. */
+  const countingHelper = (afterwards = '') => {
     p.write('', 'runs');
-    use(p.file(p.exec(`printf x >>${p.path('runs')}; cat ${p.path('result')}`)));
+    use(p.file(p.exec(`printf x >>${p.path('runs')}; cat ${p.path('result')}; ${afterwards}`)));
     return {
       give: (status: object) => p.write(p.output(status), 'result'),
       runs: () => p.read('runs').length,
@@ -73,11 +73,8 @@ describe.skipIf(skipped !== '')(`logins at Kubernetes${skipped}`, { timeout: 120
   };
 
   it('runs a helper once for all calls that were refused', async () => {
-    const helper = countingHelper();
+    const helper = countingHelper(`${p.prints({ token: 'syncer-admin' })} >${p.path('result')}`);
     helper.give({ token: 'revoked' });
-    p.exec(
-      `printf x >>${p.path('runs')}; cat ${p.path('result')}; ${p.prints({ token: 'syncer-admin' })} >${p.path('result')}`,
-    );
     const client = driverClient();
     await many(() => userOf(client));
     expect(helper.runs()).toBe(2);
