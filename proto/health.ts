@@ -86,6 +86,7 @@ export const healthTable = {
   'own-copies': 'warning',
   'other-tool': 'info',
   'self-replication': 'info',
+  'risky-setting': 'info',
   'service-conflicts': 'info',
   'unreachable-copies': 'info',
   'private-copies': 'info',

@@ -38,6 +38,12 @@ export function verbatim(text: string): Reason {
   return because('verbatim', { text });
 }
 
+/** Returns several sentences as one reason; `undefined` if there is none. */
+export function inOneReason([first, ...others]: readonly Reason[]): Reason | undefined {
+  const rest = others.length === 0 ? undefined : inOneReason(others);
+  return first === undefined || rest === undefined ? first : because('both', { first, rest });
+}
+
 /** Returns one line that is equal for equal reasons, for `readReason`. */
 export function writeReason(reason: Reason): string {
   return JSON.stringify(reason);

@@ -293,8 +293,8 @@ export interface RegistryDriver {
   readonly consumerView?: ((copy: Instance, service: Service) => ConsumerView) | undefined;
   /** Largest number of leases worth putting in one `renew`. */
   readonly renewBatchSize: number;
-  /** The registry keeps no copy for longer without a renewal, whatever lease that carries. */
-  readonly longestLeaseSeconds?: number | undefined;
+  /** The registry keeps no copy for longer without a renewal, whatever lease that carries. A function if it is learnt later. */
+  readonly longestLeaseSeconds?: number | (() => number | undefined) | undefined;
   /**
    * How many puts and removals of copies go into one call to the registry when that many are in flight.
    * The engine allows enough writes to fill whole calls. The default is 1.

@@ -15,7 +15,7 @@ export const refusedThere: Pick<RegistryFixture, 'refusedService' | 'refusedInst
 };
 
 /** Returns the application of the server at `address`; each call throws unless the answer is 2xx. */
-export function serviceCenterNative(address: string): NativeApplication {
+export function serviceCenterNative(address: string, token?: string): NativeApplication {
   const call = async (
     { domain, project }: Pick<ServiceRef, 'domain' | 'project'>,
     method: string,
@@ -24,7 +24,11 @@ export function serviceCenterNative(address: string): NativeApplication {
   ): Promise<Record<string, unknown>> => {
     const answer = await fetch(`${address}/v4/${project}/registry${path}`, {
       method,
-      headers: { 'x-domain-name': domain, 'content-type': 'application/json' },
+      headers: {
+        'x-domain-name': domain,
+        'content-type': 'application/json',
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+      },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     const text = await answer.text();

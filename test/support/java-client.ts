@@ -10,6 +10,7 @@ interface JavaInstance {
   readonly hostName: string;
   readonly status: string;
   readonly version: string;
+  readonly timestamp?: string;
   readonly endpoints?: readonly string[];
   readonly properties?: Readonly<Record<string, string>>;
 }

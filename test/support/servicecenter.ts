@@ -13,11 +13,19 @@ import type { CertificateFiles } from './certificates.ts';
 import { freePort } from './free-port.ts';
 import { startLoneEtcd } from './lone-etcd.ts';
 import { missingProgram, pathFrom } from './missing.ts';
+import { startMongoDb, type MongoDb } from './mongodb.ts';
 
 /** The binary, or why there is none, for the names of skipped tests. */
 export const serviceCenterBinary:
   { readonly path: string; readonly is2x: boolean } | { readonly missing: string } =
   binaryFromEnvironment();
+
+/** The binary of 2.2.0, for tests that need this version whatever SERVICECENTER_BIN is. */
+export const serviceCenter2Binary = pathFrom('SERVICECENTER_2_BIN');
+export const serviceCenter2Missing =
+  serviceCenter2Binary === undefined
+    ? missingProgram('servicecenter-2', 'set SERVICECENTER_2_BIN to a binary of 2.2.0')
+    : undefined;
 
 /** Everything that a test can change about the server. */
 export interface ServiceCenterSettings {
@@ -35,6 +43,8 @@ export interface ServiceCenterSettings {
   readonly instance?: object;
   /** Stores its data in a separate etcd, as 2.x always does here. */
   readonly etcdBeside?: boolean;
+  /** A 2.x stores its data in a MongoDB. With `fastRegistration`, it answers registrations before it stores them. */
+  readonly mongodb?: { readonly fastRegistration: boolean };
   /** A server with `etcdBeside`. This one joins its cluster: it has the same etcd, and accepts the same tokens. */
   readonly joins?: RealServiceCenter;
   /** Environment of the process (`QUOTA_SERVICE`, `SCHEMA_EDITABLE`). */
@@ -102,6 +112,7 @@ export async function startServiceCenter(
   let child: ChildProcess | undefined;
 
   let etcd: EtcdMember | undefined;
+  let mongodb: MongoDb | undefined;
   const renewTokenKeys = (): void => {
     const [privateKey, publicKey] = [join(home, 'private.key'), join(home, 'public.key')];
     execFileSync('openssl', ['genrsa', '-traditional', '-out', privateKey, '4096'], quiet);
@@ -117,16 +128,18 @@ export async function startServiceCenter(
   const begin = async (options = { emptyData: false }): Promise<void> => {
     if (options.emptyData) {
       await etcd?.stop();
-      etcd = undefined;
+      await mongodb?.stop();
+      etcd = mongodb = undefined;
       await rm(join(home, 'data'), { recursive: true, force: true });
     }
-    if ((is2x || settings.etcdBeside === true) && joins === undefined) {
+    if (settings.mongodb !== undefined) mongodb ??= await startMongoDb(join(home, 'data'));
+    else if ((is2x || settings.etcdBeside === true) && joins === undefined) {
       etcd ??= await startLoneEtcd(join(home, 'data'));
     }
     const etcdUrl = (joins?.etcd ?? etcd)?.clientUrl;
-    if (is2x && etcdUrl !== undefined) {
-      const conf = confOf2x(keys, etcdUrl, withLogin, settings.instance);
-      await writeFile(join(home, 'conf', 'app.yaml'), conf);
+    const databaseUrl = mongodb?.url ?? etcdUrl;
+    if (is2x && databaseUrl !== undefined) {
+      await writeFile(join(home, 'conf', 'app.yaml'), confOf2x(keys, databaseUrl, settings));
     } else {
       const beside =
         etcdUrl === undefined
@@ -182,6 +195,7 @@ export async function startServiceCenter(
     async close() {
       await end('kill');
       await etcd?.stop();
+      await mongodb?.stop();
       await rm(home, { recursive: true, force: true, maxRetries: 5 });
     },
   };
@@ -315,9 +329,8 @@ function confOf1x(keys: ConfKeys): string {
 /** The embedded etcd of 2.1.0 binds one address twice, so it needs a separate one. */
 function confOf2x(
   keys: ConfKeys,
-  etcdUrl: string,
-  withLogin: boolean,
-  instance: object | undefined,
+  databaseUrl: string,
+  { instance, mongodb, rootPassword }: ServiceCenterSettings,
 ): string {
   const plain = (name: string): string => String(keys[name]).replaceAll('"', '');
   return stringify({
@@ -330,20 +343,27 @@ function confOf2x(
       minVersion: 'TLSv1.2',
     },
     registry: {
-      kind: 'etcd',
+      kind: mongodb === undefined ? 'etcd' : 'mongo',
       cache: { mode: keys.enable_cache },
       etcd: {
         autoSyncInterval: keys.auto_sync_interval,
         compact: { indexDelta: keys.compact_index_delta, interval: plain('compact_interval') },
-        cluster: { endpoints: etcdUrl },
+        cluster: { endpoints: databaseUrl },
       },
+      mongo: { cluster: { uri: databaseUrl } },
+      fastRegistration: { queueSize: mongodb?.fastRegistration === true ? 10_000 : 0 },
       service: { retire: { disable: true } },
       ...(instance === undefined ? {} : { instance }),
       selfRegister: 0,
     },
     discovery: { kind: 'etcd' },
+    heartbeat: { kind: 'cache' },
     metrics: { enable: false },
-    rbac: { enable: withLogin, privateKeyFile: './private.key', publicKeyFile: './public.key' },
+    rbac: {
+      enable: rootPassword !== undefined,
+      privateKeyFile: './private.key',
+      publicKeyFile: './public.key',
+    },
     quota: { kind: 'buildin' },
     uuid: { kind: 'context' },
   });

@@ -30,6 +30,7 @@ export interface RegistryProbe {
   /** Why it is unusable; `undefined` if it answers. */
   readonly error: { readonly reason: UnknownReason; readonly detail: string } | undefined;
   readonly tookMs: number;
+  readonly warnings?: readonly Text[] | undefined;
 }
 
 /** The other sites, and the means to try them. */

@@ -122,10 +122,10 @@ export async function probeRegistryOnce(
       };
       driver.start({ changed, condition: onCondition }, { known: 0 });
     });
-    const { address, version } = driver.facts();
+    const { address, version, warnings } = driver.facts();
     const problem =
       condition.state === 'answering' || answering.has(condition.reason) ? undefined : condition;
-    return { address, version, error: problem, tookMs: clock.monotonicMs() - beganMs };
+    return { address, version, warnings, error: problem, tookMs: clock.monotonicMs() - beganMs };
   } finally {
     await driver.stop();
   }

@@ -1,4 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { verbatim } from '../../model/reason.ts';
 import { createServer as createHttp, type Server } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
 import { createServer as createTcp, type AddressInfo } from 'node:net';
@@ -78,6 +79,23 @@ describe('the self-checks', () => {
       return (await check('registry', { running })).status;
     };
     expect([await statusWith({ instances: 20 }), await statusWith({})]).toEqual(['warn', 'ok']);
+  });
+
+  it("repeat a driver's warnings, whether or not the daemon runs", async () => {
+    const warnings = [verbatim('Set it.')];
+    const sync = syncStatus({ registry: { ...syncStatus({}).registry, warnings } });
+    const running = { node: 'n', sync, members: [], etcd: undefined };
+    const askDriver = async () => ({
+      address: 'a',
+      version: '',
+      error: undefined,
+      tookMs: 1,
+      warnings,
+    });
+    for (const context of [{ running }, { askDriver }]) {
+      const { status, text } = await check('registry', context);
+      expect([status, JSON.stringify(text).includes('Set it.')]).toEqual(['warn', true]);
+    }
   });
 
   it('each give one result, with texts and titles in both languages', async () => {

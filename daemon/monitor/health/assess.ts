@@ -30,6 +30,7 @@ import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
   backlogConditions,
+  riskySettings,
   selfReplication,
   toolConditions,
   unreadableConditions,
@@ -102,6 +103,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
     ...viewConditions(input.sync, peers, input.exportLinks ?? []),
+    ...riskySettings(input.sync.registry),
     ...unreadableConditions(input.sync.registry),
     ...toolConditions(input.sync.registry),
     ...(replication === undefined ? [] : [replication]),

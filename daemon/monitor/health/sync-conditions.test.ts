@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { renderText } from '../../../proto/health.ts';
+import { verbatim } from '../../model/reason.ts';
 import { assess } from './assess.ts';
 import { english, input, nowMs } from './input.fixture.ts';
 
@@ -32,4 +33,11 @@ it('does not claim a replication that the registry has not confirmed', () => {
     renderText(conditionsWith({ 'replicates-to': peers })[0]!.text, english, nowMs);
   expect(textOf('?')).toMatch(/^It is unknown whether/);
   expect(textOf('b:30105')).toContain('(to b:30105)');
+});
+
+it("shows all of a driver's warnings, and calls them no problem of the sync", () => {
+  const warnings = ['One.', 'Two.', 'Three.'].map(verbatim);
+  const found = assess(input({ registry: { ...input({}).sync.registry, warnings } }));
+  expect(found).toMatchObject([{ code: 'risky-setting', severity: 'info' }]);
+  expect(renderText(found[0]!.text, english, nowMs)).toBe('One. Two. Three.');
 });

@@ -2,6 +2,7 @@
 // services cannot be read, or something else copies instances into it.
 
 import type { ImportReport } from '../../model/import-report.ts';
+import { inOneReason } from '../../model/reason.ts';
 import { otherTools } from '../../registry/codec/other-tools.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
@@ -55,6 +56,14 @@ export function selfReplication({ findings }: SyncStatus['registry']): Condition
         subject: '',
         values: { peers, known: String(peers !== '?') },
       });
+}
+
+/** Returns the condition of a driver that warns of settings. */
+export function riskySettings({ warnings }: SyncStatus['registry']): readonly Condition[] {
+  const all = inOneReason(warnings ?? []);
+  return all === undefined
+    ? []
+    : [condition('risky-setting', { subject: '', values: { warnings: all } })];
 }
 
 /** Returns a condition for each other sync tool that has copies in the registry. */

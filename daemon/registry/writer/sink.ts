@@ -177,7 +177,7 @@ export interface ReplicaProbe<Raw> {
 /** How a registry differs from the default. The first four are passed on to the engine (`RegistryDriver`). */
 export interface Traits {
   readonly renewEveryMs?: (() => number) | undefined;
-  readonly longestLeaseSeconds?: number | undefined;
+  readonly longestLeaseSeconds?: number | (() => number | undefined) | undefined;
   readonly writesPerCall?: number | undefined;
   readonly ignoresCase?: boolean | undefined;
   /** Copies with a longer host name are rejected. The default is 253, the limit of DNS. */

@@ -14,11 +14,12 @@ const ref = (index: number): InstanceRef => ({
 function setUp(
   count: number,
   leaseSeconds: number,
-  longestLeaseSeconds = Infinity,
+  longestLeaseSeconds: number | (() => number | undefined) = Infinity,
   renewEveryMs?: () => number,
 ) {
   const clock = new VirtualClock();
-  const keptMs = Math.min(leaseSeconds, longestLeaseSeconds) * 1000;
+  const limit = typeof longestLeaseSeconds === 'number' ? longestLeaseSeconds : Infinity;
+  const keptMs = Math.min(leaseSeconds, limit) * 1000;
   const endsMs = new Map<string, number>();
   const perSecond = new Map<number, number>();
   const gone = new Set<string>();
@@ -72,6 +73,18 @@ function takeRenewals(perSecond: Map<number, number>): number {
 }
 
 describe('LeaseKeeper', () => {
+  it('shortens all leases when the driver learns of a limit', async () => {
+    let limit: number | undefined = undefined;
+    const { clock, keeper, perSecond } = setUp(10, 86_400, () => limit);
+    await clock.advanceAsync(60_000);
+    expect(keeper.endingWithin(600_000)).toBe(0);
+    takeRenewals(perSecond);
+    limit = 300;
+    await clock.advanceAsync(300_000);
+    expect(takeRenewals(perSecond)).toBeGreaterThanOrEqual(30);
+    expect(keeper.endingWithin(600_000)).toBe(10);
+  });
+
   it('lets no lease expire, and spreads renewals over a third of the lease', async () => {
     const { clock, keeper, endsMs, perSecond } = setUp(3000, 60);
     for (let second = 0; second < 600; second += 5) {

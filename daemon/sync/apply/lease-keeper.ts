@@ -82,6 +82,8 @@ export class LeaseKeeper {
   #firstSlot = 0;
   /** How far the wall clock is ahead of the monotonic one. */
   #aheadMs = Infinity;
+  /** The limit that the leases were last shortened to. */
+  #limitMs = Infinity;
   #batches = 0;
   #canaries = 0;
   #waiting: Lease[] = [];
@@ -120,8 +122,7 @@ export class LeaseKeeper {
    * Starts or continues renewing a copy. `written` is true if we have just registered it, so that its lease is fresh.
    */
   keep(ref: InstanceRef, leaseSeconds: number, written: boolean): void {
-    const leaseMs =
-      1000 * Math.min(leaseSeconds, this.#options.driver.longestLeaseSeconds ?? Infinity);
+    const leaseMs = Math.min(1000 * leaseSeconds, this.#longestLeaseMs);
     let lease = this.#leases.get(ref);
     if (lease === undefined) {
       lease = { ref, leaseMs, renewedMs: undefined, slot: -1 };
@@ -206,6 +207,23 @@ export class LeaseKeeper {
     return this.#options.driver.renewEveryMs?.() ?? Infinity;
   }
 
+  get #longestLeaseMs(): number {
+    const { longestLeaseSeconds: longest } = this.#options.driver;
+    return 1000 * ((typeof longest === 'function' ? longest() : longest) ?? Infinity);
+  }
+
+  /** Shortens the leases if the driver has learnt of a limit. */
+  #applyLimit(): void {
+    const limitMs = this.#longestLeaseMs;
+    if (limitMs === this.#limitMs) return;
+    this.#limitMs = limitMs;
+    for (const lease of this.#leases.values()) {
+      if (isCanary(lease) || lease.leaseMs <= limitMs) continue;
+      lease.leaseMs = limitMs;
+      this.#scheduleFirst(lease);
+    }
+  }
+
   #scheduleFirst(lease: Lease): void {
     const spreadMs = Math.min(startSpreadMs, lease.leaseMs / 6, this.#maxIntervalMs);
     this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
@@ -237,6 +255,7 @@ export class LeaseKeeper {
     const aheadMs = this.#options.clock.nowMs() - this.#now();
     if (aheadMs - this.#aheadMs >= asleepMs) this.renewSoon();
     this.#aheadMs = aheadMs;
+    this.#applyLimit();
     const nowSlot = Math.floor(this.#now() / slotMs);
     for (; this.#firstSlot <= nowSlot; this.#firstSlot++) {
       const due = this.#slots.get(this.#firstSlot);

@@ -14,9 +14,9 @@ import {
   startServiceCenter,
   type RealServiceCenter,
 } from '../../support/servicecenter.ts';
+import { createDeveloper, createSyncerAccount, root as account, syncerAccount } from './logins.ts';
 
 const missing = 'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined;
-const account = { name: 'root', password: 'Complicated_password1' };
 
 describe('a real ServiceCenter with logins', () => {
   let center: RealServiceCenter;
@@ -97,21 +97,9 @@ describe('a real ServiceCenter with logins', () => {
   it('can be read and written with the rights of a developer', async ({ skip }) => {
     if (missing !== undefined) skip(missing);
     const is2x = 'is2x' in serviceCenterBinary && serviceCenterBinary.is2x;
-    const post = async (path: string, body: object, token = ''): Promise<Response> => {
-      const headers = { authorization: `Bearer ${token}` };
-      const request = { method: 'POST', headers, body: JSON.stringify(body) };
-      return fetch(`${center.address}${path}`, request);
-    };
-    const { token } = (await (await post('/v4/token', account)).json()) as { token: string };
-    const developer = { name: 'syncer', password: 'Complicated_password2' };
-    const resources = [{ type: 'service' }, { type: 'service/schema' }];
-    const role = { name: 'of-syncer', perms: [{ resources, verbs: ['*'] }] };
-    if (is2x) expect((await post('/v4/roles', role, token)).status).toBe(200);
-    const made = is2x
-      ? await post('/v4/accounts', { ...developer, roles: [role.name] }, token)
-      : await post('/v4/account', { ...developer, role: 'developer' }, token);
-    expect(made.status).toBe(200);
-    const observed = start({ credentials: developer });
+    if (is2x) await createSyncerAccount(center.address);
+    else await createDeveloper(center.address);
+    const observed = start({ credentials: syncerAccount });
     const { signal } = new AbortController();
     const service = sampleService();
     const { serviceId } = value(await observed.driver.ensureService(service, 'west', signal));

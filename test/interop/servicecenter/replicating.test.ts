@@ -5,22 +5,20 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
-import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
-import { missingProgram, pathFrom, skipNote } from '../../support/missing.ts';
+import { skipNote } from '../../support/missing.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
-import { startServiceCenter, type RealServiceCenter } from '../../support/servicecenter.ts';
-import { runDriver } from '../driver-under-test.ts';
+import {
+  serviceCenter2Binary,
+  serviceCenter2Missing,
+  startServiceCenter,
+  type RealServiceCenter,
+} from '../../support/servicecenter.ts';
 
-const binary = pathFrom('SERVICECENTER_2_BIN');
-const missing = skipNote(
-  binary === undefined
-    ? missingProgram('servicecenter-2', 'set SERVICECENTER_2_BIN to a binary of 2.2.0')
-    : undefined,
-);
+const missing = skipNote(serviceCenter2Missing);
 /** Only reached if something never happens, even on a busy machine. */
 const limit = { timeout: 90_000, interval: 200 };
 /** The shortest lease of 2.x. */
@@ -31,7 +29,7 @@ async function replicatingPair(): Promise<readonly [RealServiceCenter, RealServi
   const start = async (listenAddress: string, peer: string): Promise<RealServiceCenter> => {
     const peers = [{ name: 'other', kind: 'servicecomb', endpoints: [peer], mode: ['push'] }];
     const center = await startServiceCenter({
-      binary,
+      binary: serviceCenter2Binary,
       files: {
         'syncer.yaml': stringify({ sync: { enableOnStart: true, peers } }),
         'microservice.yaml': stringify({ servicecomb: { service: { name: 'syncer' } } }),
@@ -150,26 +148,5 @@ describe.skipIf(missing !== '')(`ServiceCenters that replicate by themselves${mi
         .toEqual([`${endpointOf(1)} DOWN south`]);
     }
     expect(await found({ address: third.url }, 'stock')).toEqual([`${endpointOf(1)} DOWN`]);
-  }, 300_000);
-
-  it('is read with an account that is no administrator', async () => {
-    const root = { name: 'root', password: 'Complicated_password1' };
-    const center = await startServiceCenter({ binary, rootPassword: root.password });
-    onTestFinished(() => center.close());
-    const post = (path: string, body: object, headers = {}): Promise<Response> =>
-      fetch(center.address + path, { method: 'POST', body: JSON.stringify(body), headers });
-    const { token } = (await (await post('/v4/token', root)).json()) as { token: string };
-    const account = { name: 'mover', password: 'Another_password2', roles: ['developer'] };
-    const created = await post('/v4/accounts', account, { authorization: `Bearer ${token}` });
-    expect(created.status).toBe(200);
-
-    const credentials = { name: account.name, password: account.password };
-    const observed = runDriver(
-      servicecenter,
-      { addresses: [center.address], credentials },
-      { known: 0 },
-    );
-    await observed.untilCondition('answering');
-    expect(observed.driver.facts().findings['batch-heartbeat']).toBe('2.x');
   }, 300_000);
 });

@@ -1,5 +1,6 @@
 // Checks that the registry answers, reports its version, and accepts our credentials.
 
+import { inOneReason, type Reason } from '../../../model/reason.ts';
 import {
   fail,
   ok,
@@ -20,7 +21,7 @@ export const registry: Check = {
     if (count > 0)
       return warn('doctor.text.registry-lost', 'doctor.remedy.registry-lost', { count });
     if (running?.sync.condition.state === 'answering') {
-      const { address, version, roundMs, findings } = running.sync.registry;
+      const { address, version, roundMs, findings, warnings } = running.sync.registry;
       const services = findings['unreadable-services'];
       if (services !== undefined) {
         const values = { address, services };
@@ -30,12 +31,15 @@ export const registry: Check = {
           values,
         );
       }
-      return ok('doctor.text.registry', {
-        address,
-        version: version === '' ? 'unknown' : version,
-        took: roundMs === undefined ? '' : { durationMs: roundMs },
-        measured: roundMs === undefined ? 'no' : 'yes',
-      });
+      return (
+        warningOf(warnings) ??
+        ok('doctor.text.registry', {
+          address,
+          version: version === '' ? 'unknown' : version,
+          took: roundMs === undefined ? '' : { durationMs: roundMs },
+          measured: roundMs === undefined ? 'no' : 'yes',
+        })
+      );
     }
     if (askDriver !== undefined) return findingOf(await askDriver(signal));
     const findings: CheckFinding[] = [];
@@ -49,11 +53,16 @@ export const registry: Check = {
   },
 };
 
-function findingOf({ address, version, error, tookMs }: RegistryProbe): CheckFinding {
+function warningOf(reasons: readonly Reason[] = []): CheckFinding | undefined {
+  const warnings = inOneReason(reasons);
+  return warnings && warn('health.text.risky-setting', 'health.remedy.risky-setting', { warnings });
+}
+
+function findingOf({ address, version, error, tookMs, warnings }: RegistryProbe): CheckFinding {
   if (error === undefined) {
     const took = { durationMs: tookMs };
     const values = { address, version: version || 'unknown', measured: 'yes', took };
-    return ok('doctor.text.registry', values);
+    return warningOf(warnings) ?? ok('doctor.text.registry', values);
   }
   const { reason, detail } = error;
   if (reason === 'replaced') {

@@ -35,7 +35,7 @@ export interface Capabilities {
 /** Without a setting, 2.x raises health checks to these values. */
 const defaultFloor: HealthFloor = { interval: 5, times: 3 };
 /** An id that no registry has, so that the probes find nothing. */
-const nobody = 'syncer-probe-of-nobody';
+export const nobody = 'syncer-probe-of-nobody';
 
 /**
  * Sends the probes. If the version call fails, returns its error, because nothing is known

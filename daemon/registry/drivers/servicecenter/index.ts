@@ -7,6 +7,7 @@ import { defineDriver, type BuiltInDriver } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
 import { consumerView } from './consumer-view.ts';
+import { MongoDb } from './mongodb.ts';
 import { servicecenter, serviceCenterSettings, type ServiceCenterSettings } from './options.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { createSink, renewBatchSize } from './sink.ts';
@@ -41,7 +42,8 @@ export function createDriver(
     const api = createApi(client);
     const capabilities = () => source.capabilities;
     const defaults = createServerDefaults(capabilities, () => clock.monotonicMs());
-    const shared = { api, informer, defaults, clock, logger };
+    const mongodb = new MongoDb(api, capabilities);
+    const shared = { api, informer, defaults, mongodb, clock, logger };
     const source: ServiceCenterSource = new ServiceCenterSource({
       ...shared,
       settings,
@@ -59,7 +61,10 @@ export function createDriver(
         detailsWritten,
       }),
       // A longer host name is cut, and kept in the properties.
-      traits: { maxHostNameLength: Infinity },
+      traits: {
+        maxHostNameLength: Infinity,
+        longestLeaseSeconds: () => mongodb.longestLeaseSeconds,
+      },
       normalise: (instance) => defaults.normalise(instance),
       // Nothing is lost, because values that do not fit are kept in the properties.
       losses: () => [],

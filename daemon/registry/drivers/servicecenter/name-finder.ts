@@ -9,6 +9,7 @@ import type { CacheView, Entry, Group, InformerContext, PageOutput } from '../..
 import { decoded } from '../../http/json.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { FoundItem, ServiceCenterApi } from './api.ts';
+import type { MongoDb } from './mongodb.ts';
 import type { ServerDefaults } from './server-defaults.ts';
 import { noRevision, type Name, type ServiceCatalog } from './service-catalog.ts';
 import { decodeInstance, registeredIn } from './wire.ts';
@@ -27,6 +28,7 @@ export interface NameFinderOptions {
   readonly clock: Clock;
   readonly informer: Pick<InformerContext, 'synced' | 'hasUnreadPut'>;
   readonly defaults: Pick<ServerDefaults, 'leaseSeconds' | 'reported'>;
+  readonly mongodb: Pick<MongoDb, 'withoutDuplicates'>;
   readonly catalog: ServiceCatalog;
   readonly output: PageOutput<undefined>;
   hotGroups(): readonly Group[];
@@ -121,10 +123,11 @@ export class NameFinder {
     raw: readonly unknown[],
     requestedMs: number,
   ): boolean {
-    const { catalog, defaults, informer, output } = this.#options;
+    const { catalog, defaults, informer, mongodb, output } = this.#options;
     const entries: Entry[] = [];
     const unknownServices = new Set<string>();
-    for (const [index, instance] of instances.entries()) {
+    for (const [index, instance] of mongodb.withoutDuplicates(instances).entries()) {
+      if (instance === undefined) continue;
       const own = catalog.nameOf(instance.serviceId);
       if (own === undefined) unknownServices.add(instance.serviceId);
       // If a name is the alias of another service, the find returns the instances of that service (§4).

@@ -3,7 +3,7 @@
 import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
 import { inBatches } from '../../../support/batches.ts';
-import type { Clock } from '../../../support/clock.ts';
+import { sleep, type Clock } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
 import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
@@ -16,6 +16,7 @@ import type { Capabilities } from './capabilities.ts';
 import { isUnscoped } from './client.ts';
 import { fitKey } from './codec.ts';
 import { compareInstances, type InstanceDifference } from './content.ts';
+import type { MongoDb } from './mongodb.ts';
 import type { Tenant } from './options.ts';
 import { createWriteSpacing } from './replication.ts';
 import type { ServerDefaults } from './server-defaults.ts';
@@ -38,16 +39,19 @@ const maxCachedLeases = 200_000;
 const listsParallel = 6;
 /** Attempts to register a copy that was just removed. After them, the write fails and is repeated later. */
 const registrations = 3;
+/** The pauses before reads of a new copy at a MongoDB. The server stores its queue every 100 ms, and after errors every 5 s. */
+const storedAfterMs = [0, 150, 300, 600, 1_200, 2_400, 2_400];
 
 export interface SinkOptions extends ServiceSinkOptions {
   readonly defaults: ServerDefaults;
+  readonly mongodb: MongoDb;
   readonly clock: Clock;
   readonly informer: Pick<InformerContext, 'wrote' | 'deleted'>;
   readonly lacks: (ref: InstanceRef) => boolean;
 }
 
 export function createSink(options: SinkOptions): Sink<Instance> {
-  const { api, defaults, informer } = options;
+  const { api, defaults, informer, mongodb } = options;
   const pathOf = (serviceId: string, instanceId?: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}/instances` +
     (instanceId === undefined ? '' : `/${encodeURIComponent(instanceId)}`);
@@ -117,13 +121,28 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     const answer = await api.raw(key, 'POST', path, body, signal);
     if (answer.kind !== 'ok') return failedBy(answer, `register ${copy.instanceId}`);
     defaults.renewed(copy.instanceId);
-    await learnOnce(key, copy, signal);
     return done;
+  };
+
+  /** Reads a copy back, and returns whether it is there. */
+  const isStored = async (
+    key: ServiceKey,
+    copy: Instance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<boolean>> => {
+    for (const pauseMs of mongodb.isUsed ? storedAfterMs : [0]) {
+      if (pauseMs > 0) await sleep(options.clock, pauseMs, signal);
+      const found = await lookUp(key, copy, signal);
+      if (!found.ok) return failedBy(found.error, `read ${copy.instanceId}`);
+      if (found.value !== undefined) return { ok: true, value: true };
+    }
+    return { ok: true, value: false };
   };
 
   /**
    * Registers a copy, and reads it back if it was just removed. While its cache still has the old lease, the registry
-   * answers 200 and registers nothing (§5).
+   * answers 200 and registers nothing (§5). At a MongoDB, the write lasts until the copy is stored, so that nobody misses it
+   * and registers it a second time.
    */
   const register = async (
     key: ServiceKey,
@@ -131,12 +150,17 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     signal: AbortSignal,
     encoded = encodeInstance(copy),
   ): Promise<WriteResult<void>> => {
+    await mongodb.detect(key, copy.serviceId, signal);
     for (let attempt = 0; attempt < registrations; attempt += 1) {
       const sent = await send(key, copy, signal, encoded);
-      if (!sent.ok || !justRemoved.has(copy.instanceId)) return sent;
-      const found = await lookUp(key, copy, signal);
-      if (!found.ok) return failedBy(found.error, `read ${copy.instanceId}`);
-      if (found.value !== undefined) return done;
+      if (!sent.ok) return sent;
+      if (mongodb.isUsed || justRemoved.has(copy.instanceId)) {
+        const stored = await isStored(key, copy, signal);
+        if (!stored.ok) return stored;
+        if (!stored.value) continue;
+      }
+      await learnOnce(key, copy, signal);
+      return done;
     }
     return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
   };
@@ -282,6 +306,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
         );
       }
       if (existing === undefined) return register(key, copy, signal, encoded);
+      if (mongodb.takeDuplicate(copy.instanceId)) return replace(key, copy, signal);
       const compare = (): InstanceDifference => {
         const [found, wanted] = [defaults.normalise(existing), defaults.normalise(copy)];
         const mayBeRaised = options.capabilities()?.floorIsSure === false;
@@ -306,6 +331,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
         for (const chunk of inBatches(ofTenant, renewBatchSize)) {
           const [first] = chunk;
           if (first === undefined) continue;
+          await mongodb.detect(first, first.serviceId, signal);
           const result = await renewChunk(first, chunk, signal);
           if (!result.ok) return result;
           missing.push(...result.value);

@@ -25,6 +25,7 @@ import { findCapabilities, findingsOf, type Capabilities } from './capabilities.
 import { fitKey } from './codec.ts';
 import { EtcdFollower, type EtcdFollowerOptions, type Hint } from './etcd-follower.ts';
 import { lookUpExported, Lookups } from './lookup.ts';
+import type { MongoDb } from './mongodb.ts';
 import { NameFinder } from './name-finder.ts';
 import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts';
 import { ServerCheck } from './server-check.ts';
@@ -47,6 +48,7 @@ export interface SourceOptions extends DriverEnvironment, Pick<EtcdFollowerOptio
   readonly settings: ServiceCenterSettings;
   readonly informer: InformerContext;
   readonly defaults: ServerDefaults;
+  readonly mongodb: MongoDb;
 }
 
 interface TenantState {
@@ -196,6 +198,7 @@ export class ServiceCenterSource implements Source {
       findings: {
         ...findingsOf(capabilities),
         ...this.#serverCheck.findings,
+        ...this.#options.mongodb.findings,
         ...(this.#etcd === undefined ? {} : { etcd: this.#etcd.state }),
         ...unreadableFindings(this.#catalogs.map(({ unreadable }) => unreadable)),
       },
@@ -328,12 +331,13 @@ export class ServiceCenterSource implements Source {
     output: PageOutput<undefined>,
     hinted?: ReadonlyMap<Group, Hint>,
   ): NameFinder {
-    const { api, clock, informer, defaults } = this.#options;
+    const { api, clock, informer, defaults, mongodb } = this.#options;
     return new NameFinder({
       api,
       clock,
       informer,
       defaults,
+      mongodb,
       catalog,
       output,
       hotGroups: () => read.hotGroups(),
