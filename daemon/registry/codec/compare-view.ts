@@ -6,6 +6,7 @@ import { because } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
 import { targetOf } from './consumer-view.ts';
+import { dubboRoutesKey } from './dubbo.ts';
 
 const none: readonly ViewDifference[] = [];
 const twinProtocols = new Map([
@@ -16,11 +17,15 @@ const twinProtocols = new Map([
 /** Returns the differences, the worst first. `origin` is the exported instance, after the user's rules. */
 export function compareView(
   view: ConsumerView,
-  origin: Pick<Instance, 'endpoints' | 'status'>,
+  origin: Pick<Instance, 'endpoints' | 'status'> & Partial<Pick<Instance, 'properties'>>,
 ): readonly ViewDifference[] {
   // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
   const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
-  const found = isCalled ? callDifferences(view, origin.endpoints) : none;
+  let found = isCalled ? callDifferences(view, origin.endpoints) : none;
+  const rules = origin.properties?.[dubboRoutesKey];
+  if (isCalled && rules !== undefined) {
+    found = [...found, { kind: 'changed', reason: because('view-dubbo-routes', { rules }) }];
+  }
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
 }

@@ -23,6 +23,9 @@ export function interfaceIn({ side, interface: name }: StringMap): string | unde
  */
 export const dubboGroupKey = 'dubbo-registry-group';
 
+/** Property of a provider: the rules at its origin that change which calls it gets, and that no copy can carry. */
+export const dubboRoutesKey = 'syncer-dubbo-routes';
+
 /** Up to 2.7.1, the settings of `<dubbo:provider>` have this prefix. */
 const defaultPrefix = 'default.';
 

@@ -1,7 +1,8 @@
 // Defines which nodes matter, and parses them: those of all layouts, and the syncer's own.
 
 import type { Instance, Service } from '../../../model/service.ts';
-import { copyIn, parseUrl, readProvider, type DubboUrl } from './layouts/dubbo-url.ts';
+import { isYamlRuleName, readUrlRule, readYamlRule, type DubboRule } from './dubbo/rules.ts';
+import { copyIn, parseUrl, readProvider } from './layouts/dubbo-url.ts';
 import {
   dubboClass,
   readDubboApplication,
@@ -16,9 +17,9 @@ import { nameIn } from './service-id.ts';
 import type { Interest, TreeNode } from './tree.ts';
 
 export interface Roots {
-  /** Dubbo's `group`. */
+  /** Dubbo's registry `group`. If applications set one, it also has their application level. */
   readonly dubbo: string;
-  /** Of Spring Cloud and Dubbo 3. */
+  /** Of Spring Cloud, and of Dubbo 3 without a group. It may be the same as `dubbo`. */
   readonly services: string;
   readonly chassis: string;
   readonly own: string;
@@ -33,7 +34,6 @@ export type Content =
       readonly is: 'native';
       readonly payload: Payload;
       readonly native: Native;
-      readonly url?: DubboUrl | undefined;
     }
   /**
    * An instance of a Dubbo 3 application. Its providers are registered at interface level as well.
@@ -55,6 +55,7 @@ export type Content =
     }
   | { readonly is: 'copy'; readonly copy: Instance }
   | { readonly is: 'service'; readonly service: Service }
+  | { readonly is: 'rule'; readonly rule: DubboRule }
   | { readonly is: 'text'; readonly text: string }
   /** Unreadable, or from an unknown kind of application. */
   | { readonly is: 'other'; readonly payload: Payload }
@@ -63,6 +64,8 @@ export type Node = TreeNode<Content>;
 
 /** Folders in Dubbo's root that are not interfaces. */
 const notInterfaces = new Set(['config', 'mapping', 'metadata']);
+const ruleFolders = new Set(['configurators', 'routers']);
+const interfaceFolders = new Set(['providers', 'consumers', ...ruleFolders]);
 
 /**
  * `interestIn` returns the part of a node that matters, and `read` parses it. `mayBeDenied` is false
@@ -71,6 +74,10 @@ const notInterfaces = new Set(['config', 'mapping', 'metadata']);
 export function createContents(roots: Roots): {
   interestIn(path: string): Interest | undefined;
   mayBeDenied(path: string): boolean;
+  /** Whether a node is one of Dubbo's rules, or a folder that has no instances but rules. */
+  isOfRules(path: string): boolean;
+  /** Whether Dubbo gives this node another meaning than that of an application or an instance. */
+  isReserved(path: string): boolean;
   /** Whether the folder of a service, or the node of an instance, would contain this instance. */
   wouldHold(path: string, instance: Pick<Instance, 'serviceId' | 'instanceId'>): boolean;
   read(path: string, data: Buffer): Content;
@@ -80,7 +87,14 @@ export function createContents(roots: Roots): {
     (parts: readonly string[]) => Interest | undefined,
   ])[] = [
     [roots.own, interestInOwn],
-    [roots.dubbo, interestInDubbo],
+    [
+      roots.dubbo,
+      (parts) => {
+        if (isReservedIn(parts)) return interestInDubbo(parts);
+        if (roots.dubbo === roots.services) return interestInServices(parts);
+        return (['folder', 'folder', 'data'] as const)[parts.length];
+      },
+    ],
     [roots.services, interestInServices],
     [
       roots.chassis,
@@ -98,15 +112,23 @@ export function createContents(roots: Roots): {
     }
     return undefined;
   };
+  const isOfRules = (path: string): boolean => {
+    const [first, second = ''] = below(roots.dubbo, path) ?? [];
+    return first === 'config' || ruleFolders.has(second);
+  };
   return {
     interestIn,
+    isOfRules,
+    isReserved: (path) => isReservedIn(below(roots.dubbo, path) ?? []),
     mayBeDenied: (path) => below(roots.own, path) === undefined,
     wouldHold(path, { serviceId, instanceId }) {
+      if (isOfRules(path)) return false;
       const name = nameIn(serviceId);
       const [interfaceName] = below(roots.dubbo, path) ?? [];
       // The group and the version of a provider can follow.
       if (interfaceName !== undefined) {
-        return `${encodeURIComponent(name)}-`.startsWith(`${interfaceName}-`);
+        if (`${encodeURIComponent(name)}-`.startsWith(`${interfaceName}-`)) return true;
+        if (roots.dubbo !== roots.services) return false;
       }
       const parts = below(roots.services, path) ?? below(roots.chassis, path)?.slice(2) ?? [];
       return `${name}/${instanceId}/`.startsWith(`${parts.join('/')}/`);
@@ -118,18 +140,17 @@ export function createContents(roots: Roots): {
       if (own !== undefined) return interest === 'name' ? folder : readOwn(own[0], data);
       const parts = below(roots.dubbo, path);
       if (parts === undefined) return readCuratorNode(path, data);
-      if (parts[0] === 'mapping') return { is: 'text', text: data.toString() };
-      const url = parseUrl(parts[2] ?? '');
-      const of = copyIn(url);
-      if (of !== undefined) return { is: 'projection', payload: 'dubbo', of, text: '' };
-      const native = url && readProvider(url, url.parameters.interface ?? parts[0] ?? '');
-      return native === undefined ? other : { is: 'native', payload: 'dubbo', native, url };
+      if (isReservedIn(parts)) return readDubboNode(path, parts, data);
+      const content = readCuratorNode(path, data);
+      const isRead = roots.dubbo === roots.services || content.payload === 'dubbo-application';
+      // Such as the notes of consoles, next to the folders of an interface.
+      return isRead ? content : folder;
     },
   };
 }
 
 const folder: Content = { is: 'folder' };
-const other: Content = { is: 'other', payload: 'other' };
+const other = { is: 'other', payload: 'other' } as const;
 
 /**
  * `<name>/<id>`. The name can have slashes: with `spring.cloud.zookeeper.prefix`, an application of
@@ -158,16 +179,38 @@ function interestInOwn(parts: readonly string[]): Interest | undefined {
   }
 }
 
-/** `<interface>/providers/<URL>`, `mapping/<interface>`. */
+/** Everything else in Dubbo's root is `<application>/<id>`. */
+function isReservedIn([first = '', second = '']: readonly string[]): boolean {
+  return notInterfaces.has(first) || interfaceFolders.has(second);
+}
+
+/** `<interface>/{providers,configurators,routers}/<URL>`, `mapping/<interface>`, `config/dubbo/<rule>`. */
 function interestInDubbo(parts: readonly string[]): Interest | undefined {
-  const [first, second] = parts;
-  if (parts.length < 2)
-    return parts.length === 0 || !notInterfaces.has(first ?? '') || first === 'mapping'
-      ? 'folder'
-      : undefined;
-  if (first === 'mapping') return parts.length === 2 ? 'data' : undefined;
-  if (notInterfaces.has(first ?? '') || second !== 'providers') return undefined;
-  return ([undefined, undefined, 'folder', 'name'] as const)[parts.length];
+  const [first, second = '', third = ''] = parts;
+  if (first === 'mapping') return ([undefined, 'folder', 'data'] as const)[parts.length];
+  if (first === 'metadata' || second === 'consumers' || parts.length > 3) return undefined;
+  if (first === 'config') {
+    if (parts.length === 3) return second === 'dubbo' && isYamlRuleName(third) ? 'data' : undefined;
+    return parts.length === 1 || second === 'dubbo' ? 'folder' : undefined;
+  }
+  if (parts.length === 2) return 'folder';
+  // Rules have no data either. But the tree lists folders of names again and again, and most have no rules.
+  return second === 'providers' ? 'name' : 'data';
+}
+
+function readDubboNode(path: string, parts: readonly string[], data: Buffer): Content {
+  const [first = '', second, name = ''] = parts;
+  if (first === 'mapping') return { is: 'text', text: data.toString() };
+  if (second !== 'providers') {
+    const rule =
+      first === 'config' ? readYamlRule(path, name, data.toString()) : readUrlRule(path, name);
+    return rule === undefined ? folder : { is: 'rule', rule };
+  }
+  const url = parseUrl(name);
+  const of = copyIn(url);
+  if (of !== undefined) return { is: 'projection', payload: 'dubbo', of, text: '' };
+  const native = url && readProvider(url, url.parameters.interface ?? first);
+  return native === undefined ? other : { is: 'native', payload: 'dubbo', native };
 }
 
 function readOwn(kind: string | undefined, data: Buffer): Content {
@@ -182,7 +225,7 @@ const payloads: Readonly<Record<string, Payload>> = {
   [dubboClass]: 'dubbo-application',
 };
 
-function readCuratorNode(path: string, data: Buffer): Content {
+function readCuratorNode(path: string, data: Buffer): Extract<Content, { payload: Payload }> {
   const of = copyNamed(path.slice(path.lastIndexOf('/') + 1));
   const read = readCurator(data);
   const payload = payloads[read?.payload?.['@class'] ?? ''] ?? 'other';

@@ -2,6 +2,7 @@
 
 import type { Tools } from '../../assemble.ts';
 import { createContents, type Content, type Roots } from './content.ts';
+import { createLevels, type Levels } from './dubbo/levels.ts';
 import { NodeIndex } from './node-index.ts';
 import { createOwner, type Owner } from './owner.ts';
 import { createProjector, type LayoutName, type Projector } from './projection.ts';
@@ -29,6 +30,7 @@ export interface Context extends Pick<ContextOptions, 'client' | 'roots' | 'perm
   readonly tree: Tree<Content>;
   readonly index: NodeIndex;
   readonly store: Store;
+  readonly levels: Levels;
   readonly projector: Projector;
   readonly owner: Owner;
 }
@@ -40,14 +42,24 @@ export function createContext(options: ContextOptions): Context {
   const tree = new Tree<Content>({
     ...contents,
     client,
-    roots: Object.values(roots),
+    roots: [...new Set([roots.own, roots.dubbo, roots.services, roots.chassis])],
     onDirty,
     added: (node) => index.added(node),
     removed: (node) => index.removed(node),
   });
   const store = createStore({ client, tree, roots, user });
-  const projector = createProjector({ tree, index, roots, wanted: layouts, nowMs });
+  const levels = createLevels(tree, index, roots);
+  const isReserved = (path: string): boolean => contents.isReserved(path);
+  const projector = createProjector({
+    tree,
+    index,
+    levels,
+    roots,
+    isReserved,
+    wanted: layouts,
+    nowMs,
+  });
   // Other versions of the syncer read this node, so its name stays.
   const owner = createOwner({ path: `${roots.own}/keeper`, tree, client, store });
-  return { client, roots, permissionsHelp, contents, tree, index, store, projector, owner };
+  return { client, roots, permissionsHelp, contents, tree, index, store, levels, projector, owner };
 }

@@ -20,9 +20,15 @@ export function markLostSince(
   }
 }
 
-/** Returns an error if the syncer could once read a node that is denied now. */
-export function lostPermission({ tree, permissionsHelp }: Context): ReadFailure | undefined {
-  const lost = [...tree.denied].find(([, wasRead]) => wasRead)?.[0];
+/** Returns an error if the syncer could once read a node that is denied now. Rules only lead to a warning. */
+export function lostPermission({
+  tree,
+  contents,
+  permissionsHelp,
+}: Context): ReadFailure | undefined {
+  const lost = [...tree.denied].find(
+    ([path, wasRead]) => wasRead && !contents.isOfRules(path),
+  )?.[0];
   if (lost === undefined) return undefined;
   return readErrorOf(new ZooKeeperError(errors.noAuth, `read ${lost}`), permissionsHelp);
 }

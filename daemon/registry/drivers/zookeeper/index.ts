@@ -16,6 +16,7 @@ import { consumerNameOf } from './service-id.ts';
 import { Session } from './session.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
+import { Survey } from './survey.ts';
 
 export const driver = defineDriver({
   api: 1,
@@ -40,7 +41,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   return assembleDriver<Instance, Instance>(
     environment,
     { ...settings, kind: zookeeper.kind, placeOf: consumerNameOf },
-    ({ informer, tools }) => {
+    ({ informer, tools, consumerViewChanged }) => {
       const session: Session = new Session(settings, {
         onEvent: (event) => context.tree.onEvent(event),
         onConnected: () => context.tree.reconnected(),
@@ -60,11 +61,13 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         },
       });
       const reconciler = createReconciler(context, { background, clock, logger });
+      const survey = new Survey(context, consumerViewChanged);
       const source = new ZooKeeperSource(context, {
         session,
         informer,
         tools,
         reconciler,
+        survey,
         ownersWaitMs,
         clock,
         logger,
@@ -72,7 +75,8 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       return {
         source,
         sink: createSink(context),
-        blindSpots: () => ({ unreadable: source.deniedSample() }),
+        consumerView: (copy, service) => survey.consumerView(copy, service),
+        blindSpots: () => ({ unreadable: source.deniedSample(), unexported: survey.unexported }),
         consumersOf: (service, signal) => consumersOf(context, service, signal),
         close: () => session.close(),
       };

@@ -3,7 +3,8 @@
 
 import type { Instance, Service } from '../../../model/service.ts';
 import type { Tools } from '../../assemble.ts';
-import type { Node, Payload } from './content.ts';
+import type { Content, Node, Payload } from './content.ts';
+import { RuleIndex } from './dubbo/rule-index.ts';
 import type { Native } from './layouts/native.ts';
 import { parentOf } from './tree.ts';
 
@@ -16,6 +17,14 @@ interface Folder {
   /** The size of its list of names, in bytes. */
   bytes: number;
 }
+
+const ofApplications = new Set<Content['is']>([
+  'native',
+  'dubbo-application',
+  'text',
+  'rule',
+  'other',
+]);
 
 export class NodeIndex {
   /** Registrations by service and instance. There are two while a provider restarts. */
@@ -34,7 +43,10 @@ export class NodeIndex {
   /** What other sync tools have written, by service. */
   readonly #toolCopies = new Map<string, Map<Native, string>>();
   readonly #tools: Pick<Tools, 'of'>;
-  /** Grows when applications change. */
+  readonly rules = new RuleIndex();
+  /** Number of Dubbo's providers by `host:port`. */
+  readonly #providerAddresses = new Map<string, number>();
+  /** Grows when applications or rules change. */
   nativeChanges = 0;
   /**
    * The change that created the node of a native. It shows whether the instance was registered
@@ -54,6 +66,7 @@ export class NodeIndex {
     if (value.is === 'copy') this.#setCopy(value.copy, node as CopyNode);
     if (value.is === 'service') this.#setService(value.service.serviceId, value.service);
     if (value.is === 'projection') this.#projections.set(node.path, node);
+    if (value.is === 'rule') this.rules.added(value.rule);
     if (value.is !== 'native') return;
     // The nodes of our copies are projections.
     const tool = this.#tools.of(value.native.instance.properties, () => false);
@@ -70,6 +83,7 @@ export class NodeIndex {
     if (value.is === 'copy') this.#setCopy(value.copy, undefined);
     if (value.is === 'service') this.#setService(value.service.serviceId, undefined);
     if (value.is === 'projection') this.#projections.delete(node.path);
+    if (value.is === 'rule') this.rules.removed(value.rule);
     if (value.is === 'native') {
       this.undated.delete(node);
       this.#setToolCopy(value.native, undefined);
@@ -84,12 +98,19 @@ export class NodeIndex {
     this.#changedServices.add(instance.serviceId);
   }
   creationIdOf(instance: Instance): string | undefined {
-    return this.#created.get(instance)?.toString();
+    return this.#created.get(this.rules.originalOf(instance))?.toString();
   }
   /** Returns the ids of the services in which something has changed since the last call. */
   takeChangedServices(): ReadonlySet<string> {
     const changed = this.#changedServices;
     this.#changedServices = new Set();
+    const hasOtherRules = this.rules.takeChanges();
+    if (hasOtherRules === undefined) return changed;
+    for (const [serviceId, members] of this.#natives) {
+      const natives = [...members.values()].flat();
+      if (natives.some(({ url }) => url !== undefined && hasOtherRules(url)))
+        changed.add(serviceId);
+    }
     return changed;
   }
 
@@ -107,6 +128,9 @@ export class NodeIndex {
   /** Returns the nodes that consumers read of the copies. */
   projections(): Iterable<Node> {
     return this.#projections.values();
+  }
+  hasProviderAt(host: string, port: number): boolean {
+    return this.#providerAddresses.has(`${host}:${port}`);
   }
   isNative(serviceId: string): boolean {
     return this.#natives.has(serviceId);
@@ -132,7 +156,7 @@ export class NodeIndex {
   /** An application's instance hides a copy with the same id. */
   instance(ref: Ids): Instance | undefined {
     const natives = this.#natives.get(ref.serviceId)?.get(ref.instanceId);
-    return natives === undefined ? this.copy(ref) : newest(natives);
+    return natives === undefined ? this.copy(ref) : this.rules.apply(newest(natives));
   }
   copy({ serviceId, instanceId }: Ids): Instance | undefined {
     return this.#copies.get(serviceId)?.get(instanceId)?.value.copy;
@@ -141,7 +165,8 @@ export class NodeIndex {
   *instancesOf(serviceId: string): Iterable<Instance> {
     const natives = this.#natives.get(serviceId);
     if (natives === undefined && !this.#serviceRecords.has(serviceId)) return;
-    for (const registrations of natives?.values() ?? []) yield newest(registrations);
+    for (const registrations of natives?.values() ?? [])
+      yield this.rules.apply(newest(registrations));
     for (const [instanceId, { value }] of this.#copies.get(serviceId) ?? []) {
       if (natives?.has(instanceId) !== true) yield value.copy;
     }
@@ -204,30 +229,35 @@ export class NodeIndex {
 
   #count(node: Node, by: 1 | -1): void {
     const { path, name, value } = node;
-    if (value.is === 'native' || value.is === 'dubbo-application' || value.is === 'text') {
-      this.nativeChanges += 1;
-    }
+    if (ofApplications.has(value.is)) this.nativeChanges += 1;
+    const url = value.is === 'native' ? value.native.url : undefined;
+    if (url !== undefined) add(this.#providerAddresses, `${url.host}:${url.port}`, by);
     if (value.is === 'other' && by === 1) this.#others.add(node);
     else this.#others.delete(node);
     if (!('payload' in value)) return;
     add(value.is === 'projection' ? this.counts.ours : this.counts.native, value.payload, by);
     const at = parentOf(path);
     const folder = this.#folders.get(at) ?? { payloads: new Map<Payload, number>(), bytes: 0 };
+    const kinds = folder.payloads.size;
     add(folder.payloads, value.payload, by);
+    // One of our own nodes, too, can close a folder for copies of another class.
+    const mayClose =
+      Math.max(kinds, folder.payloads.size) > 1 || value.payload === 'dubbo-application';
+    if (mayClose && kinds !== folder.payloads.size) this.nativeChanges += 1;
     folder.bytes += by * (4 + name.length);
     if (folder.payloads.size === 0) this.#folders.delete(at);
     else this.#folders.set(at, folder);
   }
 }
 
-function add(counts: Map<Payload, number>, payload: Payload, by: number): void {
-  const next = (counts.get(payload) ?? 0) + by;
-  if (next === 0) counts.delete(payload);
-  else counts.set(payload, next);
+function add<Key>(counts: Map<Key, number>, key: Key, by: number): void {
+  const next = (counts.get(key) ?? 0) + by;
+  if (next === 0) counts.delete(key);
+  else counts.set(key, next);
 }
 
-function newest(natives: readonly Native[]): Instance {
-  return natives.reduce((best, each) => (each.sinceMs >= best.sinceMs ? each : best)).instance;
+function newest(natives: readonly Native[]): Native {
+  return natives.reduce((best, each) => (each.sinceMs >= best.sinceMs ? each : best));
 }
 
 function takesPrecedence(one: Native, other: Native): boolean {

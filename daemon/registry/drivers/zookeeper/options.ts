@@ -27,14 +27,17 @@ export const zookeeper = {
     dubboRoot: {
       type: 'text',
       default: '/dubbo',
-      about: { en: 'Folder of Dubbo (its `group`)', 'zh-CN': 'Dubbo 的目录（其 `group`）' },
+      about: {
+        en: 'Folder of Dubbo: its registry `group`, for both levels',
+        'zh-CN': 'Dubbo 的目录：其注册中心 `group`，适用于接口级和应用级',
+      },
     },
     servicesRoot: {
       type: 'text',
       default: '/services',
       about: {
-        en: 'Folder of Spring Cloud, and of Dubbo 3 at application level',
-        'zh-CN': 'Spring Cloud 以及 Dubbo 3 应用级注册的目录',
+        en: 'Folder of Spring Cloud, and of Dubbo 3 at application level without a `group`',
+        'zh-CN': 'Spring Cloud 以及未设置 `group` 的 Dubbo 3 应用级注册的目录',
       },
     },
     chassisRoot: {
@@ -147,8 +150,12 @@ function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
         },
       );
     }
+    // With a registry group, Dubbo keeps both of its levels in one folder.
+    const isShared = (each: string): boolean =>
+      settings.dubboRoot === settings.servicesRoot &&
+      [name, each].every((one) => one === 'dubboRoot' || one === 'servicesRoot');
     const other = names.find(
-      (each) => each !== name && `${root}/`.startsWith(`${settings[each]}/`),
+      (each) => each !== name && !isShared(each) && `${root}/`.startsWith(`${settings[each]}/`),
     );
     if (other !== undefined) {
       throw new InvalidSettingError(

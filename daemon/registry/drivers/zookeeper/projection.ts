@@ -5,12 +5,12 @@
 import type { Instance, Service } from '../../../model/service.ts';
 import { isDubboApplication } from '../../codec/dubbo.ts';
 import type { Content, Payload, Roots } from './content.ts';
+import type { Levels } from './dubbo/levels.ts';
 import { writeDubboApplication } from './layouts/dubbo-application.ts';
-import { urlOf, urlText, type DubboUrl } from './layouts/dubbo-url.ts';
+import { providersFolder, urlOf, urlText, type DubboUrl } from './layouts/dubbo-url.ts';
 import { chassisFolder, writeChassis } from './layouts/java-chassis.ts';
 import { writeSpring } from './layouts/spring-cloud.ts';
 import { copyName } from './records.ts';
-import { isNodeName } from './service-id.ts';
 import { join, parentOf, type Tree } from './tree.ts';
 import type { NodeIndex } from './node-index.ts';
 
@@ -37,6 +37,10 @@ export interface Projected {
 export interface Projector {
   /** Returns the layouts in which copies are written now. */
   layouts(): readonly LayoutName[];
+  /** Whether applications here are known to read this layout. */
+  isRead(layout: LayoutName): boolean;
+  /** Whether a copy can be in the folder of this name for Spring Cloud. */
+  isOpen(name: string): boolean;
   /**
    * Returns a string for everything else that the nodes depend on. If it is the same, the nodes are,
    * too.
@@ -53,7 +57,10 @@ export interface Projector {
 export interface ProjectorOptions {
   readonly tree: Tree<Content>;
   readonly index: NodeIndex;
+  readonly levels: Levels;
   readonly roots: Roots;
+  /** Whether Dubbo gives this node a meaning of its own. */
+  readonly isReserved: (path: string) => boolean;
   /** If empty, copies are written in the layouts that applications here use. */
   readonly wanted: readonly LayoutName[];
   readonly nowMs: () => number;
@@ -62,7 +69,9 @@ export interface ProjectorOptions {
 export function createProjector({
   tree,
   index,
+  levels,
   roots,
+  isReserved,
   wanted,
   nowMs,
 }: ProjectorOptions): Projector {
@@ -79,79 +88,29 @@ export function createProjector({
     return layoutNames.filter((name) => name === 'dubbo' || isUsed(payloadOf[name]));
   };
 
-  /** Dubbo encodes the name, which contains `$` if the interface is inside a class. */
-  const providersOf = (interfaceName: string): string =>
-    `${roots.dubbo}/${encodeURIComponent(interfaceName)}/providers`;
-
   /**
-   * Returns whether a copy can be in the folder of this name for Spring Cloud. A name with slashes
-   * needs folders above it, which must not be between the instances of another service. If one comes
-   * later, an empty folder has to disappear, which servers before 3.6 do not do.
+   * A name with slashes needs folders above it, which must not be between the instances of another service. If one
+   * comes later, an empty folder has to disappear, which servers before 3.6 do not do.
    */
   const isOpen = (name: string): boolean => {
     const folder = join(roots.services, name);
+    if (isReserved(folder)) return false;
     for (let above = parentOf(folder); above !== roots.services; above = parentOf(above)) {
       if (tree.isLegacy || !index.holdsOnly(above, 'other')) return false;
     }
     return index.holdsOnly(folder, 'spring');
   };
 
-  /** Results by interface, which are valid until an application changes. */
-  let found = { at: -1, applications: new Map<string, string | undefined>() };
-  const applicationFor = ({ parameters }: DubboUrl): string | undefined => {
-    const name = parameters.interface ?? '';
-    if (found.at !== index.nativeChanges)
-      found = { at: index.nativeChanges, applications: new Map() };
-    const { applications } = found;
-    if (!applications.has(name)) applications.set(name, findApplication(name));
-    return applications.get(name);
-  };
-  /**
-   * Returns the application whose instances a copy of a provider joins, or `undefined` if there is
-   * none. If a Dubbo 3 consumer finds one provider at application level, it calls no others. So a
-   * copy is only written there while all natives of the interface are there.
-   */
-  const findApplication = (name: string): string | undefined => {
-    const natives = [...tree.children(providersOf(name))].flatMap(({ value }) =>
-      value.is === 'native' && value.url !== undefined ? [value.url] : [],
-    );
-    const isRegisteredAs = (app: string, { host, port }: DubboUrl): boolean =>
-      [...tree.children(join(roots.services, app))].some(
-        ({ value }) =>
-          value.is === 'dubbo-application' &&
-          value.application.host === host &&
-          value.application.ports.has(port),
-      );
-    if (!natives.every((url) => isRegisteredAs(url.parameters.application ?? '', url)))
-      return undefined;
-    const mapping = tree.get(`${roots.dubbo}/mapping/${name}`)?.value;
-    const mapped = mapping?.is === 'text' ? mapping.text.split(',').map((app) => app.trim()) : [];
-    const own = new Set(natives.map((url) => url.parameters.application ?? ''));
-    // Without natives at interface level, there may be some that are only at application level.
-    return mapped
-      .filter((app) => isNodeName(app) && (own.size === 0 || own.has(app)))
-      .sort()
-      .find((app) => {
-        const folder = join(roots.services, app);
-        const hasNative = [...tree.children(folder)].some(
-          ({ value }) => value.is === 'dubbo-application',
-        );
-        return hasNative && index.holdsOnly(folder, 'dubbo-application');
-      });
-  };
-
   const dubboNodes = (url: DubboUrl, id: string): readonly Projected[] => {
-    const providers = providersOf(url.parameters.interface ?? '');
-    const provider = { path: join(providers, urlText(url)), data: '' };
-    const app = applicationFor(url);
-    if (app === undefined) return [provider];
-    const { data, metadata, revision } = writeDubboApplication(url, app, id);
-    const metadataPath = `${roots.dubbo}/metadata/${app}/${revision}`;
-    return [
-      { path: metadataPath, data: metadata, shared: true },
-      provider,
-      { path: `${roots.services}/${app}/${id}`, data },
-    ];
+    const providers = providersFolder(roots.dubbo, url.parameters.interface ?? '');
+    const instances = levels.of(url).places.flatMap(({ root, app }) => {
+      const { data, metadata, revision } = writeDubboApplication(url, app, id);
+      return [
+        { path: `${roots.dubbo}/metadata/${app}/${revision}`, data: metadata, shared: true },
+        { path: `${root}/${app}/${id}`, data },
+      ];
+    });
+    return [{ path: join(providers, urlText(url)), data: '' }, ...instances];
   };
 
   const nodesAt = (copy: Instance, service: Service, atMs: number): readonly Projected[] => {
@@ -179,10 +138,12 @@ export function createProjector({
 
   return {
     layouts,
+    isOpen,
+    isRead: (layout) => wanted.includes(layout) || index.counts.native.has(payloadOf[layout]),
     fingerprint(copy, service) {
       const url = urlOf(copy, nowMs());
       if (url !== undefined)
-        return `dubbo ${layouts().includes('dubbo')} ${applicationFor(url) ?? ''}`;
+        return `dubbo ${layouts().includes('dubbo')} ${JSON.stringify(levels.of(url).places)}`;
       return `${layouts().join()} ${isOpen(service.name)}`;
     },
     nodesOf: (copy, service) => nodesAt(copy, service, nowMs()),

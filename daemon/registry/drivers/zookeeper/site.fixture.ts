@@ -8,15 +8,17 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { assembleDriver } from '../../assemble.ts';
 import { BackgroundWrites } from '../../background-writes.ts';
 import { toolOf } from '../../codec/other-tools.ts';
+import type { Roots } from './content.ts';
 import { createContext } from './context.ts';
 import type { FakeServer } from './fake-server.fixture.ts';
 import type { LayoutName } from './projection.ts';
 import { createReconciler } from './reconciler.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
+import { Survey } from './survey.ts';
 
 export const never = new AbortController().signal;
-const roots = {
+const usualRoots = {
   own: '/servicecenter-syncer',
   dubbo: '/dubbo',
   services: '/services',
@@ -25,7 +27,11 @@ const roots = {
 export const orderApi = 'com.example.shop.OrderApi';
 
 /** Returns the driver at a fake server. Unless a test starts the driver, it only reads in `reconcile` and for writes. */
-export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []) {
+export function syncerAt(
+  server: FakeServer,
+  layouts: readonly LayoutName[] = [],
+  roots: Partial<Roots> = {},
+) {
   /** Milliseconds since 1970. */
   const wall = { ms: 1_797_700_000_000 };
   const clock = new VirtualClock();
@@ -34,7 +40,7 @@ export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []
   const context = createContext({
     client: server,
     tools: { of: (metadata) => toolOf(metadata) },
-    roots,
+    roots: { ...usualRoots, ...roots },
     layouts,
     user: undefined,
     permissionsHelp: 'permissions',
@@ -50,17 +56,16 @@ export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []
   const driver = assembleDriver<Instance, Instance>(
     environment,
     settings,
-    ({ informer, tools }) => ({
-      source: new ZooKeeperSource(context, {
-        ...environment,
-        ...settings,
-        session,
-        informer,
-        tools,
-        reconciler,
-      }),
-      sink: createSink(context),
-    }),
+    ({ informer, tools, consumerViewChanged }) => {
+      const survey = new Survey(context, consumerViewChanged);
+      const parts = { session, informer, tools, reconciler, survey };
+      return {
+        source: new ZooKeeperSource(context, { ...environment, ...settings, ...parts }),
+        sink: createSink(context),
+        consumerView: (copy, service) => survey.consumerView(copy, service),
+        blindSpots: () => ({ unexported: survey.unexported }),
+      };
+    },
   );
   return {
     ...driver,

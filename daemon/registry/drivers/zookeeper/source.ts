@@ -26,6 +26,7 @@ import { readErrorOf } from './failures.ts';
 import type { Reconciler } from './reconciler.ts';
 import { consumerNameOf } from './service-id.ts';
 import type { SessionState } from './session.ts';
+import type { Survey } from './survey.ts';
 
 /** Watches report changes at once, so a poll only checks that the server answers. */
 const idleIntervalMs = 1_000;
@@ -39,6 +40,7 @@ export interface SourceOptions {
   readonly informer: InformerContext<Instance>;
   readonly tools: Tools;
   readonly reconciler: Reconciler;
+  readonly survey: Survey;
   readonly ownersWaitMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -93,12 +95,13 @@ export class ZooKeeperSource implements Source<Instance> {
   }
 
   async afterRead(read: Read): Promise<void> {
-    const { session, informer, reconciler } = this.#options;
+    const { session, informer, reconciler, survey } = this.#options;
     const { index } = this.#context;
     try {
       if (reconciler.isNeeded && read.isDue(reconciliation)) {
         await read.run(reconciliation, () => reconciler.reconcile());
       }
+      if (this.#context.tree.isSynced) await survey.update(read);
       if (index.undated.size === 0) return;
       const isDone = await readSomeCreationIds(this.#context);
       if (isDone) informer.hint();
@@ -132,12 +135,13 @@ export class ZooKeeperSource implements Source<Instance> {
     if (!this.#hasRead) return { version, findings: {} };
     return {
       version,
+      warnings: this.#options.survey.warnings(),
       findings: {
         watching: tree.watching,
         'copies-for': projector.layouts().join(', '),
         'not-understood': String(index.others),
         ...this.#options.tools.findings,
-        'not-readable': String(tree.denied.size),
+        'not-readable': String(this.#denied().length),
         'not-readable-nodes': this.deniedSample().join(' ') || 'none',
       },
     };
@@ -145,7 +149,13 @@ export class ZooKeeperSource implements Source<Instance> {
 
   /** Returns the first paths that the syncer may not read. */
   deniedSample(): readonly string[] {
-    return [...this.#context.tree.denied.keys()].slice(0, 10);
+    return this.#denied().slice(0, 10);
+  }
+
+  /** Rules hide no instances, and have a warning of their own. */
+  #denied(): readonly string[] {
+    const { tree, contents } = this.#context;
+    return [...tree.denied.keys()].filter((path) => !contents.isOfRules(path));
   }
 
   async #refresh(read: Read): Promise<void> {
@@ -161,7 +171,7 @@ export class ZooKeeperSource implements Source<Instance> {
   }
 
   #checkPermissions(): void {
-    const count = this.#context.tree.denied.size;
+    const count = this.#denied().length;
     if (count > this.#deniedCount) {
       const some = this.deniedSample();
       this.#options.logger.warn({ count, some }, 'these nodes cannot be read; all others are');

@@ -15,6 +15,10 @@ export const dubboClass = 'org.apache.dubbo.registry.zookeeper.ZookeeperInstance
 export interface DubboApplication {
   readonly host: string;
   readonly ports: ReadonlySet<number>;
+  /** False for an application that only consumes, or has gone offline. */
+  readonly provides: boolean;
+  /** Whether it is known to be of 3.0.9 or later, and so would be in the folder of its registry group if it had one. */
+  readonly followsGroup: boolean;
 }
 
 const endpointsOf = z.array(z.object({ port: z.number() })).catch([]);
@@ -28,7 +32,13 @@ export function readDubboApplication(from: CuratorInstance): DubboApplication {
   } catch {
     // Without readable endpoints, only the port of the instance itself is known.
   }
-  return { host: from.address ?? '', ports };
+  const parameters = z.string().catch('').parse(metadata['dubbo.metadata-service.url-params']);
+  return {
+    host: from.address ?? '',
+    ports,
+    provides: metadata['dubbo.metadata.revision'] !== '0' && [...ports].some((port) => port > 0),
+    followsGroup: /"release":"(?!2\.|3\.0\.[0-8]\b)/.test(parameters),
+  };
 }
 
 export interface ApplicationCopy {

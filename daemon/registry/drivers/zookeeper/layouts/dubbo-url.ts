@@ -16,6 +16,7 @@ import { nativeFrom, type Native } from './native.ts';
 /** A provider, as its URL describes it. */
 export interface DubboUrl {
   readonly protocol: string;
+  readonly user?: string | undefined;
   readonly host: string;
   readonly port: number;
   readonly path: string;
@@ -26,6 +27,12 @@ export interface DubboUrl {
 const copyKey = 'syncer-copy';
 /** Returns `undefined` if the name is not the URL of a provider. */
 export function parseUrl(name: string): DubboUrl | undefined {
+  const url = parseAnyUrl(name);
+  return url !== undefined && url.port >= 1 && url.port <= 65_535 ? url : undefined;
+}
+
+/** Also parses the URLs of rules, whose port is 0 if they have none. */
+export function parseAnyUrl(name: string): DubboUrl | undefined {
   let url: string;
   try {
     url = decodeURIComponent(name.replaceAll('+', ' '));
@@ -34,20 +41,47 @@ export function parseUrl(name: string): DubboUrl | undefined {
   }
   // Dubbo writes IPv6 addresses without brackets.
   const match =
-    /^([a-z][a-z0-9+.-]*):\/\/(?:[^@/?]*@)?([^/?]+):(\d{1,5})\/([^?]*)(?:\?(.*))?$/i.exec(url);
-  const [, protocol = '', host = '', port = '', path = '', query = ''] = match ?? [];
-  if (match === null || Number(port) < 1 || Number(port) > 65_535) return undefined;
-  const pairs = query.split('&').flatMap((pair) => {
-    const at = pair.indexOf('=');
-    return at > 0 ? [[pair.slice(0, at), pair.slice(at + 1)] as const] : [];
-  });
+    /^([a-z][a-z0-9+.-]*):\/\/(?:([^@/?:]*)[^@/?]*@)?([^/?]+?)(?::(\d{1,5}))?\/([^?]*)(?:\?(.*))?$/is.exec(
+      url,
+    );
+  if (match === null) return undefined;
+  const [, protocol = '', user, host = '', port = '0', path = '', query = ''] = match;
+  const parameters = Object.fromEntries(
+    query.split('&').flatMap((pair) => {
+      const at = pair.indexOf('=');
+      return at > 0 ? [[pair.slice(0, at), pair.slice(at + 1)] as const] : [];
+    }),
+  );
+  // Up to 2.7.1, the settings of `<dubbo:provider>` have this prefix. The others keep it, because without it they would
+  // take precedence over those of `<dubbo:consumer>`.
+  for (const key of ['version', 'group']) {
+    const value = parameters[`default.${key}`];
+    if (value !== undefined) parameters[key] ??= value;
+  }
   return {
     protocol,
+    user,
     host: host.replace(/^\[|\]$/g, ''),
     port: Number(port),
     path,
-    parameters: Object.fromEntries(pairs),
+    parameters,
   };
+}
+
+/** Returns `interface:version:group`, which is what consumers ask for. */
+export function serviceKeyOf({ path, parameters }: DubboUrl): string {
+  const { interface: name = path, version = '', group = '' } = parameters;
+  return `${name}:${version}:${group}`;
+}
+
+/** Whether consumers call a provider with these parameters. */
+export function isEnabled({ enabled, disabled }: StringMap): boolean {
+  return enabled?.toLowerCase() !== 'false' && disabled?.toLowerCase() !== 'true';
+}
+
+/** Dubbo encodes the name, which contains `$` if the interface is inside a class. */
+export function providersFolder(root: string, interfaceName: string): string {
+  return `${root}/${encodeURIComponent(interfaceName)}/providers`;
 }
 
 /** Returns the id of a copy, encoded by `nodeName`, or `undefined` for a native. */
@@ -58,7 +92,7 @@ export function copyIn(url: DubboUrl | undefined): string | undefined {
 /** Returns `undefined` if the URL has another category than `providers`. */
 export function readProvider(url: DubboUrl, interfaceName: string): Native | undefined {
   const { protocol, host, port, path, parameters } = url;
-  const { enabled, disabled, ...rest } = parameters;
+  const { enabled: _enabled, disabled: _disabled, ...rest } = parameters;
   const { application, version = '', group = '', category = 'providers' } = parameters;
   if (category !== 'providers') return undefined;
   const where = bracketed(host);
@@ -66,6 +100,7 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
   // For Dubbo, each group and each version is a service of its own, and a Nacos keeps them apart.
   const parts = [interfaceName, group, known === version ? '' : version];
   return nativeFrom({
+    url,
     key: {
       ...defaultKey,
       app: application ?? defaultKey.app,
@@ -81,7 +116,7 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
       instanceId: [`${where}:${port}`, protocol, group, version].join(':').replace(/:+$/, ''),
       endpoints: [`${protocol}://${where}:${port}`],
       hostName: host,
-      status: enabled === 'false' || disabled === 'true' ? 'OUTOFSERVICE' : 'UP',
+      status: isEnabled(parameters) ? 'UP' : 'OUTOFSERVICE',
       properties: {
         ...rest,
         interface: interfaceName,
@@ -121,6 +156,8 @@ export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
       ...Object.fromEntries(own),
       ...(Number(timestamp) > 0 && Number(timestamp) <= nowMs ? { timestamp } : {}),
       ...(copy.status === 'UP' ? {} : { enabled: 'false' }),
+      // At application level, this one takes precedence.
+      ...(copy.status !== 'UP' && 'disabled' in rest ? { disabled: 'true' } : {}),
       ...markForNacosSync,
       [stampKeys.originCluster]: copy.properties[stampKeys.originCluster] ?? '',
       [copyKey]: nodeName(copy.instanceId),

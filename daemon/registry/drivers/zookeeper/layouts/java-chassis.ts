@@ -78,13 +78,19 @@ export function chassisFolder({ environment, app, name }: ServiceKey): readonly 
   return [environment || noEnvironment, app, name];
 }
 
+/** Whether the contracts of a service are too long for the nodes of its copies. */
+export function omitsContracts({ schemas }: Service): boolean {
+  return (
+    schemas.reduce((sum, each) => sum + Buffer.byteLength(each.text ?? ''), 0) > maxSchemaBytes
+  );
+}
+
 /** Returns the node's data. */
 export function writeChassis(copy: Instance, service: Service, id: string): string {
   const { name, app, version, alias, description } = service;
   const contracts = service.schemas.flatMap(({ id: schema, text: contract }) =>
     contract === undefined ? [] : [[schema, contract] as const],
   );
-  const length = contracts.reduce((sum, [, contract]) => sum + Buffer.byteLength(contract), 0);
   return writeCurator({
     name,
     id,
@@ -106,7 +112,7 @@ export function writeChassis(copy: Instance, service: Service, id: string): stri
       description: description || null,
       dataCenterInfo: copy.dataCenterInfo ?? null,
       endpoints: copy.endpoints,
-      schemas: length > maxSchemaBytes ? {} : Object.fromEntries(contracts),
+      schemas: omitsContracts(service) ? {} : Object.fromEntries(contracts),
       properties: copy.properties,
       // java-chassis has no OUTOFSERVICE, and could not read the node.
       status: copy.status === 'OUTOFSERVICE' ? 'DOWN' : copy.status,

@@ -11,6 +11,7 @@ import { dataCenterFrom, healthFrom, listIn } from '../../../codec/instance-fiel
 import { contentKeys, identityKeys } from '../../../codec/metadata-keys.ts';
 import { serviceFrom } from '../../../codec/service-content.ts';
 import { serviceIdOf } from '../service-id.ts';
+import type { DubboUrl } from './dubbo-url.ts';
 
 export type ServiceContent = Pick<Service, (typeof serviceContentFields)[number]>;
 
@@ -23,6 +24,8 @@ export interface Native {
   readonly declaresService: boolean;
   /** When it registered. If two have the same id, the later one counts. */
   readonly sinceMs: number;
+  /** Set for a provider of Dubbo. */
+  readonly url: DubboUrl | undefined;
 }
 
 /** A registration with only the layout's own fields. */
@@ -31,6 +34,7 @@ export interface Draft {
   readonly instance: Omit<Instance, 'serviceId' | 'version'>;
   readonly service: Partial<ServiceContent>;
   readonly sinceMs: number;
+  readonly url?: DubboUrl;
 }
 
 /** With these keys in its metadata, an application can set fields that its layout lacks. */
@@ -50,7 +54,7 @@ const defaultContent = contentOf(
 /**
  * Returns the registration. Values under `overrideKeys` take precedence over the layout's own fields.
  */
-export function nativeFrom({ key: base, instance, service, sinceMs }: Draft): Native {
+export function nativeFrom({ key: base, instance, service, sinceMs, url }: Draft): Native {
   const metadata = instance.properties;
   const key: ServiceKey = {
     name: base.name,
@@ -66,6 +70,7 @@ export function nativeFrom({ key: base, instance, service, sinceMs }: Draft): Na
     key,
     declaresService: text !== undefined,
     sinceMs,
+    url,
     instance: {
       ...instance,
       serviceId,

@@ -1,0 +1,153 @@
+// Dubbo's two levels. If a Dubbo 3 consumer finds one provider at application level, it calls no others. So a copy is
+// written there only while all natives of its service are there.
+
+import type { UnexportedService } from '../../../../model/consumer-view.ts';
+import { because } from '../../../../model/reason.ts';
+import type { Content, Roots } from '../content.ts';
+import type { DubboApplication } from '../layouts/dubbo-application.ts';
+import { providersFolder, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
+import type { NodeIndex } from '../node-index.ts';
+import { isNodeName } from '../service-id.ts';
+import { join, type Tree } from '../tree.ts';
+
+/** The folder of an application at application level. */
+interface Place {
+  readonly root: string;
+  readonly app: string;
+}
+
+export interface Level {
+  /** Where a copy is written at application level. */
+  readonly places: readonly Place[];
+  /** Set if consumers of Dubbo 3 call only the providers of this application, and not the copy. */
+  readonly hiddenBy?:
+    | { readonly app: string; readonly cause: 'mixed'; readonly others: string }
+    | { readonly app: string; readonly cause: 'elsewhere' }
+    | undefined;
+}
+
+export interface Levels {
+  /** Returns the level for copies of a provider. The object stays the same until an application changes. */
+  of(url: DubboUrl): Level;
+  /** Returns what is registered at application level only. The driver reads providers at interface level. */
+  unexported(): readonly UnexportedService[];
+}
+
+export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots): Levels {
+  /** With a registry group, Dubbo since 3.0.9 keeps both levels in the folder of that group. */
+  const applicationRoots = [...new Set([roots.dubbo, roots.services])];
+
+  const instancesAt = ({ root, app }: Place): readonly DubboApplication[] =>
+    [...tree.children(join(root, app))].flatMap(({ value }) =>
+      value.is === 'dubbo-application' ? [value.application] : [],
+    );
+  /** Then `/services` has the applications without a group, which are not this site's. */
+  const isOtherGroup = (root: string, instance: DubboApplication): boolean =>
+    root === '/services' && roots.dubbo !== '/dubbo' && instance.followsGroup;
+  const providingAt = (place: Place): readonly DubboApplication[] =>
+    instancesAt(place).filter((each) => each.provides && !isOtherGroup(place.root, each));
+  /** A mapping is never removed, so an application with other URLs no longer has the interface. */
+  const isOnlyAt = (place: Place): boolean =>
+    providingAt(place).some(
+      ({ host, ports }) => ![...ports].some((port) => index.hasProviderAt(host, port)),
+    );
+  const mappedTo = (name: string): readonly string[] => {
+    const mapping = tree.get(`${roots.dubbo}/mapping/${name}`)?.value;
+    const apps = mapping?.is === 'text' ? mapping.text.split(',').map((app) => app.trim()) : [];
+    return apps.filter(isNodeName).sort();
+  };
+
+  const levelOf = (copy: DubboUrl): Level => {
+    const name = copy.parameters.interface ?? '';
+    const mapped = mappedTo(name);
+    if (mapped.length === 0) return { places: [] };
+    const natives = [...tree.children(providersFolder(roots.dubbo, name))].flatMap(({ value }) =>
+      value.is === 'native' && value.native.url !== undefined ? [value.native.url] : [],
+    );
+    const rivals = natives.filter((url) => serviceKeyOf(url) === serviceKeyOf(copy));
+    const places: Place[] = [];
+    let hiddenBy: Level['hiddenBy'];
+    for (const root of applicationRoots) {
+      const here = registeredIn(root, natives);
+      const isOwn = (app: string, urls: readonly DubboUrl[]): boolean =>
+        urls.some((url) => appOf(url) === app && here.has(url));
+      // Consumers cannot read a folder with another class of payload.
+      const apps = mapped.filter((app) => index.holdsOnly(join(root, app), 'dubbo-application'));
+      const preferred =
+        apps.find((app) => isOwn(app, rivals)) ?? apps.find((app) => isOnlyAt({ root, app }));
+      const missing = rivals.find((url) => !here.has(url));
+      if (missing === undefined) {
+        const app =
+          preferred ??
+          apps.find((each) =>
+            natives.length === 0
+              ? providingAt({ root, app: each }).length > 0
+              : isOwn(each, natives),
+          );
+        if (app !== undefined) places.push({ root, app });
+      } else if (preferred !== undefined) {
+        hiddenBy = { app: preferred, cause: 'mixed', others: appOf(missing) || missing.host };
+      }
+    }
+    // A provider of Dubbo 3 has this parameter only if it registers at both levels.
+    const elsewhere = rivals.find(
+      (url) =>
+        url.parameters['service-name-mapping'] === 'true' &&
+        mapped.includes(appOf(url)) &&
+        applicationRoots.every((root) => tree.get(join(root, appOf(url))) === undefined),
+    );
+    if (elsewhere !== undefined) hiddenBy ??= { app: appOf(elsewhere), cause: 'elsewhere' };
+    return { places, hiddenBy };
+  };
+
+  /** Returns those of the providers that are at application level, too. */
+  const registeredIn = (root: string, urls: readonly DubboUrl[]): ReadonlySet<DubboUrl> => {
+    const addresses = new Set(
+      [...new Set(urls.map(appOf))].flatMap((app) =>
+        instancesAt({ root, app }).flatMap(({ host, ports }) =>
+          [...ports].map((port) => `${app} ${host}:${port}`),
+        ),
+      ),
+    );
+    return new Set(urls.filter((url) => addresses.has(`${appOf(url)} ${url.host}:${url.port}`)));
+  };
+
+  let known = { at: -1, levels: new Map<string, Level>() };
+  return {
+    of(url) {
+      if (known.at !== index.nativeChanges) known = { at: index.nativeChanges, levels: new Map() };
+      const key = serviceKeyOf(url);
+      const level = known.levels.get(key) ?? levelOf(url);
+      known.levels.set(key, level);
+      return level;
+    },
+
+    unexported() {
+      if (!index.counts.native.has('dubbo-application')) return [];
+      const apps = new Set(
+        applicationRoots.flatMap((root) =>
+          [...tree.children(root)].flatMap(({ name: app }) =>
+            isOnlyAt({ root, app }) ? [app] : [],
+          ),
+        ),
+      );
+      if (apps.size === 0) return [];
+      const unnamed = new Set(apps);
+      const entry = (name: string, application: string): UnexportedService => ({
+        name,
+        reason: because('unexported-application-level', { application }),
+      });
+      const interfaces = [...tree.children(`${roots.dubbo}/mapping`)].flatMap(({ name }) => {
+        const providers = mappedTo(name).filter((app) => apps.has(app));
+        for (const app of providers) unnamed.delete(app);
+        return providers.length === 0 ? [] : [entry(name, providers.join(', '))];
+      });
+      // Their mapping is in another metadata center.
+      return [...interfaces, ...[...unnamed].map((app) => entry(app, app))];
+    },
+  };
+}
+
+function appOf({ parameters }: DubboUrl): string {
+  return parameters.application ?? '';
+}
