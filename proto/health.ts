@@ -88,6 +88,7 @@ export const healthTable = {
   'self-replication': 'info',
   'risky-setting': 'info',
   'service-conflicts': 'info',
+  'services-merged': 'warning',
   'unreachable-copies': 'info',
   'private-copies': 'info',
   'impaired-copies': 'warning',

@@ -6,7 +6,7 @@ import { errorMessage } from '../../proto/error-message.ts';
 import { isOfferedId } from '../mesh/go-syncer/offered-ids.ts';
 import { isCanary } from '../model/canary.ts';
 import type { Instance, ServiceKey } from '../model/service.ts';
-import { readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
+import { isAlias, readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
 import { adoptCopies } from '../registry/adoption.ts';
 import type { DriverEnvironment, RegistryDriver } from '../registry/driver.ts';
 import { parseServiceId } from '../registry/drivers/eureka/service-id.ts';
@@ -96,7 +96,7 @@ function adoptedAtMs(dataDir: string): unknown {
  */
 function originInStamp(instance: Instance): InstanceStamp | undefined {
   const stamp = readInstanceStamp(instance.properties);
-  if (stamp === undefined || isCanary(instance)) return undefined;
+  if (stamp === undefined || isCanary(instance) || isAlias(instance)) return undefined;
   return instance.instanceId.endsWith(copyIdOf(instance, stamp))
     ? undefined
     : { ...stamp, epoch: 0 };

@@ -72,6 +72,7 @@ export const importRule = ruleSchema
     absence: absencePolicy.exactOptional(),
     unreachable: unreachablePolicy.exactOptional(),
     reserve: z.int().min(1).max(10_000).exactOptional(),
+    merge: z.boolean().exactOptional(),
   })
   .superRefine(checkNames(nameFields))
   .superRefine(checkChoice);

@@ -73,6 +73,8 @@ export interface ExportHealth {
   readonly isUnmeasurable?: boolean;
   /** For display. Missing or empty if it is not known. */
   readonly registryVersion?: string | undefined;
+  /** How the consumers there look services up. Missing if it does not say. */
+  readonly registryNames?: { readonly kind: string; readonly ignoresCase: boolean } | undefined;
   /** Removals that wait for a person there, by the site that the copies came from. Missing if it does not say. */
   readonly held?: Readonly<Record<string, number>> | undefined;
   /** The move that is recorded there, if any. */

@@ -6,6 +6,7 @@ export type Pattern = string;
 
 /** Which services a rule applies to. A missing field matches everything. */
 export interface ServiceMatch {
+  /** The name or, for Dubbo, also the interface. */
   readonly service?: Pattern;
   readonly app?: Pattern;
   readonly environment?: Pattern;
@@ -78,6 +79,8 @@ export interface Rule {
   readonly unreachable?: UnreachablePolicy;
   /** Import rules only: copies exist only while fewer native instances than this are up. */
   readonly reserve?: number;
+  /** Import rules only: consumers here are meant to get the service together with others of the same name. */
+  readonly merge?: boolean;
   /** Shown by `explain`; a name for people. */
   readonly name?: string;
 }

@@ -14,6 +14,8 @@ export const stampKeys = {
   originHealth: 'syncer-origin-health',
   /** The id of a copy that the Go syncer has registered. The copy keeps that id (registry/adoption.ts). */
   adopted: 'syncer-adopted',
+  /** Marks a second copy of an instance, under another spelling of its service's name (sync/plan/spellings.ts). */
+  alias: 'syncer-alias',
   /** Marks the canary (sync/measure/canary.ts). Its text differs with every change. */
   canary: 'syncer-canary',
 } as const;
@@ -45,6 +47,11 @@ export function readInstanceStamp(properties: StringMap): InstanceStamp | undefi
 /** Whether this is an adopted copy. Its stand-in has the same properties, but another id. */
 export function isAdopted({ instanceId, properties }: Instance): boolean {
   return properties[stampKeys.adopted] === instanceId;
+}
+
+/** Whether this is a second copy of an instance, under another spelling. */
+export function isAlias({ properties }: Pick<Instance, 'properties'>): boolean {
+  return properties[stampKeys.alias] !== undefined;
 }
 
 /** Returns the cluster that a service was created from, or `undefined` for a native service. */

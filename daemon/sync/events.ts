@@ -94,8 +94,12 @@ export class Events implements RegistryObserver {
     }
     decisions.registry(condition);
     this.#deps.noteUnexported();
+    const { kind, ignoresCase = false } = this.#deps.driver;
+    this.#deps.log.updateHealth({
+      registryVersion: this.#deps.driver.facts().version,
+      registryNames: { kind, ignoresCase },
+    });
     exporter.condition(condition, clock.nowMs());
-    this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (state.moves.hasLostNatives) dirty.markAll();
     if (before.state === 'unknown' && condition.state === 'answering') {

@@ -32,6 +32,7 @@ import type { PeerObserver } from './peers/peer-state.ts';
 import { Prober, type ProbeOptions } from './peers/prober.ts';
 import { AbsenceWatch } from './plan/absence-watch.ts';
 import { DirtySet } from './plan/dirty-set.ts';
+import { Merges } from './plan/merges.ts';
 import { isOrphanedCopy } from './plan/orphaned-copies.ts';
 import { Plans } from './plan/plans.ts';
 import { SyncState } from './plan/state.ts';
@@ -137,8 +138,17 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     (copy) => reachability.findingOf(copy) !== undefined,
   );
   const dirty = new DirtySet(state, plans, clock);
+  const merges = new Merges(state, plans, driver);
   const mark = (keyText: string): void => dirty.mark(keyText);
-  const consumerViews = new ConsumerViews({ driver, state, plans, clock, mark, changed });
+  const consumerViews = new ConsumerViews({
+    driver,
+    state,
+    plans,
+    clock,
+    mark,
+    changed,
+    mergeOf: (contribution) => merges.reasonOf(contribution),
+  });
   const prober = new Prober(clock, options);
   const reachability = new Reachability({
     clock,
@@ -158,6 +168,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     state,
     plans,
     dirty,
+    merges,
     prober,
     reachability,
     consumerViews,

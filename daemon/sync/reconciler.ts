@@ -11,6 +11,7 @@ import type { Prober } from './peers/prober.ts';
 import { isFromSnapshot } from './plan/desired.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import { removalCauseOf } from './plan/evidence.ts';
+import type { Merges } from './plan/merges.ts';
 import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/plans.ts';
 import { ReplicationWait } from './plan/replication-wait.ts';
@@ -23,6 +24,7 @@ export interface ReconcilerOptions {
   readonly state: SyncState;
   readonly plans: Plans;
   readonly dirty: DirtySet;
+  readonly merges: Merges;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
@@ -67,10 +69,13 @@ export class Reconciler {
   }
 
   #planDirty(): void {
-    const { plans, dirty, changed } = this.#options;
+    const { plans, dirty, merges, changed } = this.#options;
     for (const keyText of dirty.take()) this.#decide(keyText);
     // The guard must see all missing copies together, never just a part of them.
-    if (dirty.isEmpty) this.#absences.judge(plans.missingCopies());
+    if (dirty.isEmpty) {
+      this.#absences.judge(plans.missingCopies());
+      for (const keyText of merges.settle()) dirty.mark(keyText);
+    }
     changed();
   }
 
@@ -114,6 +119,7 @@ export class Reconciler {
     this.#withdraw(keyText, before, wantedJobs);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
+    this.#options.merges.planned(plan);
     this.#options.downWatch.check(keyText);
   }
 

@@ -119,8 +119,11 @@ export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate):
     ]),
     ...setting('absence'),
     ...setting('unreachable'),
+    ...(rule.merge === true ? say('merge') : []),
   ];
-  const others = Object.keys(rule).filter((key) => !knownKeys.includes(key));
+  const others = Object.keys(rule).filter(
+    (key) => !knownKeys.includes(key) && (key !== 'merge' || rule.merge !== true),
+  );
   return [
     ...opening,
     ...(isExcluding && effects.length > 0 ? say('for-included') : []),

@@ -7,6 +7,7 @@ import type {
 import { instanceRecordKey, serviceRecordKey, type ExportRecord } from '../../model/records.ts';
 import type { LookupSource } from '../../mesh/replication/lookup.ts';
 import type { Replication } from '../../mesh/replication/replication.ts';
+import { namesOf } from '../../sync/rules/dubbo-names.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 
 /** Returns the records of our export that a lookup asks for: each service, then its instances. */
@@ -25,8 +26,9 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
       return found;
     },
     withholds(service) {
-      for (const { cluster, name, included, instances } of engine.knownServices()) {
-        if (cluster === own && name === service && !included && instances > 0) return true;
+      for (const { cluster, origin, included, instances } of engine.knownServices()) {
+        if (cluster === own && !included && instances > 0 && namesOf(origin).includes(service))
+          return true;
       }
       return false;
     },

@@ -321,6 +321,7 @@ function healthMessage(health: ExportHealth): HealthMessage {
     held: health.held && { waiting: { ...health.held } },
     move: health.move,
     unexported: health.unexported && unexportedMessage(health.unexported),
+    registryNames: health.registryNames,
   };
 }
 
@@ -329,6 +330,7 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
   if (message === undefined) return { state: 'unknown', reason: 'the peer does not say' };
   const { healthy, reason, withheld, links, unmeasured, canary, limited, registryVersion } =
     message;
+  const names = message.registryNames;
   return {
     state: healthy ? 'healthy' : 'unknown',
     reason: shorten(reason),
@@ -339,6 +341,7 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(limited ? { limited } : {}),
     ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
     ...(message.held === undefined ? {} : { held: heldOf(message.held.waiting) }),
+    ...(names === undefined ? {} : { registryNames: { ...names, kind: shorten(names.kind) } }),
     ...(message.move === undefined ? {} : { move: moveIn(message.move) }),
     ...(message.unexported === undefined ? {} : { unexported: unexportedOf(message.unexported) }),
   };

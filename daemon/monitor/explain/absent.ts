@@ -5,6 +5,7 @@ import type { UnexportedService } from '../../model/consumer-view.ts';
 import { nearest } from '../../support/nearest.ts';
 import { mayHaveLostData } from '../../sync/local/condition.ts';
 import { isLocalHost } from '../../sync/rules/address-scope.ts';
+import { namesOf } from '../../sync/rules/dubbo-names.ts';
 import type { KnownService } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
@@ -127,7 +128,7 @@ export function notFound(facts: WhyFacts): Answer {
     return answer('own-machine', { address: address.text }, 'show-services');
   }
   if (name !== '') {
-    const names = new Set(services.flatMap((each) => [each.name, each.app]));
+    const names = new Set(services.flatMap((each) => [...namesOf(each), each.app]));
     const bare = name.slice(name.lastIndexOf('/') + 1);
     const meant = nearest(bare, names);
     if (meant !== undefined) {

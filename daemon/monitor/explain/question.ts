@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { withoutQuotes, withPlainSigns } from '../../../proto/typed-text.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import { bracketed, hostPort, readAddress } from '../../support/address.ts';
+import { namesOf } from '../../sync/rules/dubbo-names.ts';
 
 export interface Address {
   /** In lower case, an IPv6 address without brackets. */
@@ -75,12 +76,13 @@ export function isAt(
 }
 
 /**
- * Whether this is the service asked for, in any version and environment; `fold` is true if the registry ignores case.
+ * Whether this is the service asked for, by its name or its Dubbo interface, in any version and environment. `fold` is
+ * true if the registry ignores case.
  */
 export function isNamed(name: string, key: ServiceKey, fold: boolean): boolean {
   const same = (text: string): boolean =>
     text === name || (fold && text.toLowerCase() === name.toLowerCase());
-  return same(key.name) || same(`${key.app}/${key.name}`);
+  return namesOf(key).some((each) => same(each) || same(`${key.app}/${each}`));
 }
 
 /** Whether version and environment are those of the question, if it has any. */

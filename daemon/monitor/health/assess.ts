@@ -17,7 +17,7 @@ import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
 import { secondDaemonConditions, type SecondDaemonHealth } from './move-conditions.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
-import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
+import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import {
@@ -105,6 +105,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...viewConditions(input.sync, peers, input.exportLinks ?? []),
     ...riskySettings(input.sync.registry),
     ...unreadableConditions(input.sync.registry),
+    ...mergedServices(input.sync),
     ...toolConditions(input.sync.registry),
     ...(replication === undefined ? [] : [replication]),
     // The two ends of a replication have the same instances, so they look like one registry.

@@ -124,6 +124,7 @@ const clauseCodes = [
   'leases-late',
   'copies-contested',
   'writes-refused',
+  'services-merged',
   'unreachable-copies',
   'impaired-copies',
   'impaired-there',

@@ -1,4 +1,5 @@
-// A closed pool knows each site by the name that it joined with, and refuses it under another one.
+// Conditions of names. A closed pool knows each site by the name that it joined with, and refuses it under another one.
+// Services that are apart at home may get one name here.
 
 import { readTags } from '../../mesh/membership/tags.ts';
 import type { HealthInput } from './assess.ts';
@@ -6,6 +7,8 @@ import { condition, type Condition } from './condition.ts';
 
 /** A site that has just joined may appear in gossip before its admission is known here. */
 const admissionDelayMs = 5_000;
+/** `syncer diff` lists the others. */
+const maxMerges = 10;
 
 /** Returns the condition of a site that runs under another name than the pool knows it by. */
 export function ownNameRefused({ sync, poolSite }: HealthInput): Condition | undefined {
@@ -28,5 +31,15 @@ export function refusedPeerNames({
     if (cluster === undefined || known.has(cluster) || !isRunning) return [];
     known.add(cluster);
     return [condition('peer-name-refused', { subject: cluster, values: { member: member.name } })];
+  });
+}
+
+/** Returns a condition for each name under which consumers here get services that are apart at home. */
+export function mergedServices({ merges = [] }: HealthInput['sync']): readonly Condition[] {
+  return merges.slice(0, maxMerges).map((merge, index) => {
+    const values = { ...merge, count: merges.length };
+    const found = condition('services-merged', { subject: merge.name, values });
+    // The summary counts them all in one clause.
+    return index === 0 ? found : { ...found, clause: undefined };
   });
 }

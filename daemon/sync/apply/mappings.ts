@@ -2,11 +2,14 @@
 // syncer and for migrations. The stamps in the registry are the source of truth, so a lost mapping can be rebuilt.
 
 import { leaseSecondsOf } from '../../model/service.ts';
+import { isAlias } from '../../model/stamp.ts';
 import type { Mapping, MappingStore } from '../../store/ports.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { WriteEvent } from './write-event.ts';
 
 export function mapWrite(store: MappingStore, event: WriteEvent): void {
+  // The mapping has one copy for each origin.
+  if (isAlias(event.type === 'put' ? event.copy : event.copy.instance)) return;
   if (event.type === 'put') {
     const {
       ref,
@@ -45,6 +48,7 @@ export function rebuildMappings(
   const existing = new Map(kept.map((mapping) => [mappingId(mapping), mapping]));
   for (const { service, copies } of view.services()) {
     for (const { stamp, instance, hash } of copies.values()) {
+      if (isAlias(instance)) continue;
       const mapping: Mapping = {
         cluster: stamp.originCluster,
         domain: service.domain,

@@ -42,7 +42,7 @@ export class ServiceWriter {
 
   /** Creates a missing service. A job of its own lets services be created concurrently, ahead of their copies. */
   make(contribution: Contribution, isFromSnapshot: boolean): WriteJob {
-    const { keyText, peer, service, source } = contribution;
+    const { keyText, peer, service } = contribution;
     return {
       ...serviceJob(keyText, service),
       priority: isFromSnapshot ? priorities.prepare : priorities.make,
@@ -51,7 +51,7 @@ export class ServiceWriter {
       run: async (signal) => {
         const { view, desired } = this.#options.state;
         if (view.byKey(keyText) !== undefined) return undefined;
-        if (desired.contributionOf(source) !== contribution) return undefined;
+        if (!desired.isCurrent(contribution)) return undefined;
         return this.ensure(contribution, signal);
       },
     };

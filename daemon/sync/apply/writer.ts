@@ -148,7 +148,7 @@ export class Writer {
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
     const current = source.instances.get(planned.source.instanceId);
-    if (current === undefined || state.desired.contributionOf(source) !== contribution) {
+    if (current === undefined || !state.desired.isCurrent(contribution)) {
       return undefined;
     }
     const ensured = await this.services.ensure(contribution, signal);

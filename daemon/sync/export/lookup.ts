@@ -3,6 +3,7 @@
 import { decodeInstance, decodeService } from '../../model/record-codec.ts';
 import { splitRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
+import { namesOf } from '../rules/dubbo-names.ts';
 import type { LookupHit } from '../types.ts';
 import { ExportLog } from './export-log.ts';
 import { originalOf } from '../peers/peer-records.ts';
@@ -62,6 +63,6 @@ export function* lookupOffered(
   }
 }
 
-function isNamed({ name, serviceId }: Service, asked: string): boolean {
-  return asked === '*' || asked === name || asked === serviceId;
+function isNamed(service: Service, asked: string): boolean {
+  return asked === '*' || asked === service.serviceId || namesOf(service).includes(asked);
 }

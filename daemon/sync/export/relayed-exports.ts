@@ -61,9 +61,18 @@ export class RelayedExports {
       },
       heartbeat(beat) {
         sink.heartbeat(beat);
-        const { links, limited, registryVersion, held, move, unexported } = beat.health;
+        const { links, limited, registryVersion, registryNames, held, move, unexported } =
+          beat.health;
         const isChanged = limited !== log.health.limited;
-        log.updateHealth({ links, limited, registryVersion, held, move, unexported });
+        log.updateHealth({
+          links,
+          limited,
+          registryVersion,
+          registryNames,
+          held,
+          move,
+          unexported,
+        });
         mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
         if (isChanged) log.notify();
       },

@@ -9,6 +9,7 @@ import {
 } from '../../model/service.ts';
 import {
   isAdopted,
+  isAlias,
   readInstanceStamp,
   readServiceStamp,
   type InstanceStamp,
@@ -61,6 +62,8 @@ export class LocalView {
   readonly #copies = new Map<string, Map<string, number>>();
   /** By `originText`. */
   readonly #adopted = new Map<string, Pick<LocalCopy, 'instance' | 'stamp'>>();
+  /** By cluster. */
+  readonly #aliases = new Map<string, number>();
   #natives = 0;
   #nativeChanges = 0;
   #newestEpoch = 0;
@@ -145,6 +148,10 @@ export class LocalView {
     for (const count of this.#copies.get(cluster)?.values() ?? []) sum += count;
     return sum;
   }
+  /** Returns how many of `copiesOf` repeat another copy under a second spelling. */
+  aliasesOf(cluster: string): number {
+    return this.#aliases.get(cluster) ?? 0;
+  }
   /** Returns the service and the address by which people know these copies, by the copy's id. */
   namesOf(copyIds: ReadonlySet<string>): ReadonlyMap<string, CopyName> {
     const names = new Map<string, CopyName>();
@@ -220,6 +227,7 @@ export class LocalView {
       }
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
+      if (isAlias(instance)) this.#countAlias(stamp.originCluster, 1);
       this.#offer(entry);
     }
     return entry.keyText;
@@ -269,7 +277,8 @@ export class LocalView {
     if (this.adopted(originCluster, originInstance)?.stamp === copy.stamp) {
       this.#adopted.delete(originText(originCluster, originInstance));
     }
-    this.#count(copy.stamp.originCluster, entry.keyText, -1);
+    this.#count(originCluster, entry.keyText, -1);
+    if (isAlias(copy.instance)) this.#countAlias(originCluster, -1);
     return true;
   }
 
@@ -309,6 +318,10 @@ export class LocalView {
   #offer(entry: Entry): void {
     const holder = this.#byKey.get(entry.keyText);
     if (holder === undefined || holder.copies.size === 0) this.#byKey.set(entry.keyText, entry);
+  }
+
+  #countAlias(cluster: string, by: number): void {
+    this.#aliases.set(cluster, this.aliasesOf(cluster) + by);
   }
 
   #count(cluster: string, keyText: string, by: number): void {

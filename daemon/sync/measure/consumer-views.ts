@@ -99,7 +99,7 @@ export class ConsumerViews {
   forget(key: ServiceKey): void {
     const { state, mark } = this.#options;
     for (const keyText of state.desired.versionsOf(serviceKeyText(key))) {
-      for (const each of state.desired.contributions(keyText)) this.#generations.delete(each);
+      for (const each of state.desired.withAliases(keyText)) this.#generations.delete(each);
       mark(keyText);
     }
   }

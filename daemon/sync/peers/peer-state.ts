@@ -318,11 +318,12 @@ export class PeerState implements ImportSink {
   }
 
   #setHealth(health: ExportHealth): boolean {
-    const { state, reason, move, unexported } = this.#health;
+    const { state, reason, move, unexported, registryNames } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
     if (!isDeepStrictEqual(move, health.move)) return true;
     if (unexported?.count !== health.unexported?.count) return true;
+    if (!isDeepStrictEqual(registryNames, health.registryNames)) return true;
     return health.state !== state || (code !== undefined && code !== this.healthCode);
   }
 

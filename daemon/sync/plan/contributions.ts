@@ -5,64 +5,95 @@ import type { PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import type { Contribution } from './desired.ts';
+import type { Spellings } from './spellings.ts';
 
 export class Contributions {
   readonly rules: CompiledRules;
+  /** `undefined` if the registry here ignores case, and so needs no aliases. */
+  readonly #spellings: Spellings | undefined;
   readonly #byKey = new Map<string, Set<Contribution>>();
   /** `withoutVersion` → the keys of all versions that peers export. */
   readonly #versions = new Map<string, Set<string>>();
   readonly #bySource = new Map<PeerService, Contribution>();
 
-  constructor(rules: CompiledRules) {
+  constructor(rules: CompiledRules, spellings: Spellings | undefined) {
     this.rules = rules;
+    this.#spellings = spellings;
   }
 
   /** Takes a changed service of a peer; returns the keys of the affected local services. */
   refresh(peer: PeerState, source: PeerService): readonly string[] {
     const before = this.#bySource.get(source);
-    const record = source.record;
-    if (record === undefined) {
-      if (before !== undefined) this.#detach(before);
-      return before === undefined ? [] : [before.keyText];
+    const exported = source.record?.service;
+    const affected = before === undefined ? [] : this.keysAround(before);
+    if (before?.exported === exported) return affected;
+    if (exported === undefined) {
+      this.#bySource.delete(source);
+      if (before !== undefined) this.#detach(before, true);
+      return before === undefined ? [] : [...affected, ...this.keysAround(before)];
     }
-    const { service: exported } = record;
-    if (before?.exported === exported) return [before.keyText];
     const verdict = this.rules.importVerdict(exported, peer.cluster);
     const service = verdict.rename?.(exported, peer.cluster) ?? exported;
-    const keyText = serviceKeyText(service);
-    if (before !== undefined) this.#detach(before);
     if (before?.verdict !== verdict || verdict.choose !== undefined) {
       // Tags and properties of the service may have changed what rules do to its instances.
       for (const instance of source.instances.values()) instance.derived = undefined;
     }
+    const keyText = serviceKeyText(service);
     const contribution = { peer, source, verdict, exported, service, keyText };
-    this.#bySource.set(source, contribution);
-    const set = this.#byKey.get(keyText);
-    if (set === undefined) this.#addKey(keyText, contribution);
-    else set.add(contribution);
-    return before === undefined || before.keyText === keyText
-      ? [keyText]
-      : [before.keyText, keyText];
+    this.#attach(contribution);
+    if (before !== undefined) this.#detach(before, false);
+    return [...new Set([...affected, ...this.keysAround(contribution)])];
   }
 
+  /** Returns the keys of all local services that peers contribute to, also with an alias. */
   keys(): Iterable<string> {
-    return this.#byKey.keys();
+    const aliases = this.#spellings?.all() ?? [];
+    if (aliases.length === 0) return this.#byKey.keys();
+    return new Set([...this.#byKey.keys(), ...aliases.map(({ keyText }) => keyText)]);
+  }
+  /** Returns the keys of the local services that a contribution affects: its own, and those of other spellings. */
+  keysAround({ keyText }: Contribution): readonly string[] {
+    return [keyText, ...(this.#spellings?.around(keyText) ?? []).map((alias) => alias.keyText)];
   }
   contributionOf(source: PeerService): Contribution | undefined {
     return this.#bySource.get(source);
   }
-  /** Returns what peers contribute to a local service, including what a rule excludes. */
+  /** Whether neither the peer's service nor the rules have changed since a plan used this contribution. */
+  isCurrent(contribution: Contribution): boolean {
+    return this.#bySource.get(contribution.source) === (contribution.aliasOf ?? contribution);
+  }
+  /** Returns what peers contribute to a local service, including what a rule excludes, but no aliases. */
   contributions(keyText: string): Iterable<Contribution> {
     return this.#byKey.get(keyText) ?? [];
+  }
+  /** Returns `contributions`, followed by the aliases of other spellings. */
+  withAliases(keyText: string): Iterable<Contribution> {
+    const aliases = this.#spellings?.around(keyText) ?? [];
+    if (aliases.length === 0) return this.contributions(keyText);
+    return [...this.contributions(keyText), ...aliases.filter((each) => each.keyText === keyText)];
   }
 
   /** Returns the keys of all versions of this service that peers export. */
   versionsOf(keyText: string): Iterable<string> {
-    return this.#versions.get(withoutVersion(keyText)) ?? [];
+    const name = withoutVersion(keyText);
+    const own = this.#versions.get(name) ?? [];
+    const aliases = this.#spellings?.around(keyText) ?? [];
+    if (aliases.length === 0) return own;
+    const keys = aliases.map((alias) => alias.keyText);
+    return new Set([...own, ...keys.filter((key) => withoutVersion(key) === name)]);
   }
 
-  #detach(contribution: Contribution): void {
-    this.#bySource.delete(contribution.source);
+  #attach(contribution: Contribution): void {
+    const { source, keyText } = contribution;
+    const name = withoutVersion(keyText);
+    this.#bySource.set(source, contribution);
+    this.#byKey.set(keyText, (this.#byKey.get(keyText) ?? new Set()).add(contribution));
+    this.#versions.set(name, (this.#versions.get(name) ?? new Set<string>()).add(keyText));
+    this.#spellings?.add(contribution);
+  }
+
+  #detach(contribution: Contribution, hasLeft: boolean): void {
+    this.#spellings?.delete(contribution, hasLeft);
     const set = this.#byKey.get(contribution.keyText);
     set?.delete(contribution);
     if (set?.size !== 0) return;
@@ -71,13 +102,5 @@ export class Contributions {
     const versions = this.#versions.get(name);
     versions?.delete(contribution.keyText);
     if (versions?.size === 0) this.#versions.delete(name);
-  }
-
-  #addKey(keyText: string, contribution: Contribution): void {
-    this.#byKey.set(keyText, new Set([contribution]));
-    const name = withoutVersion(keyText);
-    const versions = this.#versions.get(name);
-    if (versions === undefined) this.#versions.set(name, new Set([keyText]));
-    else versions.add(keyText);
   }
 }

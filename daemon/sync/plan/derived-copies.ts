@@ -3,7 +3,7 @@
 import { because, verbatim, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import type { Instance } from '../../model/service.ts';
-import { readInstanceStamp } from '../../model/stamp.ts';
+import { readInstanceStamp, stampKeys } from '../../model/stamp.ts';
 import { ownText } from '../../support/compact-strings.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
@@ -49,6 +49,8 @@ export class DerivedCopies {
   readonly #normalise: DerivedOptions['normalise'];
   readonly #minLeaseSeconds: number;
   readonly #view: DerivedOptions['view'];
+  /** An instance has room for one `Derived` only. */
+  readonly #ofAliases = new WeakMap<Contribution, WeakMap<PeerInstance, Derived>>();
 
   constructor({ normalise, minLeaseSeconds, view }: DerivedOptions) {
     this.#normalise = normalise;
@@ -59,21 +61,40 @@ export class DerivedCopies {
   copyId(contribution: Contribution, source: PeerInstance): string {
     const { cluster } = contribution.peer;
     const { serviceId } = contribution.source;
+    if (contribution.aliasOf !== undefined) {
+      const instanceId = `${source.instanceId}\n${contribution.service.name}`;
+      return copyInstanceId({ cluster, serviceId, instanceId });
+    }
     return (
       this.#adoptedOf(contribution, source)?.instanceId ??
       copyInstanceId({ cluster, serviceId, instanceId: source.instanceId })
     );
   }
 
+  /** Returns `copyId` without hashing, if the copy was derived before. */
+  knownId(contribution: Contribution, source: PeerInstance): string {
+    return this.#known(contribution, source)?.copyId ?? this.copyId(contribution, source);
+  }
+
+  #known(contribution: Contribution, source: PeerInstance): Derived | undefined {
+    return contribution.aliasOf === undefined
+      ? (source.derived as Derived | undefined)
+      : this.#ofAliases.get(contribution)?.get(source);
+  }
+
   cached(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
-    const known = source.derived as Derived | undefined;
+    const known = this.#known(contribution, source);
     const isCurrent =
       known?.rulesVersion === this.#version &&
       known.quarantined === quarantined &&
       known.adopted === this.#adoptedOf(contribution, source);
     if (isCurrent) return known;
     const derived = this.read(contribution, source, quarantined);
-    source.derived = derived;
+    if (contribution.aliasOf === undefined) source.derived = derived;
+    else {
+      const ofAlias = this.#ofAliases.get(contribution) ?? new WeakMap<PeerInstance, Derived>();
+      this.#ofAliases.set(contribution, ofAlias.set(source, derived));
+    }
     return derived;
   }
 
@@ -140,7 +161,11 @@ export class DerivedCopies {
     return this.#normalise(asAdopted(copy, adopted.instanceId, check));
   }
 
-  #adoptedOf({ peer, source }: Contribution, { instanceId }: PeerInstance): Instance | undefined {
+  #adoptedOf(
+    { peer, source, aliasOf }: Contribution,
+    { instanceId }: PeerInstance,
+  ): Instance | undefined {
+    if (aliasOf !== undefined) return undefined;
     const copy = this.#view.adopted(peer.cluster, instanceId);
     if (copy === undefined) return undefined;
     // The Go syncer has its own ids for the services of a Eureka, so an unknown id proves nothing.
@@ -152,15 +177,17 @@ export class DerivedCopies {
 
 /** Returns the copy of `original` under the rules of its service, before the driver normalises it. */
 export function copyOf(
-  { peer, verdict }: Contribution,
+  { peer, verdict, aliasOf }: Contribution,
   original: Instance,
   options: CopyContent,
   minLeaseSeconds = 0,
 ): Instance {
-  return buildCopy(original, {
+  const copy = buildCopy(original, {
     ...options,
     cluster: peer.cluster,
     endpoints: verdict.endpoints,
     leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
   });
+  if (aliasOf === undefined) return copy;
+  return { ...copy, properties: { ...copy.properties, [stampKeys.alias]: 'true' } };
 }

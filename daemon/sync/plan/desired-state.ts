@@ -22,10 +22,13 @@ import type {
 import { Fallbacks } from './fallback.ts';
 import type { Moves } from './moves.ts';
 import { conflictsIn, without } from './resolve.ts';
+import { Spellings } from './spellings.ts';
 
 export interface DesiredOptions extends DerivedOptions {
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
+  /** The registry here treats `Orders` and `orders` as the same name. */
+  readonly ignoresCase: boolean;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
@@ -38,7 +41,7 @@ export class DesiredState extends Contributions {
   readonly #moves: DesiredOptions['moves'];
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
-    super(rules);
+    super(rules, options.ignoresCase ? undefined : new Spellings(options.clock));
     this.#copies = new DerivedCopies(options);
     this.#fallbacks = new Fallbacks(options.clock);
     this.#whyUnreachable = options.whyUnreachable;
@@ -47,14 +50,11 @@ export class DesiredState extends Contributions {
 
   /** Yields the ids of all copies that a service may get, before conflicts are resolved. */
   *copyIds(keyText: string): Iterable<string> {
-    for (const contribution of this.contributions(keyText)) {
+    for (const contribution of this.withAliases(keyText)) {
       const { peer, source, verdict } = contribution;
       if (!verdict.included || peer.isClosed) continue;
       for (const instance of source.instances.values()) {
-        if (instance.unproven) continue;
-        yield (
-          (instance.derived as Derived | undefined)?.copyId ?? this.copyId(contribution, instance)
-        );
+        if (!instance.unproven) yield this.#copies.knownId(contribution, instance);
       }
     }
   }
@@ -87,7 +87,7 @@ export class DesiredState extends Contributions {
     const instances: DesiredInstance[] = [];
     const leftOut: LeftOut[] = [];
     const clusters = new Set<string>();
-    for (const contribution of this.contributions(keyText)) {
+    for (const contribution of this.withAliases(keyText)) {
       clusters.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
       const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));

@@ -17,6 +17,8 @@ export interface Contribution {
   /** The service under its local name. */
   readonly service: Service;
   readonly keyText: string;
+  /** Set if this repeats another contribution under a second spelling of its name (spellings.ts). */
+  readonly aliasOf?: Contribution;
 }
 
 /** A copy that should exist. */

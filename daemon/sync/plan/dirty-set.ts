@@ -73,7 +73,7 @@ export class DirtySet {
     for (const { madeBy, keyText } of view.services()) if (madeBy === cluster) this.mark(keyText);
     for (const source of peers.all.get(cluster)?.services() ?? []) {
       const contribution = desired.contributionOf(source);
-      if (contribution !== undefined) this.mark(contribution.keyText);
+      if (contribution !== undefined) this.#markEach(desired.keysAround(contribution));
     }
   }
   /** Marks the services with copies that are missing at their origin, so that the guard judges these again. */
@@ -118,7 +118,7 @@ export class DirtySet {
   #notePlaces(keyText: string): void {
     const { desired, driver } = this.#state;
     if (this.#keysByPlace === undefined || driver.toolCopies === undefined) return;
-    for (const { service } of desired.contributions(keyText)) {
+    for (const { service } of desired.withAliases(keyText)) {
       const place = driver.toolCopies.placeOf(service);
       this.#keysByPlace.set(
         place,

@@ -3,6 +3,7 @@
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle } from '../../model/service.ts';
+import { isAlias } from '../../model/stamp.ts';
 import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
 import { isConfirmed, type Contribution, type DesiredService, type LeftOut } from './desired.ts';
@@ -38,6 +39,10 @@ export function removalCauseOf(
   const source = peer.service(originService);
   const live = source?.instances.has(originInstance) === true;
   const contribution = source && desiredState.contributionOf(source);
+  const excluded = leftOut ?? excludedBy(contribution);
+  if (live && contribution && excluded === undefined && isAlias(copy.instance)) {
+    return aliasCause(copy, local, contribution, { state, desiredState });
+  }
   const policy =
     contribution?.verdict.absence ??
     longestOf(desiredState.rules.policiesOf(local.service, originCluster), peer);
@@ -47,7 +52,7 @@ export function removalCauseOf(
   const isSilent = absence !== 'present' && peer.listeningForMs >= startGraceMs;
   return removalCause({
     cluster: originCluster,
-    leftOut: leftOut ?? excludedBy(contribution),
+    leftOut: excluded,
     replacement: live && contribution ? replacementOf(copy, contribution, state.view) : undefined,
     // Copies of a cluster that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
@@ -59,6 +64,33 @@ export function removalCauseOf(
     absence,
     policy: policy.kind,
   });
+}
+
+/** Returns the reason to remove or keep an alias of a living instance, whose spelling no site is known to use. */
+function aliasCause(
+  copy: LocalCopy,
+  local: LocalService,
+  contribution: Contribution,
+  { state: { view, peers }, desiredState }: Pick<EvidenceContext, 'state' | 'desiredState'>,
+): RemovalCause {
+  // After a restart, the site that uses the spelling may not have sent its export yet.
+  for (const { copies } of view.versionsOf(local.keyText)) {
+    for (const { stamp } of copies.values()) {
+      const peer = peers.all.get(stamp.originCluster);
+      if (peer?.provesAbsence === true || peer?.isClosed === true) continue;
+      return { kind: 'unproven', reason: because('unproven', { cluster: stamp.originCluster }) };
+    }
+  }
+  const { where: place, present } = replacementOf(copy, contribution, view);
+  const copyId = copyIdOf(copy.instance, copy.stamp);
+  const isAwaited =
+    !present &&
+    desiredState
+      .desired(contribution.keyText, view)
+      .instances.some((each) => each.copyId === copyId);
+  return isAwaited
+    ? { kind: 'unproven', reason: because('place-later', { place }) }
+    : { kind: 'decision', reason: because('spelling-unused', { name: local.service.name }) };
 }
 
 /** Returns where a misplaced copy belongs, for an instance that is still exported. */

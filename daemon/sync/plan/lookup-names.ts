@@ -1,20 +1,26 @@
-// The name by which consumers look a service up. Kinds of registries differ in which parts of a key they tell apart. Pure.
+// Which services are the same for the consumers of a kind of registry. This is what is known of other sites, whose
+// drivers cannot be asked. Pure.
 
 import type { Service } from '../../model/service.ts';
-import { dubboServiceKey } from '../../registry/codec/dubbo.ts';
+import { defaultKey } from '../../registry/codec/service-ids.ts';
+import { dubboName, interfaceOf, isDubbo, isLongName } from '../rules/dubbo-names.ts';
 
 export const allScopes = ['domain', 'project', 'environment', 'app'] as const;
+export type Scope = (typeof allScopes)[number];
 
 export interface Naming {
-  /** The parts of a key that separate services of the same name. */
-  readonly scopes: readonly (typeof allScopes)[number][];
+  /** The parts of a key that separate services of the same name for all consumers. */
+  readonly scopes: readonly Scope[];
+  /** Those that do so for some consumers only. */
+  readonly optionalScopes?: readonly Scope[];
   readonly ignoresCase: boolean;
 }
 
 const namings = new Map<string, Naming>([
   ['eureka', { scopes: [], ignoresCase: true }],
   ['consul', { scopes: [], ignoresCase: true }],
-  ['zookeeper', { scopes: [], ignoresCase: false }],
+  // java-chassis has these two, and Spring Cloud has none.
+  ['zookeeper', { scopes: [], optionalScopes: ['environment', 'app'], ignoresCase: false }],
   ['nacos', { scopes: ['project', 'app'], ignoresCase: false }],
 ]);
 
@@ -38,9 +44,59 @@ export function lookupName(service: Service, { scopes, ignoresCase }: Naming): s
   return [...parts, ignoresCase ? name.toLowerCase() : name].join('|');
 }
 
-/** Returns `providers:interface:version:group`, without empty parts at its end, for a service of Dubbo. */
-export function dubboName({ name, properties }: Service): string | undefined {
-  const ofZooKeeper = properties[dubboServiceKey];
-  const full = ofZooKeeper === undefined ? name : `providers:${ofZooKeeper}`;
-  return full.startsWith('providers:') ? full.replace(/:{1,2}$/, '') : undefined;
+/** The site where a service is registered. */
+export interface Home {
+  readonly cluster: string;
+  /** Both are `undefined` if its syncer does not say. */
+  readonly kind: string | undefined;
+  readonly ignoresCase: boolean | undefined;
+}
+
+export interface ServiceAtHome {
+  readonly home: Home;
+  readonly service: Service;
+}
+
+/** Returns what keeps two services apart for the consumers at their homes; nothing if they may be one service. */
+export function partsApart(one: ServiceAtHome, other: ServiceAtHome): readonly (Scope | 'name')[] {
+  const scopes = allScopes.filter((scope) => isApartBy(scope, one, other));
+  const folds = one.home.ignoresCase !== false || other.home.ignoresCase !== false;
+  const [left, right] = [one, other].map(({ service }) => {
+    const name = nameInAllVersions(service);
+    return folds ? name.toLowerCase() : name;
+  });
+  return left === right ? scopes : [...scopes, 'name'];
+}
+
+/** Returns the name or, for Dubbo, the interface and the group that its consumers ask for. */
+function nameInAllVersions(service: Service): string {
+  const name = interfaceOf(service);
+  return name === undefined ? service.name : `${name}:${dubboGroupOf(service)}`;
+}
+
+/** Returns the group in the URLs of a Dubbo service, which is not its group in a Nacos. */
+export function dubboGroupOf(service: Service): string {
+  return dubboName(service)?.split(':')[3] ?? '';
+}
+
+function isApartBy(scope: Scope, one: ServiceAtHome, other: ServiceAtHome): boolean {
+  const values = [one.service[scope], other.service[scope]];
+  if (values[0] === values[1]) return false;
+  const uses = [useOf(scope, one), useOf(scope, other)];
+  if (uses.includes('never')) return false;
+  if (!values.includes(defaultKey[scope])) return true;
+  // An application that names its app in one kind of registry often has the default in another kind.
+  const { cluster, kind } = one.home;
+  const isAlike =
+    cluster === other.home.cluster || (kind !== undefined && kind === other.home.kind);
+  return isAlike && !uses.includes('optional');
+}
+
+function useOf(scope: Scope, { home, service }: ServiceAtHome): 'always' | 'optional' | 'never' {
+  // Outside a Nacos, the app of a Dubbo service is its provider, which no consumer names.
+  const isProvider = isDubbo(service) && !isLongName(service.name);
+  if (scope === 'app' && isProvider && home.kind !== 'nacos') return 'never';
+  const naming = namings.get(home.kind ?? '');
+  if (naming === undefined || naming.scopes.includes(scope)) return 'always';
+  return naming.optionalScopes?.includes(scope) === true ? 'optional' : 'never';
 }

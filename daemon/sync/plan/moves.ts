@@ -10,6 +10,7 @@ import type { RegistryDriver } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import { isConfirmed, type DesiredInstance } from './desired.ts';
+import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
 import type { SyncState } from './state.ts';
 import { providerOf, twinsOf } from './twins.ts';
@@ -30,9 +31,8 @@ export class Moves {
   readonly #driver: Driver;
   readonly #naming: Naming;
   #active: readonly Move[] = [];
-  /** `lookupName` → the keys of its services, and back. Both are empty unless a move is under way. */
-  readonly #keysByName = new Map<string, Set<string>>();
-  readonly #nameByKey = new Map<string, string>();
+  /** By `lookupName`. Empty unless a move is under way. */
+  readonly #keys = new KeysByName();
 
   constructor(state: SyncState, driver: Driver) {
     this.#state = state;
@@ -65,26 +65,18 @@ export class Moves {
     }
     if (isDeepStrictEqual(active, this.#active)) return false;
     this.#active = active;
-    this.#keysByName.clear();
-    this.#nameByKey.clear();
+    this.#keys.clear();
     return true;
   }
 
   /** Notes that a service has changed. Returns the services whose plans depend on it, which may include itself. */
   noteChange(keyText: string): Iterable<string> {
     if (this.#active.length === 0) return [];
-    const before = this.#nameByKey.get(keyText);
+    const before = this.#keys.nameOf(keyText);
     const name = this.#nameOf(keyText);
-    const former = before === undefined ? undefined : this.#keysByName.get(before);
-    if (name === before) return former ?? [];
-    former?.delete(keyText);
-    this.#nameByKey.delete(keyText);
-    if (before !== undefined && former?.size === 0) this.#keysByName.delete(before);
-    if (name === undefined) return former ?? [];
-    const keys = (this.#keysByName.get(name) ?? new Set<string>()).add(keyText);
-    this.#keysByName.set(name, keys);
-    this.#nameByKey.set(keyText, name);
-    return [...(former ?? []), ...keys];
+    if (name === before) return this.#keys.keysOf(name);
+    this.#keys.set(keyText, name);
+    return [...this.#keys.keysOf(before), ...this.#keys.keysOf(name)];
   }
 
   /** Whether natives of this site may be gone already, although the view keeps them until that is proven. */
@@ -132,7 +124,7 @@ export class Moves {
   ): ReadonlyMap<string, Reason> {
     if (this.#active.length === 0 || wanted.length === 0) return nothing;
     const { cluster: here } = this.#state;
-    const keys = new Set(this.#keysByName.get(this.#nameByKey.get(keyText) ?? '')).add(keyText);
+    const keys = new Set(this.#keys.keysOf(this.#keys.nameOf(keyText))).add(keyText);
     const lost = new Map<string, Reason>();
     for (const [cluster, ofSite] of Map.groupBy(wanted, clusterOf)) {
       for (const partner of this.#partnersOf(cluster)) {

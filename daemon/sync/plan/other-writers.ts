@@ -20,8 +20,23 @@ export function desiredBesideOthers(
   keyText: string,
   desiredState: DesiredState,
 ): DesiredService {
-  const { toolCopies, replication } = state.driver;
   const desired = desiredState.desired(keyText, viewFor(state, keyText, desiredState));
+  return withoutAbsentAliases(besideOthers(state, keyText, desired), state.view.byKey(keyText));
+}
+
+/** An instance that is left out counts once, under its own name. Its alias only matters while it has a copy to remove. */
+function withoutAbsentAliases(
+  desired: DesiredService,
+  local: LocalService | undefined,
+): DesiredService {
+  const counts = ({ contribution, copyId }: LeftOut): boolean =>
+    contribution.aliasOf === undefined || local?.copies.has(copyId) === true;
+  if (desired.leftOut.every(counts)) return desired;
+  return { instances: desired.instances, leftOut: desired.leftOut.filter(counts) };
+}
+
+function besideOthers(state: SyncState, keyText: string, desired: DesiredService): DesiredService {
+  const { toolCopies, replication } = state.driver;
   if (replication?.() !== undefined) return withReplicas(desired, state.view.byKey(keyText));
   if (toolCopies === undefined || toolCopies.isEmpty || toolCopies.overlap === 'yes')
     return desired;

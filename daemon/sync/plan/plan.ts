@@ -65,7 +65,7 @@ export function planOf(
     keyText,
     local,
     desired,
-    contributions: [...desiredState.contributions(keyText)].filter(isWanted),
+    contributions: [...desiredState.withAliases(keyText)].filter(isWanted),
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
       echoCause(state, copy) ??
@@ -134,12 +134,14 @@ function ownerOf(
   local: LocalService | undefined,
   contributions: readonly Contribution[],
 ): Contribution | undefined {
+  const own = contributions.filter(({ aliasOf }) => aliasOf === undefined);
+  const candidates = own.length > 0 ? own : contributions;
   const cluster = contentOwner(
     local?.madeBy,
-    contributions.map(({ peer }) => peer.cluster),
+    candidates.map(({ peer }) => peer.cluster),
   );
   // A rule may give two services of one cluster the same name: the first id decides.
-  return contributions
+  return candidates
     .filter(({ peer }) => peer.cluster === cluster)
     .sort((left, right) => (left.source.serviceId < right.source.serviceId ? -1 : 1))[0];
 }

@@ -22,7 +22,7 @@ interface SyncStateOptions {
   readonly limits: GuardLimits;
   readonly driver: Pick<
     RegistryDriver,
-    'normalise' | 'kind' | 'lastListedMs' | 'toolCopies' | 'replication'
+    'normalise' | 'kind' | 'ignoresCase' | 'lastListedMs' | 'toolCopies' | 'replication'
   >;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
@@ -96,6 +96,7 @@ export class SyncState {
       view: this.view,
       moves: this.moves,
       whyUnreachable,
+      ignoresCase: driver.ignoresCase === true,
       minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),
     });

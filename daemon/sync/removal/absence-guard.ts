@@ -3,11 +3,13 @@
 // wait for a person (README.md).
 
 import { because } from '../../model/reason.ts';
+import { isAlias } from '../../model/stamp.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { LocalService } from '../local/local-view.ts';
 import { judgeAbsences } from '../plan/guard.ts';
 import type { MissingCopy, ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
+import { copyIdOf } from '../rules/copy.ts';
 import type { HeldRemovals } from './held-removals.ts';
 import { MassLosses } from './mass-losses.ts';
 import type { RefusedEndpoints } from './refused-endpoints.ts';
@@ -103,6 +105,7 @@ export class AbsenceGuard {
     });
     const byCluster = new Map<string, MissingCopy[]>();
     const present = new Set<string>();
+    const aliases: MissingCopy[] = [];
     for (const missingCopy of missingCopies) {
       const { copy, cause } = missingCopy.unwanted;
       const cluster = copy.stamp.originCluster;
@@ -113,8 +116,14 @@ export class AbsenceGuard {
         continue;
       if (state.peers.isPaused(cluster) || !held.isOpen) continue;
       const missingOfCluster = byCluster.get(cluster);
-      if (missingOfCluster === undefined) byCluster.set(cluster, [missingCopy]);
+      if (isAlias(copy.instance)) aliases.push(missingCopy);
+      else if (missingOfCluster === undefined) byCluster.set(cluster, [missingCopy]);
       else missingOfCluster.push(missingCopy);
+    }
+    // An alias is no loss of its own: it follows the copy that it repeats.
+    for (const alias of aliases) {
+      const { instance, stamp } = alias.unwanted.copy;
+      if (!present.has(copyIdOf(instance, stamp))) this.#allowRemoval(alias);
     }
     for (const cluster of this.#massSince.keys()) {
       if (!byCluster.has(cluster)) this.#massSince.delete(cluster);
@@ -141,7 +150,7 @@ export class AbsenceGuard {
     const losses = this.#losses.of(cluster, absent, limits.windowSeconds * 1000);
     const toWait = judgeAbsences({
       lost: losses.total,
-      copies: view.copiesOf(cluster) + losses.recent,
+      copies: view.copiesOf(cluster) - view.aliasesOf(cluster) + losses.recent,
       limits,
     });
     const left = missingCopies.filter(({ keyText, unwanted }, index) => {

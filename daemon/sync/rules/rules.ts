@@ -19,6 +19,7 @@ import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, offeredToOf } from './audience.ts';
+import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Renames a service; `cluster` is its origin, empty for our own. */
@@ -36,6 +37,8 @@ export interface RuleVerdict {
   readonly unreachable: UnreachablePolicy;
   /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */
   readonly reserve: number | undefined;
+  /** Sharing its name here with another service is intended. */
+  readonly merge: boolean;
   /** The clusters that it is offered to (audience.ts); `undefined` if it is offered to all. */
   readonly offeredTo: readonly string[] | undefined;
   /** The position of the rule that decided in its list; `undefined` if none matched. */
@@ -85,6 +88,7 @@ export function compileRules(rules: Rules): CompiledRules {
     absence: rules.absence,
     unreachable: rules.unreachable ?? 'show',
     reserve: undefined,
+    merge: false,
     offeredTo: undefined,
     position: undefined,
     sources: [],
@@ -183,7 +187,7 @@ function compileRule(
   rules: Rules,
 ): CompiledRule {
   return {
-    matches: compileMatch(rule.match),
+    matches: compileMatch(rule.match, rule.action),
     mayName: compileNewNames(rule),
     fits: compileChoice(rule),
     verdict: {
@@ -194,6 +198,7 @@ function compileRule(
       absence: rule.absence ?? rules.absence,
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
       reserve: rule.reserve,
+      merge: rule.merge === true,
       offeredTo: offeredToOf(rule),
       position: index,
       sources: [rule],
@@ -229,6 +234,12 @@ function compileNewNames(rule: Rule): CompiledRule['matches'] {
   return compileMatch({ ...rule.match, ...names });
 }
 
+/** Returns the name of a service by which a rule matches it: its own, or the interface of a Dubbo service. */
+export function matchedName({ match, action }: Rule, service: Named): string | undefined {
+  const fits = compilePattern(match.service ?? '*');
+  return namesInRules(service, action).find((name) => fits(name) !== undefined);
+}
+
 function compileRename(rule: Rule): ServiceNamer | undefined {
   const { match, rename } = rule;
   if (rename === undefined) return undefined;
@@ -236,12 +247,16 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
   // The app of a Dubbo service is the application of its providers, and a name made from that is no registry group.
   const namesGroup = rename.app !== undefined && !rename.app.includes('{app');
   return (service, cluster) => {
+    const matched = matchedName(rule, service);
     const read = ({ field, star }: Placeholder): string => {
-      const value = field === 'cluster' ? cluster : service[partOf[field]];
+      const own = field === 'cluster' ? cluster : service[partOf[field]];
+      const value = field === 'service' ? (matched ?? own) : own;
       return star === 0 ? value : (compilePattern(match[field] ?? '')(value)?.[star - 1] ?? '');
     };
     const named: Partial<Record<keyof ServiceKey, string>> = {};
     for (const { name, template } of templates) {
+      // The name of a Dubbo service that was matched by its interface holds its group and version, which consumers need.
+      if (name === 'service' && (matched ?? service.name) !== service.name) continue;
       const text = fillName(template, read);
       if (text !== '' || name === 'environment') named[partOf[name]] = text;
     }
@@ -254,12 +269,17 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
 }
 
 /** Returns the test for the service of a match. Its conditions on single instances are ignored. */
-export function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
+export function compileMatch(
+  match: ServiceMatch,
+  action: Rule['action'] = 'include',
+): CompiledRule['matches'] {
   const tests = partNames.flatMap((name) => {
     const pattern = match[name];
     if (pattern === undefined) return [];
     const fits = compilePattern(pattern);
-    return [(service: Tagged) => fits(service[partOf[name]]) !== undefined];
+    const isFit = (text: string): boolean => fits(text) !== undefined;
+    if (name !== 'service') return [(service: Tagged) => isFit(service[partOf[name]])];
+    return [(service: Tagged) => isFit(service.name) || isKnownAs(service, action, isFit)];
   });
   for (const [name, pattern] of Object.entries(match.tag ?? {})) {
     const fits = compilePattern(pattern);
@@ -270,6 +290,15 @@ export function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
   return (service, cluster) =>
     tests.every((test) => test(service)) &&
     (fitsCluster === undefined || fitsCluster(cluster) !== undefined);
+}
+
+/** Whether a Dubbo service fits by its interface. Other services cost little, because there may be 10,000 rules. */
+function isKnownAs(
+  service: Tagged,
+  action: Rule['action'],
+  isFit: (name: string) => boolean,
+): boolean {
+  return isDubbo(service) && namesInRules(service, action).slice(1).some(isFit);
 }
 
 function compileChoice({ match: { property, address }, action }: Rule): CompiledRule['fits'] {

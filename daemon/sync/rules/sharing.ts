@@ -9,8 +9,9 @@ import { wrongArgument } from '../../../proto/errors.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import { admits, offeredToOf } from './audience.ts';
+import type { Named } from './dubbo-names.ts';
 import { compilePattern } from './patterns.ts';
-import { compileMatch, compileRules, nameUnder, partOf, verdictOn } from './rules.ts';
+import { compileMatch, compileRules, matchedName, nameUnder, partOf, verdictOn } from './rules.ts';
 
 /** The exact names that the new rules match. */
 type Target = Pick<ServiceMatch, 'cluster' | 'service' | 'app' | 'environment' | 'version'>;
@@ -78,21 +79,22 @@ export function sharingEdits(
       put(0, { match: target, action: 'exclude' }, false);
       continue;
     }
+    const named = present.find(({ service }) => service.name === target.service)?.service;
     // From the last rule to the first, so that positions stay valid.
-    for (const { rule, index, earlier } of candidatesFor(list, target).toReversed()) {
+    for (const { rule, index, earlier } of candidatesFor(list, target, named).toReversed()) {
       // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
       if (share && !deciding.has(rule)) continue;
-      const following = candidatesFor(list, target, index + 1);
+      const following = candidatesFor(list, target, named, index + 1);
       const changed =
         direction === 'export'
           ? exportRule(rule, site, share, earlier)
-          : includingRule(rule, following, target);
+          : includingRule(rule, following, target, named);
       if (changed === undefined) continue;
-      const narrow = narrowed(changed, target);
+      const narrow = narrowed(changed, target, named);
       const isOwn = rule !== fallback && isDeepStrictEqual(narrow.match, rule.match);
       const [next] = following;
       const isNeedless =
-        next?.earlier.length === 0 && isDeepStrictEqual(narrow, narrowed(next.rule, target));
+        next?.earlier.length === 0 && isDeepStrictEqual(narrow, narrowed(next.rule, target, named));
       if (isOwn && rule.name !== undefined) put(index, { name: rule.name, ...narrow }, true);
       else put(index, isOwn && isNeedless ? undefined : narrow, isOwn);
     }
@@ -104,7 +106,7 @@ export function sharingEdits(
 function foreignTarget(wanted: Target, { cluster, service }: RuleSubject, rules: Rules): Target {
   // Parts that were left open still have to be named if renaming tells services apart by them.
   const isRenaming = rules.import.some(
-    (rule) => rule.rename !== undefined && compileMatch(rule.match)(service, cluster),
+    (rule) => rule.rename !== undefined && compileMatch(rule.match, rule.action)(service, cluster),
   );
   const fields = (['service', 'app', 'environment', 'version'] as const).filter(
     (field) => field in wanted || (isRenaming && field !== 'version'),
@@ -120,13 +122,20 @@ interface Candidate {
 }
 
 /** Returns the rules that can decide about some version of the target, up to the first that is sure to. */
-function candidatesFor(list: readonly Rule[], target: Target, from = 0): readonly Candidate[] {
+function candidatesFor(
+  list: readonly Rule[],
+  target: Target,
+  named: Named | undefined,
+  from = 0,
+): readonly Candidate[] {
   const found: Candidate[] = [];
   const earlier: Rule[] = [];
   for (const [index, rule] of [...list, fallback].entries()) {
     const { match } = rule;
-    const fits = Object.entries(target).every(
-      ([field, name]) => compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
+    const fits = Object.entries(target).every(([field, name]) =>
+      field === 'service'
+        ? matchedName(rule, named ?? { name }) !== undefined
+        : compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
     );
     if (index < from || !fits) continue;
     if ((match.property ?? match.address) !== undefined) {
@@ -176,12 +185,13 @@ function includingRule(
   rule: Rule,
   following: readonly Candidate[],
   target: Target,
+  named: Named | undefined,
 ): Rule | undefined {
   if (rule.action === 'include') return undefined;
   // Names and addresses are those that the service would have without this rule, unless it has its own.
   const next =
     isPlain(rule) && following.at(-1)?.earlier.length === 0 ? following.at(-1)?.rule : rule;
-  return { ...narrowed(next ?? rule, target), match: rule.match, action: 'include' };
+  return { ...narrowed(next ?? rule, target, named), match: rule.match, action: 'include' };
 }
 
 /** Whether the rule only includes or excludes. */
@@ -190,15 +200,20 @@ function isPlain(rule: Rule): boolean {
 }
 
 /** Returns an unnamed rule that does the same, but only for the target. */
-function narrowed({ name: _name, ...rule }: Rule, target: Target): Rule {
+export function narrowed(
+  { name: _name, ...rule }: Rule,
+  target: ServiceMatch,
+  named: Named | undefined,
+): Rule {
   const match = { ...rule.match, ...target };
   if (rule.rename === undefined) return { ...rule, match };
+  const matched = (named && matchedName(rule, named)) ?? target.service;
   // `{service.1}` refers to a `*` that the exact name no longer has.
   const filled = (template: string): string =>
     template.replaceAll(
       /\{(\w+)\.(\d)(?::(\w+))?\}/g,
       (whole, field: keyof Target, star: string, fold?: string) => {
-        const name = target[field];
+        const name = field === 'service' ? matched : target[field];
         if (name === undefined) return whole;
         const text = compilePattern(rule.match[field] ?? '')(name)?.[Number(star) - 1] ?? '';
         return fold === undefined
@@ -215,13 +230,17 @@ function narrowed({ name: _name, ...rule }: Rule, target: Target): Rule {
     ...rule,
     match,
     rename: Object.fromEntries(
-      names.filter(([field, name]) => name !== '' || field === 'environment'),
+      names.filter(
+        ([field, name]) =>
+          (name !== '' || field === 'environment') &&
+          (field !== 'service' || matched === target.service),
+      ),
     ),
   };
 }
 
 /** Returns a rule as the configuration has it. */
-function asWritten(rule: Rule): object {
+export function asWritten(rule: Rule): object {
   return rule.absence === undefined ? rule : { ...rule, absence: policyText(rule.absence) };
 }
 

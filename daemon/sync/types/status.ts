@@ -7,6 +7,7 @@ import type { ObjectiveStatus } from '../../model/objective.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { LinkState, SiteLink } from '../../model/records.ts';
 import type { BlindSpots, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
+import type { Merge } from '../plan/merge-remedy.ts';
 
 /** An export that was refused. Both numbers count services and instances. */
 export interface Excess {
@@ -102,6 +103,8 @@ export interface SyncStatus {
   readonly registry: RegistryFacts;
   /** As the driver reports them. */
   readonly ignoresCase?: boolean | undefined;
+  /** The names under which consumers here get services that are apart at home. */
+  readonly merges?: readonly Merge[];
   readonly blindSpots?: BlindSpots | undefined;
   /** The blind spots that no export rule withholds anyway. */
   readonly unexported?: readonly UnexportedService[];

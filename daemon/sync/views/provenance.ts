@@ -14,6 +14,7 @@ import { copyOf } from '../plan/derived-copies.ts';
 import type { Contribution } from '../plan/desired.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
+import { namesOf } from '../rules/dubbo-names.ts';
 import { choiceFor, type Choice } from '../rules/rules.ts';
 import type { InstanceRow, KnownService } from '../types.ts';
 import { presentFacts, withDecisions, type Facts, type FactSource } from './facts.ts';
@@ -87,13 +88,14 @@ export async function gatherExplainFacts(
   const present = presentFacts(engine, () => instancesWithId(engine, subject));
   const [first] = present.instances;
   const isNamed = (key: ServiceKey, ...ids: readonly (string | undefined)[]): boolean =>
-    first === undefined && [key.name, serviceKeyText(key), ...ids].includes(subject);
+    first === undefined && [...namesOf(key), serviceKeyText(key), ...ids].includes(subject);
   const locals = [...state.view.services()].filter(({ service }) =>
     isNamed(service, service.serviceId),
   );
   const imports = present.services.filter(
     (each) =>
-      each.cluster !== present.cluster && isNamed(each, each.originServiceId, each.origin.name),
+      each.cluster !== present.cluster &&
+      isNamed(each, each.originServiceId, ...namesOf(each.origin)),
   );
   const provenance = {
     subject,

@@ -114,7 +114,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
   const { view, peers, leads } = deps.state;
   if (!leads) return undefined;
   return {
-    copies: view.copiesOf(cluster),
+    copies: view.copiesOf(cluster) - view.aliasesOf(cluster),
     paused: peers.isPaused(cluster),
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
     refused: peer.excess !== undefined,

@@ -2,6 +2,7 @@
 // cached in lower case as one long string per service, so that a single `indexOf` skips most of them.
 
 import type { Clock, Timer } from '../../support/clock.ts';
+import { namesOf } from '../rules/dubbo-names.ts';
 import type { InstanceRow } from '../types.ts';
 
 /** Rows that are cached together, such as the native instances of a service. */
@@ -140,7 +141,7 @@ function readRuns(rows: Iterable<InstanceRow>): readonly Run[] {
 }
 
 function runOf({ key, instance, originServiceId }: InstanceRow, texts: readonly string[]): Run {
-  const shared = [key.name, key.app, instance.serviceId, originServiceId].join(separator);
+  const shared = [...namesOf(key), key.app, instance.serviceId, originServiceId].join(separator);
   const whole = texts.join('');
   const own = whole.toLowerCase();
   // Some letters (İ) become longer in lower case, which moves the ends of the rows.

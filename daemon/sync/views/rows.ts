@@ -64,7 +64,7 @@ export function* knownServices({
     if (madeBy !== undefined && natives.size === 0) continue;
     const { included, ruleName: rule, offeredTo } = rules.exportVerdict(service);
     const key = keyOf(service);
-    yield { ...key, cluster, origin: key, instances: natives.size, included, rule, offeredTo };
+    yield { ...key, cluster, origin: service, instances: natives.size, included, rule, offeredTo };
   }
   for (const keyText of desired.keys()) {
     for (const { peer, source, service, verdict } of desired.contributions(keyText)) {

@@ -12,6 +12,7 @@ import type { Rule, Rules } from '../../model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import { nearest } from '../../support/nearest.ts';
 import type { Steps } from '../../support/steps.ts';
+import { namesOf } from '../rules/dubbo-names.ts';
 import { compilePattern } from '../rules/patterns.ts';
 import {
   choiceFor,
@@ -82,7 +83,11 @@ export function knownNames({ subjects, sites }: RuleInventory): KnownNames[] {
     return [
       { direction, field: 'cluster', names: [...sites] },
       ...partNames.map((field) => {
-        const names = new Set(services.map((service) => service[partOf[field]]));
+        const names = new Set(
+          services.flatMap((service) =>
+            field === 'service' ? namesOf(service) : service[partOf[field]],
+          ),
+        );
         return { direction, field, names: [...names].sort() };
       }),
     ];
@@ -98,7 +103,7 @@ export function* ruleWarnings(
   const warnings: RuleWarning[] = [];
   for (const direction of directions) {
     const subjects = subjectsOf(inventory.subjects, direction);
-    const namesOf = (field: string): readonly string[] =>
+    const knownOf = (field: string): readonly string[] =>
       known.find((each) => each.direction === direction && each.field === field)?.names ?? [];
     for (const [index, rule] of rules.source[direction].entries()) {
       if (warnings.length >= maxWarnings) return warnings;
@@ -121,7 +126,7 @@ export function* ruleWarnings(
       }
       if (uses[direction].rules[index]?.services !== 0) continue;
       const names = (['cluster', ...partNames] as const).flatMap((field) =>
-        unknownIn(field, [rule.match[field]], namesOf(field)),
+        unknownIn(field, [rule.match[field]], knownOf(field)),
       );
       const earlier = names.length > 0 ? undefined : earlierRule(rules, rule, index, subjects);
       if (names.length > 0) warnings.push(...names);
@@ -139,7 +144,7 @@ function earlierRule(
   index: number,
   subjects: readonly RuleSubject[],
 ): number | undefined {
-  const matches = compileMatch(rule.match);
+  const matches = compileMatch(rule.match, rule.action);
   for (const { service, cluster } of subjects) {
     if (!matches(service, cluster)) continue;
     const { position = index } = verdictOn(rules, service, cluster);

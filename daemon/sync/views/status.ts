@@ -14,6 +14,7 @@ import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import type { Merges } from '../plan/merges.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
@@ -28,6 +29,7 @@ export interface StatusSources {
   readonly plans: Plans;
   readonly log: OfferingLog;
   readonly consumerViews: ConsumerViews;
+  readonly merges: Pick<Merges, 'list'>;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly held: HeldRemovals;
@@ -90,6 +92,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       (sum, { conflicts }) => sum + conflicts,
       0,
     ),
+    merges: sources.merges.list(),
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
@@ -100,7 +103,9 @@ export function syncStatus(sources: StatusSources): SyncStatus {
 
 function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const { cluster } = peer;
-  const copies = sources.state.view.copiesOf(cluster);
+  const { view } = sources.state;
+  // Whoever retires a site waits for its aliases, too.
+  const copies = view.copiesOf(cluster) - (peer.isClosed ? 0 : view.aliasesOf(cluster));
   const pause = sources.state.peers.pauseOf(cluster);
   const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
   const { merged, unchecked, impairedExample, renamedExample } =

@@ -2,7 +2,7 @@
 // again for ten times as long as it took. A small registry is therefore asked almost every time.
 
 import type { Consumer } from '../../../registry/driver.ts';
-import { dubboName } from '../../../sync/plan/lookup-names.ts';
+import { dubboName } from '../../../sync/rules/dubbo-names.ts';
 import { askCallers } from '../callers.ts';
 import type { FactSources } from './facts.ts';
 

@@ -2,7 +2,7 @@
 
 import type { MoveService } from '../../../../proto/gen/syncer/control/v1/move.ts';
 import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
-import { dubboName } from '../../../sync/plan/lookup-names.ts';
+import { dubboName } from '../../../sync/rules/dubbo-names.ts';
 import { twinsOf } from '../../../sync/plan/twins.ts';
 import type { Clients } from './clients.ts';
 import { providersOf, type Match } from './match-services.ts';

@@ -296,6 +296,15 @@ export interface Health {
   move: Move | undefined;
   /** Absent: there are none, or it does not say. */
   unexported?: Unexported | undefined;
+  /** How consumers look services up at the exporter's registry. Absent: it does not say. */
+  registryNames: RegistryNames | undefined;
+}
+
+export interface RegistryNames {
+  /** The kind of registry, such as `eureka`. */
+  kind: string;
+  /** Consumers get `Orders` and `orders` together. */
+  ignoresCase: boolean;
 }
 
 /**
@@ -2920,6 +2929,7 @@ function createBaseHealth(): Health {
     held: undefined,
     move: undefined,
     unexported: undefined,
+    registryNames: undefined,
   };
 }
 
@@ -2957,6 +2967,9 @@ export const Health: MessageFns<Health> = {
     }
     if (message.unexported !== undefined) {
       Unexported.encode(message.unexported, writer.uint32(282).fork()).join();
+    }
+    if (message.registryNames !== undefined) {
+      RegistryNames.encode(message.registryNames, writer.uint32(762).fork()).join();
     }
     return writer;
   },
@@ -3062,6 +3075,14 @@ export const Health: MessageFns<Health> = {
             message.unexported = Unexported.decode(reader, reader.uint32());
             continue;
           }
+          case 95: {
+            if (tag !== 762) {
+              break;
+            }
+
+            message.registryNames = RegistryNames.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3100,6 +3121,77 @@ export const Health: MessageFns<Health> = {
       object.unexported !== undefined && object.unexported !== null
         ? Unexported.fromPartial(object.unexported)
         : undefined;
+    message.registryNames =
+      object.registryNames !== undefined && object.registryNames !== null
+        ? RegistryNames.fromPartial(object.registryNames)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseRegistryNames(): RegistryNames {
+  return { kind: '', ignoresCase: false };
+}
+
+export const RegistryNames: MessageFns<RegistryNames> = {
+  encode(message: RegistryNames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== '') {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.ignoresCase !== false) {
+      writer.uint32(16).bool(message.ignoresCase);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RegistryNames {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRegistryNames();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.ignoresCase = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RegistryNames>): RegistryNames {
+    return RegistryNames.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RegistryNames>): RegistryNames {
+    const message = createBaseRegistryNames();
+    message.kind = object.kind ?? '';
+    message.ignoresCase = object.ignoresCase ?? false;
     return message;
   },
 };

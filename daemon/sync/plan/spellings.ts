@@ -1,0 +1,115 @@
+// Eureka and Consul ignore case, so their consumers get `OrderService` and `orderservice` together. At a registry that
+// tells the two apart, each gets an alias under the other spelling: a second copy of each of its instances.
+
+import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Contribution } from './desired.ts';
+
+/**
+ * A spelling stays this long after its last instance has left, and goes with the next planning of all services. So
+ * its consumers do not notice the restart of that instance, just as at home.
+ */
+const lingerMs = 300_000;
+
+/** The services whose keys differ only in case and version. */
+interface Group {
+  readonly members: Set<Contribution>;
+  /** By name: the last member that has left with it. */
+  left: Map<string, { readonly member: Contribution; readonly atMs: number }> | undefined;
+  /** Whether there is more than one name. Otherwise nothing has to be worked out. */
+  isMixed: boolean;
+}
+
+const none: readonly Contribution[] = [];
+
+export class Spellings {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #groups = new Map<string, Group>();
+  /** By name. Contributions are compared by identity. */
+  readonly #aliases = new WeakMap<Contribution, Map<string, Contribution>>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  add(member: Contribution): void {
+    if (!member.verdict.included) return;
+    const id = groupIdOf(member.keyText);
+    const group = this.#groups.get(id) ?? { members: new Set(), left: undefined, isMixed: false };
+    this.#groups.set(id, group);
+    group.members.add(member);
+    group.isMixed = isMixed(group);
+  }
+
+  /** `hasLeft`: the service is gone at its origin, and not only changed. */
+  delete(member: Contribution, hasLeft: boolean): void {
+    const id = groupIdOf(member.keyText);
+    const group = this.#groups.get(id);
+    if (group?.members.delete(member) !== true) return;
+    if (group.members.size === 0) this.#groups.delete(id);
+    else if (hasLeft && group.isMixed && ignoresCase(member)) {
+      group.left ??= new Map();
+      group.left.set(member.service.name, { member, atMs: this.#clock.monotonicMs() });
+    }
+    group.isMixed = isMixed(group);
+  }
+
+  /** Returns the aliases of this service and of all that differ from it only in case and version. */
+  around(keyText: string): readonly Contribution[] {
+    const group = this.#groups.get(groupIdOf(keyText));
+    return group?.isMixed === true ? this.#aliasesIn(group) : none;
+  }
+  all(): readonly Contribution[] {
+    return [...this.#groups.values()].flatMap((group) =>
+      group.isMixed ? this.#aliasesIn(group) : none,
+    );
+  }
+
+  #aliasesIn({ members, left }: Group): readonly Contribution[] {
+    const present = [...members].filter(ignoresCase);
+    const sinceMs = this.#clock.monotonicMs() - lingerMs;
+    const recent = [...(left?.values() ?? [])].filter(({ atMs }) => atMs > sinceMs);
+    const inUse = [...present, ...recent.map(({ member }) => member)];
+    const spellings = [...new Map(inUse.map((each) => [each.service.name, each])).values()];
+    return present.flatMap((own) =>
+      spellings
+        .filter((other) => isOtherSpelling(own, other))
+        .map(({ service }) => this.#alias(own, service.name)),
+    );
+  }
+
+  #alias(own: Contribution, name: string): Contribution {
+    const known = this.#aliases.get(own) ?? new Map<string, Contribution>();
+    this.#aliases.set(own, known);
+    let alias = known.get(name);
+    if (alias === undefined) {
+      const service = { ...own.service, name };
+      known.set(
+        name,
+        (alias = { ...own, service, keyText: serviceKeyText(service), aliasOf: own }),
+      );
+    }
+    return alias;
+  }
+}
+
+function groupIdOf(keyText: string): string {
+  return withoutVersion(keyText).toLowerCase();
+}
+
+function isMixed({ members, left }: Group): boolean {
+  const names = new Set(left?.keys());
+  for (const { service } of members) names.add(service.name);
+  return names.size > 1;
+}
+
+function ignoresCase({ peer }: Contribution): boolean {
+  return peer.health.registryNames?.ignoresCase === true && !peer.isClosed;
+}
+
+/** The spellings must be those of the origin: names that a rule has made alike are not one name at home. */
+function isOtherSpelling(own: Contribution, other: Contribution): boolean {
+  const [one, another] = [own.exported.name, other.exported.name];
+  const isSpelling = one !== another && one.toLowerCase() === another.toLowerCase();
+  return isSpelling && own.service.name !== other.service.name;
+}
