@@ -116,6 +116,22 @@ describe('conditions', () => {
     ],
     ['own-copies', { ownCopies: 3 }],
     ['service-conflicts', { conflicts: 1 }],
+    [
+      'services-merged',
+      {
+        merges: [
+          {
+            name: 'pay',
+            one: 'shop/pay',
+            oneSite: 'b',
+            other: 'staging/pay',
+            otherSite: 'b',
+            rule: '{}',
+            position: 1,
+          },
+        ],
+      },
+    ],
     ['store-trouble', { storeTrouble: 'ENOSPC' }],
   ])('%s', (code, sync) => {
     expect(codes(sync)).toEqual([code]);

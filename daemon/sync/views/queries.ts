@@ -22,6 +22,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Queries, SyncStatus } from '../types.ts';
+import type { Merges } from '../plan/merges.ts';
 import { backlogOf } from './backlog.ts';
 import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
@@ -41,6 +42,7 @@ import { countUnreadable } from './unplanned.ts';
 export interface QueryDependencies {
   readonly state: SyncState;
   readonly plans: Plans;
+  readonly merges: Merges;
   readonly driver: Pick<
     RegistryDriver,
     'facts' | 'losses' | 'ignoresCase' | 'blindSpots' | 'lastListedMs'

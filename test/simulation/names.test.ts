@@ -1,0 +1,267 @@
+// Services that are apart at home and share a name here, and spellings that are one name at home.
+
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { loadRules } from '../../daemon/config/rules-file.ts';
+import { encodeInstance, encodeService, decodeInstance } from '../../daemon/model/record-codec.ts';
+import type { ExportHealth } from '../../daemon/model/records.ts';
+import { defaultGuardLimits } from '../../daemon/model/rules.ts';
+import type { Service } from '../../daemon/model/service.ts';
+import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
+import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import { interfaceOf } from '../../daemon/sync/rules/dubbo-names.ts';
+import { instanceRecord, record, service, setUp } from './one-engine.ts';
+
+/** A service with one instance, at `10.0.0.<at>`. */
+type Offer = Partial<Service> & { readonly at: number };
+
+/** Consumers ask for the name alone, or for the interface. */
+const byName: Partial<RegistryDriver> = {
+  consumerView: ({ endpoints }, key) => ({
+    name: interfaceOf(key) ?? key.name,
+    target: targetOf(endpoints),
+  }),
+};
+
+async function started(driver: Partial<RegistryDriver> = byName) {
+  const { clock, registry, driverExtras, start } = setUp();
+  Object.assign(driverExtras, driver);
+  let engine = await start();
+  const stop = async (): Promise<void> => {
+    void engine.stop(0);
+    await clock.advanceAsync(1_000);
+  };
+  onTestFinished(stop);
+  let revision = 100;
+  const healthOf = (cluster: string): ExportHealth => {
+    const [kind = ''] = cluster.split('-');
+    const registryNames = { kind, ignoresCase: kind === 'eureka' };
+    return { state: 'healthy', reason: '', ...(kind === 'old' ? {} : { registryNames }) };
+  };
+  const beat = (cluster: string): void =>
+    engine.peer(cluster).heartbeat({
+      position: { epoch: 'e', revision },
+      health: healthOf(cluster),
+      clockOffsetMs: 0,
+      roundTripMs: 1,
+      provenEqual: true,
+      receivedAtMs: clock.nowMs(),
+    });
+  return {
+    clock,
+    engine: () => engine,
+    async restart() {
+      await stop();
+      engine = await start(2);
+    },
+    /** Sends the whole export of a site, whose name begins with its kind. */
+    async offer(cluster: string, offers: readonly Offer[], isSlow = false) {
+      const sink = engine.peer(cluster);
+      const position = { epoch: 'e', revision: ++revision };
+      sink.link('connected', '');
+      sink.snapshotBegin(position);
+      for (const { at, ...more } of offers) {
+        const serviceId = `s${at}`;
+        const instance = { ...decodeInstance(instanceRecord(at).payload), serviceId };
+        const own = { ...service, app: 'default', name: 'pay', ...more, serviceId };
+        const key = `i/${serviceId}/${instance.instanceId}`;
+        sink.upsert([record(`s/${serviceId}`, encodeService(own), 1)], 0);
+        sink.upsert([record(key, encodeInstance(instance), 2)], 0);
+        if (isSlow) await clock.advanceAsync(3_000);
+      }
+      sink.snapshotEnd(position, healthOf(cluster));
+      beat(cluster);
+      await clock.advanceAsync(1_000);
+    },
+    async leave(cluster: string, at: number) {
+      const proven = { revision: ++revision, proof: 'tombstone', originTimeMs: 1 } as const;
+      const sink = engine.peer(cluster);
+      const instance = { ...proven, kind: 'instance', key: `i/s${at}/instance-${at}` } as const;
+      sink.remove([instance, { ...proven, kind: 'service', key: `s/s${at}` }], clock.nowMs());
+      sink.advance({ epoch: 'e', revision });
+      beat(cluster);
+      await clock.advanceAsync(1_000);
+    },
+    async importRules(...rules: readonly string[]) {
+      const loaded = loadRules(`import: [${rules.join(', ')}]`, 'rules.yaml');
+      if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+      engine.setRules(loaded.rules, defaultGuardLimits);
+      await clock.advanceAsync(3_000);
+    },
+    /** Returns the last part of the addresses in the registry, by name. */
+    found() {
+      const found: Record<string, number[]> = {};
+      for (const { service: each, instances } of registry.services.values()) {
+        for (const { instance } of instances.values()) {
+          const at = Number(/(\d+):80$/.exec(instance.endpoints[0] ?? '')?.[1]);
+          found[each.name] = [...(found[each.name] ?? []), at].sort();
+        }
+      }
+      return found;
+    },
+  };
+}
+
+const api = 'providers:com.acme.Api:1.0.0:';
+const ofZooKeeper = (group: string) => ({
+  name: ['com.acme.Api', group].filter(Boolean).join('-'),
+  properties: { 'dubbo-service': `com.acme.Api:1.0.0:${group}` },
+});
+
+describe('services with one name here', () => {
+  it.for<[string, string, Partial<Service>, string, Partial<Service>, string]>([
+    ['namespaces', 'kubernetes', { app: 'shop' }, 'kubernetes', { app: 'staging' }, 'pay-staging'],
+    ['two clusters', 'kubernetes-1', {}, 'kubernetes-2', { app: 'bank' }, 'pay-bank'],
+    ['groups', 'nacos', { app: 'PROD' }, 'servicecenter', { app: 'TEST' }, 'pay-test'],
+    ['tenants', 'servicecenter', {}, 'servicecenter', { domain: 'second' }, 'pay-second'],
+    [
+      'environments',
+      'old',
+      { environment: 'production' },
+      'old',
+      { environment: 'testing' },
+      'pay-testing',
+    ],
+  ])('of different %s are a merge, which the offered rule ends', async (row) => {
+    const [, oneSite, one, otherSite, other, name] = row;
+    const { offer, engine, found, importRules } = await started();
+    const [first, second] = [
+      { ...one, at: 1 },
+      { ...other, at: 2 },
+    ];
+    await offer(oneSite, [first]);
+    await offer(otherSite, oneSite === otherSite ? [first, second] : [second]);
+    const { merges = [] } = engine().status();
+    expect(merges).toMatchObject([{ name: 'pay', oneSite, otherSite, position: 1 }]);
+    expect([...engine().differences()].map(({ kind }) => kind)).toEqual(['merged', 'merged']);
+    await importRules(merges[0]?.rule ?? '');
+    expect(found()).toEqual({ pay: [1], [name]: [2] });
+    expect(engine().status().merges).toEqual([]);
+    expect([...engine().differences()]).toEqual([]);
+  });
+
+  it('keep what their present rule does when they are separated, and avoid a name that is taken', async () => {
+    const { offer, engine, found, importRules } = await started();
+    const rewrite = '{ action: include, endpoints: [{ from: 10.0.0.2, to: 10.0.0.7 }] }';
+    await importRules(rewrite);
+    await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2 }, { name: 'pay-test', at: 3 }]);
+    await importRules(engine().status().merges?.[0]?.rule ?? '', rewrite);
+    expect(found()).toEqual({ pay: [1], 'pay-test': [3], 'pay-test-2': [7] });
+  });
+
+  it('are separated by leaving one out if they are Dubbo’s', async () => {
+    const { offer, engine, found, importRules } = await started();
+    await offer('nacos', [
+      { name: api, app: 'PROD', at: 1 },
+      { name: api, app: 'TEST', at: 2 },
+    ]);
+    await importRules(engine().status().merges?.[0]?.rule ?? '');
+    expect(found()).toEqual({ [api]: [1] });
+  });
+
+  it('are a merge if they differ in case at home and not here, until one leaves', async () => {
+    const { offer, engine, leave } = await started({ ...byName, ignoresCase: true });
+    await offer('zookeeper', [{ name: 'Pay', at: 1 }, { at: 2 }]);
+    expect(engine().status().merges).toMatchObject([{ one: 'default/pay', other: 'default/Pay' }]);
+    await leave('zookeeper', 1);
+    expect(engine().status().merges).toEqual([]);
+    expect([...engine().differences()]).toEqual([]);
+  });
+
+  it.for<[string, string, Partial<Service>, string, Partial<Service>]>([
+    ['versions', 'servicecenter-1', {}, 'servicecenter-2', { version: '2.0.0' }],
+    ['an app, and a kind without apps', 'kubernetes', { app: 'shop' }, 'eureka', { app: 'x' }],
+    ['an app, and the default of another kind', 'servicecenter', { app: 'shop' }, 'nacos', {}],
+    ['an app, and the default of an older syncer', 'servicecenter', { app: 'shop' }, 'old', {}],
+    [
+      'providers of one interface',
+      'zookeeper',
+      { ...ofZooKeeper(''), app: 'a' },
+      'nacos',
+      { name: api, app: 'PROD' },
+    ],
+    ['groups in Dubbo’s URL', 'zookeeper-1', ofZooKeeper('a'), 'zookeeper-2', ofZooKeeper('b')],
+  ])('are no merge: %s', async ([, oneSite, one, otherSite, other]) => {
+    const { offer, engine } = await started();
+    await offer(oneSite, [{ ...one, at: 1 }]);
+    await offer(otherSite, [{ ...other, at: 2 }]);
+    expect(engine().status()).toMatchObject({ merges: [], foreignInstances: 2 });
+  });
+
+  it.for([
+    '{ match: { app: test }, action: include, merge: true }',
+    '{ match: { app: test }, action: include, rename: { app: default } }',
+  ])('are no merge under the rule %s', async (rule) => {
+    const { offer, engine, found, importRules } = await started();
+    await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2 }]);
+    await importRules(rule);
+    expect(found()).toEqual({ pay: [1, 2] });
+    expect(engine().status().merges).toEqual([]);
+  });
+});
+
+describe('two spellings at a registry that ignores case', () => {
+  const both = [
+    { name: 'Pay', at: 1 },
+    { version: '2.0.0', at: 2 },
+  ];
+  const together = { Pay: [1, 2], pay: [1, 2] };
+
+  it('arrive together under each, and count once', async () => {
+    const { offer, engine, found } = await started();
+    await offer('eureka', both);
+    expect(found()).toEqual(together);
+    expect(engine().status()).toMatchObject({ merges: [], peers: [{ instances: 2, copies: 2 }] });
+    expect([...engine().differences()]).toEqual([]);
+  });
+
+  it('arrive once at a registry that ignores case, too', async () => {
+    const { offer, engine, found } = await started({ ...byName, ignoresCase: true });
+    await offer('eureka', both);
+    expect(found()).toEqual({ Pay: [1], pay: [2] });
+    expect(engine().status().merges).toEqual([]);
+  });
+
+  it('stay apart if their origin tells them apart', async () => {
+    const { offer, found } = await started();
+    await offer('nacos', both);
+    expect(found()).toEqual({ Pay: [1], pay: [2] });
+  });
+
+  it('outlast the restart of an instance, and end when a spelling is out of use', async () => {
+    const { offer, leave, clock, found } = await started();
+    await offer('eureka', both);
+    await leave('eureka', 1);
+    expect(found()).toEqual({ Pay: [2], pay: [2] });
+    await clock.advanceAsync(600_000);
+    expect(found()).toEqual({ pay: [2] });
+  });
+
+  it('lose nothing while the exports of two sites arrive after a restart', async () => {
+    const { offer, restart, found } = await started();
+    await offer('eureka-1', both.slice(0, 1));
+    await offer('eureka-2', both.slice(1));
+    expect(found()).toEqual(together);
+    await restart();
+    await offer('eureka-1', both.slice(0, 1), true);
+    expect(found()).toEqual(together);
+  });
+
+  it('are no mass loss if one instance is missing without a tombstone', async () => {
+    const { offer, clock, found } = await started();
+    await offer('eureka', both);
+    await offer('eureka', both.slice(1));
+    await clock.advanceAsync(5_000);
+    expect(found()).toEqual({ Pay: [2], pay: [2] });
+  });
+
+  it.for([
+    ['{ match: { service: Pay }, action: exclude }', { pay: [2] }],
+    ['{ match: { address: 10.0.0.1 }, action: exclude }', { Pay: [2], pay: [2] }],
+    ['{ action: include, rename: { service: "{service:lower}" } }', { pay: [1, 2] }],
+  ] as const)('follow the rule %s', async ([rule, expected]) => {
+    const { offer, found, importRules } = await started();
+    await offer('eureka', both);
+    await importRules(rule);
+    expect(found()).toEqual(expected);
+  });
+});
