@@ -132,11 +132,14 @@ describe('services with one name here', () => {
     await offer(otherSite, oneSite === otherSite ? [first, second] : [second]);
     const { merges = [] } = engine().status();
     expect(merges).toMatchObject([{ name: 'pay', oneSite, otherSite, position: 1 }]);
-    expect([...engine().differences()].map(({ kind }) => kind)).toEqual(['merged', 'merged']);
+    expect([...engine().differences(undefined)].map(({ kind }) => kind)).toEqual([
+      'merged',
+      'merged',
+    ]);
     await importRules(merges[0]?.rule ?? '');
     expect(found()).toEqual({ pay: [1], [name]: [2] });
     expect(engine().status().merges).toEqual([]);
-    expect([...engine().differences()]).toEqual([]);
+    expect([...engine().differences(undefined)]).toEqual([]);
   });
 
   it('keep what their present rule does when they are separated, and avoid a name that is taken', async () => {
@@ -164,7 +167,7 @@ describe('services with one name here', () => {
     expect(engine().status().merges).toMatchObject([{ one: 'default/pay', other: 'default/Pay' }]);
     await leave('zookeeper', 1);
     expect(engine().status().merges).toEqual([]);
-    expect([...engine().differences()]).toEqual([]);
+    expect([...engine().differences(undefined)]).toEqual([]);
   });
 
   it.for<[string, string, Partial<Service>, string, Partial<Service>]>([
@@ -211,7 +214,7 @@ describe('two spellings at a registry that ignores case', () => {
     await offer('eureka', both);
     expect(found()).toEqual(together);
     expect(engine().status()).toMatchObject({ merges: [], peers: [{ instances: 2, copies: 2 }] });
-    expect([...engine().differences()]).toEqual([]);
+    expect([...engine().differences(undefined)]).toEqual([]);
   });
 
   it('arrive once at a registry that ignores case, too', async () => {

@@ -7,7 +7,7 @@ import type { SyncState } from './state.ts';
 it('finds the services of a place without looking at all services again', () => {
   const keys = vi.fn(() => ['orders', 'stock']);
   const state = {
-    desired: { keys, contributions: (name: string) => [{ service: { name } }] },
+    desired: { keys, withAliases: (name: string) => [{ service: { name } }] },
     driver: { toolCopies: { placeOf: ({ name }: { name: string }) => name } },
     moves: { noteChange: () => [] },
   };

@@ -182,7 +182,7 @@ describe('rules on single instances', () => {
 });
 
 describe('renaming', () => {
-  const service = { ...key, serviceId: 's', alias: 'front' } as Service;
+  const service = { ...key, serviceId: 's', alias: 'front', properties: {} } as Service;
   const named = (rule: Omit<Rule, 'action'>, cluster = 'east'): object => {
     const compiled = compileRules({ ...defaultRules, import: [{ ...rule, action: 'include' }] });
     const { rename } = compiled.importVerdict(service, cluster);
