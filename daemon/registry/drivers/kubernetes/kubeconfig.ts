@@ -213,7 +213,7 @@ function contextIn(config: Merged, name: string, isWanted: boolean): KubeContext
     proxy: cluster['proxy-url'],
     user: {
       // A secret is only sent unencrypted if the address says so.
-      ...(cluster.server.includes('://') ? loginOf(owner, new URL(server)) : {}),
+      ...(cluster.server.includes('://') ? loginOf(owner, new URL(cluster.server)) : {}),
       impersonation: impersonationOf(owner.user),
     },
     origin: { files, name, isWanted, cluster },
@@ -223,7 +223,10 @@ function contextIn(config: Merged, name: string, isWanted: boolean): KubeContext
 /** kubectl speaks plain HTTP with a server without a scheme, even if it has an authority. */
 function addressOf(server: string): string {
   const address = server.includes('://') ? server : `http://${server}`;
-  return address.replace(/^\w+/, (scheme) => scheme.toLowerCase()).replace(/\/+$/, '');
+  // The address is shown to people, so it must not contain a password.
+  return address
+    .replace(/^(\w+:\/\/)(?:[^/]*@)?/, (_all, scheme: string) => scheme.toLowerCase())
+    .replace(/\/+$/, '');
 }
 
 function loginOf({ name, user, file }: Merged['users'][number], server: URL): KubeUser {

@@ -90,6 +90,17 @@ it('reaches the cluster through the proxy of kubectl: that of the kubeconfig, or
   expect(proxyAt('testing')).toBe('http://usual:3128');
 });
 
+it('takes a password from the address, and does not show it', () => {
+  const file = write(
+    'config',
+    baseConfig.replace('https://10.0.0.1', 'https://me:p%40ss@10.0.0.1'),
+  );
+  expect(readKubeconfig([file], undefined)).toMatchObject({
+    server: 'https://10.0.0.1:6443',
+    user: { basic: btoa('me:p@ss') },
+  });
+});
+
 it('combines several files: the first value counts', () => {
   const first = write('first', 'current-context: testing\nusers: null\n');
   expect(readKubeconfig([first, write('config', baseConfig)], undefined).server).toBe(

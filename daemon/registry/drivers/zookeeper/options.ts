@@ -91,11 +91,11 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
     );
   }
   if (settings.authScheme !== 'auto' && settings.credentials === undefined) {
-    const reason = `'${settings.authScheme}' needs registry.credentials.account and .password; Kerberos is not supported`;
-    throw new InvalidSettingError('authScheme', reason, {
-      is: 'partner',
-      of: 'registry.credentials.account',
-    });
+    throw new InvalidSettingError(
+      'credentials.account',
+      `missing; authScheme '${settings.authScheme}' needs an account and its password (Kerberos is not supported)`,
+      { is: 'partner', of: 'authScheme' },
+    );
   }
   return {
     ...settings,
