@@ -100,6 +100,9 @@ export interface Position {
   readonly revision: number;
 }
 
+/** Longest key of a record, in characters. A peer ends a stream with a longer one. */
+export const maxKeyLength = 1_024;
+
 export const bucketCount = 256;
 
 /** The export log of this cluster, as replication reads it. Implemented by `sync/export/export-log.ts`. */

@@ -187,7 +187,9 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const followerLog = new FollowerLog(log, () => !state.leads, clock);
   /** Drivers do not announce a change of their blind spots, so this also runs with the housekeeping. */
   const noteUnexported = (): void => {
-    if (!log.unexported.update(parts.driver.blindSpots?.() ?? {}, state.rules)) return;
+    const spots = parts.driver.blindSpots?.() ?? {};
+    const unexported = [...(spots.unexported ?? []), ...exporter.invalid];
+    if (!log.unexported.update({ ...spots, unexported }, state.rules)) return;
     log.updateHealth({ unexported: log.unexported.listFor(undefined) });
     parts.changed();
   };

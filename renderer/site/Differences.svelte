@@ -17,7 +17,8 @@
   const { t } = language;
   const { daemon } = getHost();
   const shown = 50;
-  const found = new Resource(() => daemon.differences({ cluster, except: [], limit: shown }));
+  // During a move, many instances are registered twice, as they should be.
+  const found = new Resource(() => daemon.differences({ cluster, except: ['twin'], limit: shown }));
   const rows = $derived(found.value?.differences ?? []);
   const proposal = $derived(found.value?.proposals.find((one) => one.cluster === cluster));
   const more = $derived((found.value?.total ?? 0) - rows.length);

@@ -68,7 +68,9 @@ async function site(kind = 'model') {
   };
 }
 
-const quiet = { conflicts: 0, differences: [] };
+/** A twin is listed with its reason, and makes no site different. */
+const quiet = { conflicts: 0, differences: ['twin'] };
+const allCopied = { conflicts: 0, differences: [] };
 const conflict = { conflicts: 1, differences: ['conflict'] };
 
 describe('at a site of the move', () => {
@@ -110,7 +112,7 @@ describe('at a site of the move', () => {
     expect([found(), noise()]).toEqual([['a'], quiet]);
     application.stop();
     await clock.advanceAsync(1_000);
-    expect([found(), noise()]).toEqual([['b'], quiet]);
+    expect([found(), noise()]).toEqual([['b'], allCopied]);
   });
 
   it.each([
@@ -124,7 +126,7 @@ describe('at a site of the move', () => {
     application.change();
     application.change();
     await clock.advanceAsync(3_000);
-    expect([found(), noise()]).toEqual([expected, quiet]);
+    expect([found(), noise()]).toEqual([expected, expected.includes('b') ? allCopied : quiet]);
     application.change();
     await clock.advanceAsync(3_000);
     expect([found(), noise()]).toEqual([['a'], quiet]);

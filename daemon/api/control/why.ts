@@ -116,10 +116,21 @@ function matchingInstances(
           (row) => isAt(row, address, 'any-port'),
         ]);
   if (there.length > 0 || name === '') return there;
-  return firstOf(engine.instances({ text: bareName(question) }), [
+  const named = firstOf(engine.instances({ text: bareName(question) }), [
     ({ key }) => isNamed(name, key, ignoresCase) && isOfVersion(question, key),
     (row) => idsOf(row).includes(name),
     ({ key }) => key.app === name,
+  ]);
+  return named.length > 0 ? named : renamedTo(engine, name);
+}
+
+/** Returns the copies that consumers get under this name, which is not that of their service. */
+function renamedTo(engine: WhySources['engine'], name: string): readonly InstanceRow[] {
+  const { peers } = engine.status();
+  if (!peers.some(({ renamed = 0, impaired = 0 }) => renamed + impaired > 0)) return [];
+  return firstOf(engine.instances({ state: 'in-sync' }), [
+    // A name in DNS may be given with or without its namespace.
+    ({ view }) => view !== undefined && `${view.name}.`.startsWith(`${name}.`),
   ]);
 }
 

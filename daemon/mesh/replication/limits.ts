@@ -153,5 +153,3 @@ export function tunnelLimits(limits: ReplicationLimits): ReplicationLimits {
 /** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */
 export const maxNameLength = 256;
 export const maxReasonLength = 1_024;
-/** Longest key of a record, in characters. */
-export const maxKeyLength = 1_024;

@@ -7,8 +7,7 @@ import type {
   Record as RecordMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { Buffer } from 'node:buffer';
-import type { ExportRecord } from '../../model/records.ts';
-import { maxKeyLength } from './limits.ts';
+import { maxKeyLength, type ExportRecord } from '../../model/records.ts';
 import { FrameError, recordBytes } from './record-frames.ts';
 
 export interface LookupQuery {

@@ -3,9 +3,14 @@
 // compare it with the generated codec byte by byte.
 
 import { Buffer } from 'node:buffer';
-import type { ExportRecord, RecordKind, RemovalProof, RemovalRecord } from '../../model/records.ts';
+import {
+  maxKeyLength,
+  type ExportRecord,
+  type RecordKind,
+  type RemovalProof,
+  type RemovalRecord,
+} from '../../model/records.ts';
 import type { BucketContent, RecordsContent } from './frames.ts';
-import { maxKeyLength } from './limits.ts';
 
 /** The bytes violate the protocol. The message names the field and its value. */
 export class FrameError extends Error {

@@ -3,6 +3,7 @@ import { defaultRules, type Rule } from '../../model/rules.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { LocalView } from '../local/local-view.ts';
 import { canaryService } from '../measure/canary.ts';
+import { leaseCheck } from '../rules/copy.ts';
 import { compileRules } from '../rules/rules.ts';
 import { Exporter } from './exporter.ts';
 import { nullStore, OfferingLog } from './offers.ts';
@@ -33,7 +34,7 @@ async function setUp(rules: readonly Rule[]) {
   };
   const offered = (cluster: string): readonly string[] =>
     [...log.offerFor(cluster).records()].map(({ key }) => key).sort();
-  return { read, offered };
+  return { read, offered, exporter };
 }
 
 it('exports the instances of a service again if a new tag makes another rule apply', async () => {
@@ -53,4 +54,15 @@ it('exports the instances of a service again if a new tag makes another rule app
   expect([offered('b'), offered('c')]).toEqual([['i/s/1', 's/s'], []]);
   read([service], []);
   expect(offered('b')).toEqual([]);
+});
+
+it.each([
+  ['an id that is too long', { instanceId: 'x'.repeat(1_100) }],
+  ['an id that is not Unicode', { instanceId: '\ud800' }],
+  ['a number that does not fit', { healthCheck: { ...leaseCheck(60), interval: 2 ** 40 } }],
+])('names an instance with %s, and exports the others', async (_what, odd) => {
+  const { read, offered, exporter } = await setUp([]);
+  read([service], [{ ...instance, instanceId: '2', ...odd }, instance]);
+  expect(offered('b')).toEqual(['i/s/1', 's/s']);
+  expect(exporter.invalid.map(({ name }) => name)).toEqual([`${service.app}/orders`]);
 });

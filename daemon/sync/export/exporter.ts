@@ -1,9 +1,17 @@
 // Brings native instances from the local registry into the export log, after the export rules. Copies carry a stamp and
 // are never exported again, so nothing can echo.
 
+import { errorMessage } from '../../../proto/error-message.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { encodeHealthReason } from '../../model/health-reason.ts';
+import { because } from '../../model/reason.ts';
 import { encodeInstance, encodeService } from '../../model/record-codec.ts';
-import { instanceRecordKey, serviceRecordKey, splitRecordKey } from '../../model/records.ts';
+import {
+  instanceRecordKey,
+  maxKeyLength,
+  serviceRecordKey,
+  splitRecordKey,
+} from '../../model/records.ts';
 import type { Instance } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
@@ -23,11 +31,19 @@ export class Exporter {
   readonly #uncertain = new Set<string>();
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
+  /** By the key of the record that could not be made. */
+  readonly #invalid = new Map<string, UnexportedService>();
 
   constructor(log: ExportLog, view: LocalView, rules: CompiledRules) {
     this.#log = log;
     this.#view = view;
     this.#rules = rules;
+  }
+
+  /** The services with a record that cannot be sent. */
+  get invalid(): readonly UnexportedService[] {
+    for (const key of this.#invalid.keys()) if (!this.#isInView(key)) this.#invalid.delete(key);
+    return [...new Map(Array.from(this.#invalid.values(), (each) => [each.name, each])).values()];
   }
 
   /** Loaded records after this revision are newer than the stored continuity markers, which prove nothing about them. */
@@ -208,7 +224,9 @@ export class Exporter {
     const own = { ...service, properties: withoutStamp(service.properties) };
     const outgoing = verdict.rename?.(own, '') ?? own;
     const { offeredTo } = verdict;
-    return this.#log.upsert('service', key, encodeService(outgoing), nowMs, { offeredTo });
+    const payload = this.#encode(local, key, encodeService, outgoing);
+    if (payload === undefined) return false;
+    return this.#log.upsert('service', key, payload, nowMs, { offeredTo });
   }
 
   #putInstance(local: LocalService, instance: Instance, nowMs: number, since?: Span): boolean {
@@ -218,10 +236,36 @@ export class Exporter {
       return this.#log.remove(key, 'tombstone', nowMs);
     }
     const outgoing = rewriteEndpoints(instance, verdict.endpoints);
-    const payload = encodeInstance(outgoing);
+    const payload = this.#encode(local, key, encodeInstance, outgoing);
+    if (payload === undefined) return false;
     const { fromMs, toMs } = since ?? { fromMs: nowMs, toMs: nowMs };
     const spreadMs = since === undefined ? undefined : (toMs - fromMs) / 2;
     const { offeredTo } = verdict;
     return this.#log.upsert('instance', key, payload, (fromMs + toMs) / 2, { spreadMs, offeredTo });
+  }
+
+  /**
+   * Returns `undefined` if no peer could take the record, which must not hold up the others. An earlier record with this
+   * key stays, because its instance has not left.
+   */
+  #encode<Content>(
+    { service }: LocalService,
+    key: string,
+    encode: (content: Content) => Uint8Array,
+    content: Content,
+  ): Uint8Array | undefined {
+    let reason;
+    try {
+      if (key.length <= maxKeyLength && key.isWellFormed()) {
+        const payload = encode(content);
+        if (this.#invalid.size > 0) this.#invalid.delete(key);
+        return payload;
+      }
+      reason = because('unexported-id', { limit: maxKeyLength });
+    } catch (error) {
+      reason = because('unexported-value', { detail: errorMessage(error) });
+    }
+    this.#invalid.set(key, { name: `${service.app}/${service.name}`, reason });
+    return undefined;
   }
 }

@@ -1,7 +1,7 @@
 // The instances that a peer exports and that are in no plan. Without them, copies and differences would not add up.
 
 import { because, verbatim, type Reason } from '../../model/reason.ts';
-import { serviceRecordKey, splitRecordKey } from '../../model/records.ts';
+import { serviceRecordKey } from '../../model/records.ts';
 import type { ServiceKey } from '../../model/service.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -44,8 +44,9 @@ export function* unplannedOf({ desired }: SyncState, peer: PeerState): Iterable<
     for (const source of instances.values()) yield differs(kind, reason, serviceId, source);
   }
   for (const [key, refusal] of refusedInstances(peer)) {
-    const { serviceId = '', instanceId = key } = splitRecordKey(key) ?? {};
-    const source = { instanceId, payload: '', originTimeMs: peer.sinceMs };
+    // One of the ids may be empty, which is why the record was refused.
+    const [, serviceId = '', ...rest] = key.split('/');
+    const source = { instanceId: rest.join('/'), payload: '', originTimeMs: peer.sinceMs };
     yield differs('unreadable', verbatim(refusal), serviceId, source);
   }
 }
