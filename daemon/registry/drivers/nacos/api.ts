@@ -50,7 +50,7 @@ export interface NacosApi {
     signal: AbortSignal,
   ): Promise<Result<Occupant | undefined>>;
   /** Removes the registration at this address, whoever wrote it over HTTP. */
-  deregister(target: ServiceLocation & Address, signal: AbortSignal): Promise<Result<void>>;
+  deregister(target: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /**
    * Returns whether an operator's overlay makes any occupant of this address look like the copy in all lists. This is
    * only meaningful if the copy itself is not registered there.
@@ -58,6 +58,10 @@ export interface NacosApi {
   hasOverlay(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
   /** Removes the metadata of an operator's overlay at this address. */
   clearOverlay(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
+  /** Deletes an empty service, and with it its type. */
+  deleteService(location: ServiceLocation, signal: AbortSignal): Promise<Result<void>>;
+  /** Returns the interfaces that Dubbo has mapped to an application. This needs access to configurations. */
+  interfacesOf(project: string, application: string): Promise<Result<readonly string[]>>;
   /** Returns what the server reports about itself, or `undefined` if it reports nothing. */
   state(): Promise<ServerState | undefined>;
 }
@@ -225,6 +229,25 @@ export function createApi(
     },
     clearOverlay: (edited, signal) =>
       ask((dialect) => dialect.clearOverlay(edited, namespaceOf(edited.project)), { signal }),
+
+    // These use the dialect in use, because their 404 says nothing about the version of the server.
+    deleteService: (location, signal) =>
+      send(reads.current.deleteService(location, namespaceOf(location.project)), { signal }),
+    async interfacesOf(project, application) {
+      const namespace = namespaceOf(project);
+      const listed = await send(reads.current.mappings(application, namespace));
+      if (!listed.ok) return listed;
+      const names: string[] = [];
+      for (const { name, content } of listed.value) {
+        const read: Result<string> =
+          content === ''
+            ? await send(reads.current.mapping(name, namespace))
+            : { ok: true, value: content };
+        if (!read.ok) return read;
+        if (read.value.split(',').some((each) => each.trim() === application)) names.push(name);
+      }
+      return { ok: true, value: names.sort() };
+    },
 
     async state() {
       const value = await ask((dialect) => dialect.state());

@@ -25,6 +25,8 @@ export interface NacosClient extends Pick<
 
 type Send = (request: HttpRequest<NacosAddress>) => Promise<Answer>;
 
+/** The reason for a rejection may follow the name of the service, which can have 512 characters. */
+const maxMessageLength = 800;
 const defaultContextPath = '/nacos';
 /** A call that 2.x has, and that needs no permissions. */
 const probe: Call = { method: 'GET', path: '/v1/ns/operator/metrics', form: new URLSearchParams() };
@@ -145,6 +147,6 @@ function errorOf(text: string): { readonly code: string; readonly message: strin
   const reason = [body.data, body.message].find((each) => typeof each === 'string' && each !== '');
   return {
     code: typeof body.code === 'number' ? String(body.code) : '',
-    message: (typeof reason === 'string' ? reason : text).trim().slice(0, 200),
+    message: (typeof reason === 'string' ? reason : text).trim().slice(0, maxMessageLength),
   };
 }

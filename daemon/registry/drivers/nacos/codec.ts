@@ -2,7 +2,7 @@
 
 import type { HealthCheck, Instance, InstanceStatus } from '../../../model/service.ts';
 import { leaseSecondsOf, type StringMap } from '../../../model/service.ts';
-import { readInstanceStamp, stampKeys } from '../../../model/stamp.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
 import { hostPort } from '../../../support/address.ts';
 import {
   dataCenterFrom,
@@ -14,48 +14,46 @@ import {
   listIn,
   statuses,
 } from '../../codec/instance-fields.ts';
-import { interfaceIn } from '../../codec/dubbo.ts';
-import { sameEndpoints } from '../../codec/endpoints.ts';
+import { interfaceIn, withDubboDefaults } from '../../codec/dubbo.ts';
+import { mainEndpointOf, sameEndpoints } from '../../codec/endpoints.ts';
 import {
   isMarkForPolarisSync,
   markedForPolarisSync,
   markForNacosSync,
 } from '../../codec/other-tools.ts';
-import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
+import type { ServiceContent } from '../../codec/service-content.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { hash52 } from '../../../support/hash.ts';
 import { parkingAddress, dialOf, endpointsOf, isParkingAddress } from './endpoints.ts';
+import { fitted } from './fit.ts';
 import {
   contentKeys,
+  hasStamp,
   leaseKeys,
   lengthOf,
+  metadataLimit,
   metadataToProperties,
   nativeProperties,
   propertiesToMetadata,
   secureKey,
 } from './metadata-keys.ts';
+import { withContent } from './service-content.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
 import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
 
-/** Limit of a server for all keys and values together (docs/protocols/nacos.md, "Metadata"). */
-export const metadataLimit = 1_024;
 /**
  * Reserved for the keys that identify the service, so that the lost properties depend only on the
  * instance.
  */
 const identityRoom = 96;
-/**
- * Copies of Dubbo providers need more, because their service has another name there, and no group.
- */
+/** Copies of Dubbo providers need this beside the name and app of their service, which Nacos knows by others. */
+const dubboIdentityRoom = 64;
 function identityRoomOf(properties: StringMap): number {
   const name = interfaceIn(properties);
   if (name === undefined) return identityRoom;
   const { application = '', group = '', version = '' } = properties;
-  return identityRoom + [name, application, group, version].join('').length;
+  return dubboIdentityRoom + [name, application, group, version].join('').length;
 }
-/** Property that lists the omitted properties. */
-const lostKey = 'syncer-lost';
-const maxLostLength = 100;
 const defaultCluster = 'DEFAULT';
 /**
  * Cluster of copies that consumers must not see. What an operator saves for a copy belongs to its
@@ -134,7 +132,11 @@ export function encodeInstance(
   const dial = parked ? undefined : dialOf(endpoints);
   const { ip, port } = dial ?? parkingAddress(instanceId);
   const properties = propertiesToMetadata(instance.properties);
-  const secure: StringMap = dial?.secure === true ? { [secureKey]: 'true' } : {};
+  // The endpoint of a Nacos instance with another protocol than HTTP does not repeat its `secure`.
+  const isSecure =
+    dial?.secure === true ||
+    (instance.properties[secureKey] === 'true' && mainEndpointOf(endpoints)?.overHttp === false);
+  const secure: StringMap = isSecure ? { [secureKey]: 'true' } : {};
   const value = endpointsOf({ ip, port }, { ...properties, ...secure });
   const enabled = status === 'UP' && dial !== undefined;
   const metadata: StringMap = {
@@ -147,20 +149,25 @@ export function encodeInstance(
       status: !enabled,
     }),
   };
-  const weight = Number(instance.properties[nativeKeys.weight] ?? 1);
   return {
     ...identity.location,
     ip,
     port,
     cluster: enabled ? clusterOf(instance) : hiddenCluster,
-    weight: weight >= 0 && weight <= 10_000 ? weight : 1,
+    weight: weightOf(instance),
     healthy: true,
     enabled,
     ephemeral: true,
-    metadata: withContent(metadata, content),
+    metadata: withContent(identity.location, metadata, content),
     intervalMs: ownerMark(instanceId, leaseMsOf(instance)),
     leaseMs: leaseMsOf(instance),
   };
+}
+
+/** Returns the weight of the original, if it is from a Nacos. */
+export function weightOf({ properties }: Pick<Instance, 'properties'>): number {
+  const weight = Number(properties[nativeKeys.weight] ?? 1);
+  return weight >= 0 && weight <= 10_000 ? weight : 1;
 }
 
 /** Returns a copy with the mark that makes polaris-sync ignore it, if there is room. */
@@ -169,45 +176,24 @@ export function withPolarisMark(copy: NacosInstance): NacosInstance {
   return { ...copy, metadata: markedForPolarisSync(copy.metadata, fits) };
 }
 
-/** Returns the metadata with as much of its service's content as fits. */
-function withContent(metadata: StringMap, content: ServiceContent | undefined): StringMap {
-  const { [contentKeys.service]: _old, ...rest } = metadata;
-  if (content === undefined) return rest;
-  const room = metadataLimit - lengthOf(rest) - contentKeys.service.length;
-  const complete = { ...rest, [contentKeys.service]: contentTextOf(content, room) };
-  return lengthOf(complete) <= metadataLimit ? complete : rest;
-}
-
 /**
- * Returns `instance` as the registry will return it. If the properties do not fit, the largest ones
- * are left out and listed in `syncer-lost`. The registry sets service and version.
+ * Returns `instance` as the registry will return it, without what does not fit (fit.ts). The registry sets service and
+ * version.
  */
 export function normaliseInstance(instance: Instance): Instance {
-  const filled = { ...instance, healthCheck: instance.healthCheck ?? defaultHealthCheck };
-  const own = ownMetadata(filled, { endpoints: true, hostName: true, status: true });
-  const room =
-    metadataLimit -
-    identityRoomOf(filled.properties) -
-    secureKey.length -
-    'true'.length -
-    lengthOf(own);
-  const sizeOf = (properties: StringMap): number => lengthOf(propertiesToMetadata(properties));
-  let properties = filled.properties;
-  const lost: string[] = [];
-  if (sizeOf(properties) <= room) return filled;
-  const stamps = new Set<string>(Object.values(stampKeys));
-  const bySize = Object.entries(properties)
-    .filter(([key]) => !stamps.has(key) && key !== lostKey)
-    .sort(([left, a], [right, b]) => right.length + b.length - left.length - a.length);
-  for (const [key] of bySize) {
-    lost.push(key);
-    const gone = new Set(lost);
-    const rest = Object.entries(filled.properties).filter(([each]) => !gone.has(each));
-    const names = lost.sort().join(',').slice(0, maxLostLength);
-    properties = { ...Object.fromEntries(rest), [lostKey]: names };
-    if (sizeOf(properties) <= room) break;
-  }
-  return { ...filled, properties };
+  const isProvider = interfaceIn(instance.properties) !== undefined;
+  const filled = {
+    ...instance,
+    properties: isProvider ? withDubboDefaults(instance.properties) : instance.properties,
+    healthCheck: instance.healthCheck ?? defaultHealthCheck,
+  };
+  const limit =
+    metadataLimit - identityRoomOf(filled.properties) - secureKey.length - 'true'.length;
+  const roomIn = (each: Instance): number =>
+    limit -
+    lengthOf(ownMetadata(each, { endpoints: true, hostName: true, status: true })) -
+    lengthOf(propertiesToMetadata(each.properties));
+  return roomIn(filled) >= 0 ? filled : fitted(filled, roomIn);
 }
 
 /** Returns whether both registrations have the same content. */
@@ -291,11 +277,11 @@ function nativeStatus(from: NacosInstance): InstanceStatus {
   return from.healthy ? 'UP' : 'DOWN';
 }
 
-/** A copy keeps its status if an operator hides it from consumers. */
-function modelledStatus({ healthy, metadata }: NacosInstance): InstanceStatus {
+/** A copy keeps its status if an operator hides it from consumers, or if the health check of a persistent one fails. */
+function modelledStatus({ healthy, ephemeral, metadata }: NacosInstance): InstanceStatus {
   const value = metadata[contentKeys.status];
   if (value !== undefined && statuses.has(value)) return value as InstanceStatus;
-  return healthy ? 'UP' : 'DOWN';
+  return healthy || (!ephemeral && hasStamp(metadata)) ? 'UP' : 'DOWN';
 }
 
 function fieldProperties({ weight, cluster }: NacosInstance): StringMap {
@@ -323,7 +309,8 @@ export function isParked(instance: NacosInstance): boolean {
 /** Returns the registration that a copy that is parked would have at its own address. */
 export function unpark(parked: NacosInstance): NacosInstance {
   const identity = identityOf(parked, parked.metadata);
-  const instance = encodeInstance(decodeInstance(parked), identity, undefined);
+  const encoded = encodeInstance(decodeInstance(parked), identity, undefined);
+  const instance = { ...encoded, ephemeral: parked.ephemeral };
   const text = parked.metadata[contentKeys.service];
   const metadata = {
     ...instance.metadata,

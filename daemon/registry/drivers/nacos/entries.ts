@@ -4,7 +4,8 @@ import type { Entry } from '../../assemble.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { decodeInstance, isCopy, isServing, keyOf } from './codec.ts';
 import { isParkingAddress } from './endpoints.ts';
-import { contentKeys } from './metadata-keys.ts';
+import { contentKeys, hasStamp } from './metadata-keys.ts';
+import { carriedContent } from './service-content.ts';
 import { identityOf } from './service-id.ts';
 import type { Address, NacosInstance } from './wire.ts';
 
@@ -19,14 +20,15 @@ export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry
     const { ip, port, metadata } = from;
     const instance = decodeInstance(from);
     const copied = isCopy(from);
-    const serviceContent = metadata[contentKeys.service];
+    const serviceContent = carriedContent(from);
     yield {
       instance,
       key,
       serviceKey: identityOf(from, metadata).key,
       leaseMs: Math.max(leaseSecondsOf(instance) * 1_000, from.leaseMs),
       // Nacos returns no times. But only we register copies, so any copy shows that the registry kept its data.
-      registration: copied ? 'copy' : undefined,
+      // A persistent one also survives a restart, which the applications' registrations do not.
+      registration: copied && from.ephemeral ? 'copy' : undefined,
       serviceContent,
       // Copies with less room carry less of their service.
       version: serviceContent?.length ?? 0,
@@ -40,16 +42,15 @@ export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry
  * them. Such a copy is reported as missing, so that it is written again and parked.
  */
 export function withoutShadowed(instances: readonly NacosInstance[]): readonly NacosInstance[] {
-  const hasStamp = ({ metadata }: NacosInstance): boolean => contentKeys.from in metadata;
-  const natives = instances.filter((each) => !hasStamp(each));
+  const natives = instances.filter((each) => !hasStamp(each.metadata));
   if (
     natives.length === 0 ||
-    !instances.some((each) => hasStamp(each) && !isParkingAddress(each))
+    !instances.some((each) => hasStamp(each.metadata) && !isParkingAddress(each))
   ) {
     return instances;
   }
   const taken = new Set(natives.map(addressKey));
-  return instances.filter((each) => !hasStamp(each) || !taken.has(addressKey(each)));
+  return instances.filter((each) => !hasStamp(each.metadata) || !taken.has(addressKey(each)));
 }
 
 /** Some clients register an IPv6 address with brackets, others without. */

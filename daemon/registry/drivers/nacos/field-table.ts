@@ -13,10 +13,10 @@ export const instanceRows: FieldRows['instanceRows'] = [
   { field: 'instanceId', survival: 'exact', where: '`sy`' },
   {
     field: 'endpoints',
-    survival: 'exact',
+    survival: 'bounded',
     where: '`ip`, `port` and `secure`; the whole list in `sy-ep` where these say less',
   },
-  { field: 'hostName', survival: 'exact', where: '`sy-h` where it is not the address' },
+  { field: 'hostName', survival: 'bounded', where: '`sy-h` where it is not the address' },
   { field: 'status', survival: 'exact', where: '`enabled`; all but UP is disabled and `sy-s`' },
   {
     field: 'properties',
@@ -30,7 +30,7 @@ export const instanceRows: FieldRows['instanceRows'] = [
     where:
       '`preserved.heart.beat.timeout` and `preserved.ip.delete.timeout` are the lease; the rest in `sy-l`; none is 30 s × 4',
   },
-  { field: 'dataCenterInfo', survival: 'exact', where: '`sy-dc`' },
+  { field: 'dataCenterInfo', survival: 'bounded', where: '`sy-dc`' },
   { field: 'version', survival: 'registry', where: 'of the service' },
 ];
 

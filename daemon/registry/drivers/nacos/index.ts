@@ -11,12 +11,16 @@ import {
 import { createApi } from './api.ts';
 import { createNacosClient } from './client.ts';
 import { encodeInstance, idOf, normaliseInstance, refOf, stampIn } from './codec.ts';
+import { consumerViewAt } from './consumer-view.ts';
+import { Converter } from './conversion.ts';
 import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
-import { contentKeys } from './metadata-keys.ts';
+import { Observations } from './observations.ts';
 import { nacos, nacosSettings } from './options.ts';
+import { persistenceWarnings } from './persistence.ts';
 import { createSubscriptions } from './push/subscriptions.ts';
 import { createRegistrar } from './registrar.ts';
+import { carriedContent } from './service-content.ts';
 import { identityFor, parseServiceId } from './service-id.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
@@ -37,7 +41,7 @@ const losses = (projects: readonly string[]) =>
   createLosses(fieldRows, {
     normalise: normaliseInstance,
     carried: (copy, service, content) =>
-      encodeInstance(copy, identityFor(service, projects), content).metadata[contentKeys.service],
+      carriedContent(encodeInstance(copy, identityFor(service, projects), content)),
   });
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
@@ -50,7 +54,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     environment,
     { ...settings, kind: nacos.kind, placeOf },
     (context) => {
-      const { informer, writer, tools } = context;
+      const { informer, writer, tools, consumerViewChanged } = context;
       const closing = new AbortController();
       const client = createNacosClient(settings, {
         answered: () => informer.answered(),
@@ -62,12 +66,17 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       });
       const api = createApi(client, settings);
       const history = new WriteHistory(clock);
+      const observations = new Observations({ api, clock, informer, consumerViewChanged });
+      const { states, levels } = observations;
       const source: NacosSource = new NacosSource({
         api,
         informer,
         tools,
         settings,
         clock,
+        observations,
+        warnings: () =>
+          persistenceWarnings(settings, states.hasPersistentNatives, converter.unconverted),
         address: () => client.address,
         subscribe: (events) =>
           createSubscriptions({
@@ -96,12 +105,16 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         },
         onRemovalReplicated: (copy) => source.verifyRemoval(copy),
       });
+      const converter: Converter = new Converter({ api, registrar, background, clock });
+      const observed = { settings, states, levels };
       return {
         source,
-        sink: createSink({ api, registrar, history, settings, context }),
+        sink: createSink({ api, registrar, history, settings, states, converter, context }),
         traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
         normalise: normaliseInstance,
         losses: losses(settings.projects),
+        consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed),
+        blindSpots: () => ({ unexported: levels.unexported() }),
         async consumersOf({ serviceId }, signal) {
           const location = parseServiceId(serviceId)?.location;
           const read = location && (await api.subscribers(location, signal));

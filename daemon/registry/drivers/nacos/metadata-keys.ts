@@ -7,6 +7,9 @@ import { stampKeys } from '../../../model/stamp.ts';
 import { isMarkForPolarisSync, nacosSyncKeys } from '../../codec/other-tools.ts';
 import { identityKeys } from './service-id.ts';
 
+/** Limit of a server for all keys and values together (docs/protocols/nacos.md, "Metadata"). */
+export const metadataLimit = 1_024;
+
 export const contentKeys = {
   /**
    * The id. It marks an instance that was written from the common model. All its other keys are
@@ -78,6 +81,15 @@ export function metadataToProperties(metadata: StringMap): StringMap {
     return [[key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : key, value]];
   });
   return { ...Object.fromEntries(own), ...unpacked(metadata[contentKeys.from]) };
+}
+
+/** Returns whether this is the metadata of a copy, without unpacking it. */
+export function hasStamp(metadata: StringMap): boolean {
+  return contentKeys.from in metadata;
+}
+
+export function originClusterIn(metadata: StringMap): string | undefined {
+  return unpacked(metadata[contentKeys.from])[stampKeys.originCluster];
 }
 
 /** Returns the properties in the metadata of a native application. */

@@ -63,6 +63,25 @@ export const nacos = {
           '与服务器设置一致（`nacos.naming.client.expired.time`）：超过此时间未续约的同步实例会消失；只在此处调大会丢失同步实例',
       },
     },
+    copyType: {
+      type: 'text',
+      words: ['ephemeral', 'per-service', 'persistent'],
+      default: 'ephemeral',
+      about: {
+        en: 'A service rejects instances of another type than it has. Copies are always ephemeral; or persistent in services that are persistent already; or persistent in all services without ephemeral applications',
+        'zh-CN':
+          '服务会拒绝与其类型不同的实例。同步实例可以：始终为临时实例；在已是持久化的服务中为持久化实例；在所有没有临时应用的服务中为持久化实例',
+      },
+    },
+    persistentServices: {
+      type: 'list',
+      default: [],
+      about: {
+        en: 'Services whose applications register with `ephemeral: false`, so that their copies must be persistent: `orders`, `PROD@@orders` or `db-*`',
+        'zh-CN':
+          '其应用以 `ephemeral: false` 注册、因而同步实例必须持久化的服务：`orders`、`PROD@@orders` 或 `db-*`',
+      },
+    },
     ownersWaitMs,
     ...toolOptions,
   },
@@ -87,6 +106,11 @@ export function nacosSettings(options: unknown): NacosSettings {
     throw new InvalidSettingError('namespace', `'${rest.namespace}' is no id of one; ${idRule}`, {
       is: 'namespace',
     });
+  }
+  const pattern = rest.persistentServices.find((each) => !/^([^*\s]+\*?|\*)$/.test(each));
+  if (pattern !== undefined) {
+    const reason = `'${pattern}' names no service; write orders, PROD@@orders, or db-* with * only at the end`;
+    throw new InvalidSettingError('persistentServices', reason, { is: 'usable', reason });
   }
   const projects = new Set(tenants.flatMap((tenant) => tenant.projects));
   for (const project of projects) {

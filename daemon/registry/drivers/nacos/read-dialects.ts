@@ -55,7 +55,23 @@ export interface ReadDialect {
    * Removes this metadata from the operator's overlay at the address. The weight and `enabled` stay.
    */
   clearOverlay(edited: NacosInstance, namespace: string): ApiRequest<void>;
+  /** Deletes a service. A server refuses that while it has instances. */
+  deleteService(location: ServiceLocation, namespace: string): ApiRequest<void>;
+  /** Lists Dubbo's mappings that may contain this application. */
+  mappings(application: string, namespace: string): ApiRequest<readonly Mapping[]>;
+  /** Returns the content of a mapping that was listed without it. */
+  mapping(name: string, namespace: string): ApiRequest<string>;
 }
+
+/** A configuration that is named after a Dubbo interface, and lists its applications with commas. */
+interface Mapping {
+  readonly name: string;
+  /** Empty if the list does not contain it. */
+  readonly content: string;
+}
+
+const mappingGroup = 'mapping';
+const mappingPage = { search: 'blur', dataId: '', pageNo: '1', pageSize: '5000' } as const;
 
 const subscriberPage = { pageNo: '1', pageSize: '1000' } as const;
 
@@ -87,13 +103,28 @@ export const readsV3: ReadDialect = {
     decode: (body) => stateIn(decodeData(body)),
   }),
   clearOverlay: (edited, namespace) => ({
-    call: {
-      method: 'DELETE',
-      path: '/v3/admin/ns/instance/metadata/batch',
-      use: 'write',
-      form: new URLSearchParams({ ...editedForm(edited, namespace), groupName: edited.group }),
-    },
+    call: remove('/v3/admin/ns/instance/metadata/batch', {
+      ...editedForm(edited, namespace),
+      groupName: edited.group,
+    }),
     decode: (body) => void decodeData(body),
+  }),
+  deleteService: ({ group, name }, namespaceId) => ({
+    call: remove('/v3/admin/ns/service', { namespaceId, groupName: group, serviceName: name }),
+    decode: (body) => void decodeData(body),
+  }),
+  mappings: (application, namespaceId) => ({
+    call: read('/v3/admin/cs/config/list', {
+      ...mappingPage,
+      namespaceId,
+      groupName: mappingGroup,
+      configDetail: `*${application}*`,
+    }),
+    decode: (body) => mappingsIn(decodeData(body)),
+  }),
+  mapping: (dataId, namespaceId) => ({
+    call: read('/v3/admin/cs/config', { namespaceId, groupName: mappingGroup, dataId }),
+    decode: (body) => stringAt(objectOf(decodeData(body), 'configuration'), 'content'),
   }),
 };
 
@@ -140,32 +171,55 @@ export const readsV2: ReadDialect = {
   }),
   state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
   clearOverlay: (edited, namespace) => ({
-    call: {
-      method: 'DELETE',
-      path: '/v1/ns/instance/metadata/batch',
-      use: 'write',
-      form: new URLSearchParams({
-        ...editedForm(edited, namespace),
-        serviceName: `${edited.group}@@${edited.name}`,
-      }),
-    },
+    call: remove('/v1/ns/instance/metadata/batch', {
+      ...editedForm(edited, namespace),
+      serviceName: `${edited.group}@@${edited.name}`,
+    }),
     decode: () => undefined,
+  }),
+  deleteService: ({ group, name }, namespaceId) => ({
+    call: remove('/v1/ns/service', { namespaceId, serviceName: `${group}@@${name}` }),
+    decode: () => undefined,
+  }),
+  mappings: (_application, namespace) => ({
+    call: read('/v1/cs/configs', { ...mappingPage, ...mappingFormV2(namespace) }),
+    decode: mappingsIn,
+  }),
+  mapping: (dataId, namespace) => ({
+    call: read('/v1/cs/configs', { ...mappingFormV2(namespace), dataId, show: 'all' }),
+    decode: (body) => stringAt(objectOf(body, 'configuration'), 'content'),
   }),
 };
 
+/** For configurations, the id of `public` is an empty text. */
+function mappingFormV2(namespace: string): Record<string, string> {
+  return { tenant: namespace === 'public' ? '' : namespace, group: mappingGroup };
+}
+
+function mappingsIn(page: unknown): readonly Mapping[] {
+  return listIn(objectOf(page, 'page').pageItems, 'pageItems').map((each) => {
+    const item = objectOf(each, 'configuration');
+    return { name: stringAt(item, 'dataId'), content: stringAt(item, 'content') };
+  });
+}
+
 function editedForm(edited: NacosInstance, namespace: string): Record<string, string> {
-  const { name, ip, port, cluster, metadata } = edited;
+  const { name, ip, port, cluster, ephemeral, metadata } = edited;
   return {
     namespaceId: namespace,
     serviceName: name,
-    consistencyType: 'ephemeral',
-    instances: JSON.stringify([{ ip, port, clusterName: cluster, ephemeral: true }]),
+    consistencyType: ephemeral ? 'ephemeral' : 'persist',
+    instances: JSON.stringify([{ ip, port, clusterName: cluster, ephemeral }]),
     metadata: JSON.stringify(Object.fromEntries(Object.keys(metadata).map((key) => [key, '']))),
   };
 }
 
 function read(path: string, form: Readonly<Record<string, string>>): Call {
   return { method: 'GET', path, form: new URLSearchParams(form), use: 'read' };
+}
+
+function remove(path: string, form: Readonly<Record<string, string>>): Call {
+  return { method: 'DELETE', path, form: new URLSearchParams(form), use: 'write' };
 }
 
 function pageForm({ namespace, number, size, name, group }: PageQuery): Record<string, string> {

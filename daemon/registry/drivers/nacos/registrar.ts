@@ -55,6 +55,15 @@ export interface Registrar {
   removeStale(copy: NacosInstance, signal: AbortSignal): Promise<WriteResult<void>>;
   /** Moves a parked copy to its own address, if that is free now and this process may write. */
   tryUnpark(location: ServiceLocation, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
+  /**
+   * Removes all copies of a service, calls `deleteService`, and registers them again: with the other type if that
+   * returns true. Returns what it returned.
+   */
+  reregister(
+    copies: readonly NacosInstance[],
+    deleteService: () => Promise<boolean>,
+    signal: AbortSignal,
+  ): Promise<boolean>;
 }
 
 /** If a list does not contain a write yet, it is read again after this time. */
@@ -133,15 +142,18 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
 
   /**
    * Renews what is registered at the address of a copy, and returns whose it is. 3.2 and later do
-   * not say that, so the list tells, once it is newer than our last write there.
+   * not say that, and persistent instances have no heartbeat. Then the list tells, once it is newer
+   * than our last write there.
    */
   const renew = async (
     copy: NacosInstance,
     signal: AbortSignal,
   ): Promise<Result<Occupant | undefined>> => {
-    const occupant = await api.renew(copy, signal);
-    if (!occupant.ok || occupant.value === undefined || occupant.value.intervalMs !== undefined)
-      return occupant;
+    if (copy.ephemeral) {
+      const occupant = await api.renew(copy, signal);
+      if (!occupant.ok || occupant.value === undefined || occupant.value.intervalMs !== undefined)
+        return occupant;
+    }
     for (;;) {
       const listed = await serviceList(copy, signal);
       if (!listed.ok) return listed;
@@ -149,6 +161,10 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
         (each) => sameAddress(each, copy) && idOf(each) === idOf(copy),
       );
       if (isOurs) return { ok: true, value: { intervalMs: copy.intervalMs } };
+      if (!copy.ephemeral) {
+        const here = history.applyTo(copy, listed.value).find((each) => sameAddress(each, copy));
+        if (here === undefined) return { ok: true, value: undefined };
+      }
       if (!history.isRecent(copy)) return { ok: true, value: { intervalMs: 0 } };
       await sleep(clock, listRetryMs, signal);
     }
@@ -161,6 +177,7 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
     let occupant = await renew(copy, signal);
+    if (!copy.ephemeral && occupant.ok && occupant.value === undefined) return done;
     const isElsewhere = occupant.ok && !isMarked(occupant.value, copy.intervalMs);
     if (isElsewhere && (await api.hasOverlay(copy, signal))) await api.clearOverlay(copy, signal);
     if (occupant.ok && occupant.value === undefined) {
@@ -201,7 +218,7 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     if (isParkingAddress(wanted) && !isInPlace) return { ok: true, value: false };
     if (options.hasNativeAt(wanted)) return yieldAddress(wanted, signal);
     if (isInPlace && history.isOverlaid(existing)) await api.clearOverlay(existing, signal);
-    const claims = !isInPlace && wanted.enabled;
+    const claims = !isInPlace && wanted.enabled && wanted.ephemeral;
     const occupant = await (claims
       ? api.claim(wanted, signal)
       : renew(isInPlace ? existing : wanted, signal));
@@ -274,6 +291,24 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
           : withdraw(copy, undefined, signal),
       ),
 
+    reregister: (copies, deleteService, signal) =>
+      withAddressLocks(copies, async () => {
+        // Some may have been written or removed while we waited for the locks.
+        const current = copies.flatMap((copy) =>
+          history.applyTo(copy, [copy]).filter((each) => sameAddress(each, copy)),
+        );
+        const left = await Promise.all(current.map((copy) => withdraw(copy, undefined, signal)));
+        const isDeleted = left.every(({ ok }) => ok) && (await deleteService());
+        // A copy that fails here is reported as missing, and written again.
+        await Promise.all(
+          current.map((copy) => {
+            const next = { ...copy, ephemeral: copy.ephemeral !== isDeleted };
+            return put({ wanted: next, parked: () => next, existing: undefined }, signal);
+          }),
+        );
+        return isDeleted;
+      }),
+
     async listVisible(location, ids, signal) {
       for (;;) {
         const listed = await serviceList(location, signal);
@@ -337,12 +372,19 @@ function isSuccessor(each: NacosInstance, copy: NacosInstance): boolean {
   return sameOrigin && sameAddress(unpark(each), copy);
 }
 
-/** Copies must be able to expire, so a service with persistent instances rejects them. */
+/** Returns whether a write failed because the service has the other type. */
+export function isOtherType(result: WriteResult<void>): boolean {
+  return !result.ok && otherType.test(result.failure.detail);
+}
+
+const otherType = /can't register (ephemeral|persistent) instance/;
+
 function registrationFailed(error: RegistryError, what: string): Failed {
   if (error.kind === 'refused') {
     const { message } = error;
-    if (message.includes("can't register ephemeral instance"))
-      return conflict(`${what}: ${message}`);
+    if (otherType.test(message)) {
+      return conflict(`${what}: ${message} Set registry.options.copyType to per-service.`);
+    }
     if (message.includes("'Metadata' is illegal")) return tooLarge(`${what}: ${message}`);
   }
   return failedBy(error, what);

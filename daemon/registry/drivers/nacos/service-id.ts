@@ -2,7 +2,7 @@
 // look like `orders`, or `orders:shop::1.2.3:production` (registry/codec/service-ids.ts).
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
-import { dubboServiceKey } from '../../codec/dubbo.ts';
+import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 import type { ServiceLocation } from './wire.ts';
 
@@ -23,7 +23,9 @@ export const identityKeys = {
   name: 'sy-n',
 } as const;
 
-const defaultGroup = 'DEFAULT_GROUP';
+/** Dubbo registers an interface as `providers:<interface>:<version>:<group>`. */
+export const providersPrefix = 'providers:';
+export const defaultGroup = 'DEFAULT_GROUP';
 const defaultProject = 'default';
 /** What Nacos accepts as a group (docs/protocols/nacos.md, "Checks"). */
 const groupPattern = /^[\w.:-]{1,128}$/;
@@ -59,7 +61,7 @@ export function identityOf(
 
 /**
  * Returns where to create a service. `projects` are those with a namespace. A Dubbo service is
- * created where its consumers look for it.
+ * created where its consumers look for it: in the group that a rule names, or else in the default one.
  */
 export function identityFor(
   service: ServiceKey & { readonly properties?: StringMap },
@@ -67,13 +69,12 @@ export function identityFor(
 ): Identity {
   const { domain, project, environment, app, name, version, properties } = service;
   const ofDubbo = properties?.[dubboServiceKey];
-  const isGroup = groupPattern.test(app) && app !== 'default' && app !== defaultGroup;
+  const group = ofDubbo === undefined ? app : (properties?.[dubboGroupKey] ?? '');
   return {
     location: {
       project: projects.includes(project) ? project : (projects[0] ?? defaultProject),
-      ...(ofDubbo === undefined
-        ? { group: isGroup ? app : defaultGroup, name }
-        : { group: defaultGroup, name: `providers:${ofDubbo}` }),
+      group: groupPattern.test(group) && group !== 'default' ? group : defaultGroup,
+      name: ofDubbo === undefined ? name : providersPrefix + ofDubbo,
     },
     key: { domain, project, environment, app, name, version },
   };

@@ -4,7 +4,8 @@ import { identityFor, serviceIdOf } from './service-id.ts';
 import { createSink, type SinkOptions } from './sink.ts';
 
 it('recognises the stale registration of a removed copy under an earlier version of its service', () => {
-  const options = { settings: { addresses: [{}, {}] }, context: {} } as unknown as SinkOptions;
+  const settings = { addresses: [{}, {}], copyType: 'ephemeral', persistentServices: [] };
+  const options = { settings, context: {} } as unknown as SinkOptions;
   const { replicas } = createSink(options);
   const keyIn = (change: object) =>
     replicas?.keyOf?.({

@@ -1,8 +1,9 @@
 // The requests that write copies. The writer decides whether a copy may be written, and the registrar at which address.
 
 import type { Service } from '../../../model/service.ts';
-import type { DriverContext, ImpliedServices, Replicas, Sink } from '../../assemble.ts';
-import type { InstanceRef } from '../../driver.ts';
+import type { DriverContext, ImpliedServices, Put, Replicas, Sink } from '../../assemble.ts';
+import { dubboServiceKey } from '../../codec/dubbo.ts';
+import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { failedAs, tooLarge, type Failed } from '../../write-failure.ts';
 import type { RegistryError, Result } from '../../result.ts';
@@ -12,20 +13,27 @@ import {
   encodeInstance,
   idOf,
   keyAt,
-  metadataLimit,
   normaliseInstance,
   ownerMark,
   refOf,
   stampIn,
   withPolarisMark,
 } from './codec.ts';
+import type { Converter } from './conversion.ts';
 import { isParkingAddress } from './endpoints.ts';
 import type { Listing } from './entries.ts';
-import { contentKeys, lengthOf } from './metadata-keys.ts';
+import { contentKeys, lengthOf, metadataLimit } from './metadata-keys.ts';
 import type { NacosSettings } from './options.ts';
-import { isMarked, type Registrar } from './registrar.ts';
+import {
+  mayPersist,
+  usesPersistence,
+  wantedType,
+  type PersistenceSettings,
+} from './persistence.ts';
+import { isMarked, isOtherType, type Registrar } from './registrar.ts';
 import { identityFor, locate, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
-import type { NacosInstance } from './wire.ts';
+import type { ServiceStates } from './service-states.ts';
+import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
 import type { WriteHistory } from './write-history.ts';
 
 /** Each renewal is a request of its own. */
@@ -41,7 +49,10 @@ export interface SinkOptions {
   readonly api: Pick<NacosApi, 'renew'>;
   readonly registrar: Registrar;
   readonly history: WriteHistory;
-  readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
+  readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'> &
+    PersistenceSettings;
+  readonly states: Pick<ServiceStates, 'get'>;
+  readonly converter: Pick<Converter, 'convert'>;
   readonly context: DriverContext<Found, Listing>;
 }
 
@@ -77,30 +88,64 @@ export function createSink(options: SinkOptions): Sink<Found> {
       return { ok: true, value: found && decodeInstance(found) };
     },
 
-    async put({ ref, copy, existing, service }, signal) {
-      const identity = locate(ref.serviceId);
-      const normal = normaliseInstance(copy);
-      const encode = (isParked: boolean): NacosInstance => {
-        const encoded = encodeInstance(normal, identity, service, isParked);
-        return context.tools.exports('polaris-sync') ? encoded : withPolarisMark(encoded);
-      };
-      const wanted = encode(false);
-      const parked = (): NacosInstance => encode(true);
-      return (
-        validateSize(wanted) ??
-        registrar.put({ wanted, parked, existing: existing?.instance }, signal)
-      );
-    },
-
+    put: (put, signal) => putCopy(options, put, signal),
     delete: ({ instance, siblings }, _ref, signal) => registrar.remove(instance, siblings, signal),
     renew: (refs, signal) => renewAll(options, refs, signal),
     services: impliedServices(options),
+    // The fence lets only the leader sweep, and a new term starts all leases anew.
+    leases: usesPersistence(settings)
+      ? {
+          isOwner: () => Promise.resolve({ ok: true, value: true }),
+          covers: ({ instance }) => !instance.ephemeral,
+        }
+      : undefined,
     replicas: settings.addresses.length > 1 ? replicas(options) : undefined,
   };
 }
 
+async function putCopy(
+  { registrar, settings, states, context }: SinkOptions,
+  { ref, copy, existing, service }: Put<Found>,
+  signal: AbortSignal,
+): Promise<WriteResult<void>> {
+  const held = locate(ref.serviceId);
+  // A rule, or an upgrade, can give a Dubbo service another group although its key stays.
+  const { group } =
+    service !== undefined && dubboServiceKey in service.service.properties
+      ? identityFor(service.service, settings.projects).location
+      : held.location;
+  const location = { ...held.location, group };
+  const isMove = group !== held.location.group;
+  const replaced = isMove ? undefined : existing?.instance;
+  const normal = normaliseInstance(copy);
+  const write = async (ephemeral: boolean): Promise<WriteResult<void>> => {
+    const encode = (isParked: boolean): NacosInstance => {
+      const encoded = encodeInstance(normal, { ...held, location }, service, isParked);
+      const marked = context.tools.exports('polaris-sync') ? encoded : withPolarisMark(encoded);
+      return { ...marked, ephemeral };
+    };
+    const wanted = encode(false);
+    const parked = (): NacosInstance => encode(true);
+    return validateSize(wanted) ?? registrar.put({ wanted, parked, existing: replaced }, signal);
+  };
+
+  const key = locationKey(location);
+  const persistent = states.get(key)?.persistent;
+  const isAllowed = mayPersist(settings, location) || persistent === 'only-copies';
+  const isPersistent =
+    context.informer.cache.sizeOf(key) === 0
+      ? wantedType(settings, location) === 'persistent'
+      : isAllowed && persistent !== undefined;
+  const ephemeral = replaced?.ephemeral ?? !isPersistent;
+  let result = await write(ephemeral);
+  // Nacos also keeps the type of an empty service, for a minute or two.
+  if (isOtherType(result) && (isAllowed || !ephemeral)) result = await write(!ephemeral);
+  if (!result.ok || !isMove || existing === undefined) return result;
+  return registrar.remove(existing.instance, [], signal);
+}
+
 async function renewAll(
-  { api, registrar, history, context }: SinkOptions,
+  { api, registrar, history, context, settings, states, converter }: SinkOptions,
   refs: readonly InstanceRef[],
   signal: AbortSignal,
 ): Promise<Result<readonly InstanceRef[]>> {
@@ -113,10 +158,12 @@ async function renewAll(
     // An unlisted copy is registered again, because an application may have its address now.
     if (cached?.origin === undefined || !cached.listed) return undefined;
     const { ip, port } = cached.data;
-    return { ...location, ip, port, intervalMs: ownerMark(instanceId, cached.leaseMs) };
+    const ephemeral = states.get(cached.group)?.persistent === undefined;
+    return { ...location, ip, port, ephemeral, intervalMs: ownerMark(instanceId, cached.leaseMs) };
   };
 
   const missing: InstanceRef[] = [];
+  const mistyped = new Map<string, ServiceLocation & { readonly ephemeral: boolean }>();
   let error: RegistryError | undefined;
   await eachLimited(refs, renewConcurrency, async (ref) => {
     // A rejection concerns one copy, so only a server that does not answer stops the others.
@@ -126,13 +173,24 @@ async function renewAll(
       missing.push(ref);
       return;
     }
-    const occupant = await api.renew(target, signal);
+    if (wantedType(settings, target) === (target.ephemeral ? 'persistent' : 'ephemeral')) {
+      mistyped.set(locationKey(target), target);
+    }
+    // A persistent copy needs no renewal, and the source notices if it is gone.
+    const occupant = target.ephemeral
+      ? await api.renew(target, signal)
+      : ({ ok: true, value: target } as const);
     if (!occupant.ok) error = occupant.error;
     // An application has the address now, or the copy was written before copies had marks.
     else if (!isMarked(occupant.value, target.intervalMs)) missing.push(ref);
     // The copy stays parked if this fails, and the next renewal tries again.
     else if (isParkingAddress(target)) await registrar.tryUnpark(target, ref.instanceId, signal);
   });
+  for (const [key, { project, group, name, ephemeral }] of error === undefined ? mistyped : []) {
+    const members = [...context.informer.cache.entries(key)];
+    if (members.some(({ origin }) => origin === undefined)) continue;
+    await converter.convert({ project, group, name }, !ephemeral, signal);
+  }
   return error === undefined ? { ok: true, value: missing } : { ok: false, error };
 }
 
@@ -177,7 +235,7 @@ function validateSize(wanted: NacosInstance): Failed | undefined {
   const length = lengthOf(own);
   if (length <= metadataLimit) return undefined;
   return tooLarge(
-    `instance ${idOf(wanted)} takes ${length} characters of metadata without its properties, ` +
+    `instance ${idOf(wanted)} takes ${length} characters of metadata that cannot be left out, ` +
       `a Nacos holds ${metadataLimit}`,
   );
 }

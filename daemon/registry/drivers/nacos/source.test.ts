@@ -68,6 +68,8 @@ async function setUp() {
         address: () => settings.addresses[0]!,
         tools: new ToolFilter({}),
         onFreed: () => undefined,
+        observations: { listed: () => undefined, afterRead: () => undefined },
+        warnings: () => [],
         onStray: () => Promise.resolve(true),
         subscribe(events) {
           push = events;

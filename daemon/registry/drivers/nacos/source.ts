@@ -1,6 +1,7 @@
 // Reads Nacos for the informer. A group is a service name in a Nacos group and namespace. Pushes are hints, and the
 // instance counts of all services are the cursor that answers `changes`. Without push, every poll reads everything.
 
+import type { Reason } from '../../../model/reason.ts';
 import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type {
@@ -25,6 +26,7 @@ import { keyOf } from './codec.ts';
 import { sameAddress } from './endpoints.ts';
 import { addressKey, entriesOf, type Listing } from './entries.ts';
 import { lookUp } from './lookup.ts';
+import type { Observations } from './observations.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
 import { parseServiceId } from './service-id.ts';
@@ -54,6 +56,8 @@ export interface SourceOptions {
   readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
+  readonly observations: Pick<Observations, 'listed' | 'afterRead'>;
+  warnings(): readonly Reason[];
   /** Returns the server in use. */
   address(): NacosAddress;
   subscribe(events: PushEvents): Subscriptions;
@@ -127,6 +131,7 @@ export class NacosSource implements Source<Listing> {
 
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
   afterRead(_read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
+    this.#options.observations.afterRead();
     if (!servicesChanged && !this.#haveToolGroupsChanged) return;
     this.#haveToolGroupsChanged = false;
     const natives: Group[] = [];
@@ -163,6 +168,7 @@ export class NacosSource implements Source<Listing> {
     for (const { data } of informer.cache.entries()) if (data.hidden) hidden += 1;
     return {
       version: this.#version ?? 'unknown',
+      warnings: this.#options.warnings(),
       findings: {
         namespaces: String(settings.projects.length),
         push: this.#subscriptions.state,
@@ -279,16 +285,19 @@ export class NacosSource implements Source<Listing> {
   #emit(output: PageOutput<Listing>, group: Group, instances: readonly NacosInstance[]): void {
     const { tools } = this.#options;
     const hadToolCopies = tools.groups.has(group);
+    const own: NacosInstance[] = [];
+    const ofTools: Entry<Listing>[] = [];
+    for (const each of instances) {
+      const tool = toolIn(each, tools);
+      if (tool === undefined) own.push(each);
+      else ofTools.push(toolEntryOf(each, tool));
+    }
     function* entries(): Generator<Entry<Listing>> {
-      const own: NacosInstance[] = [];
-      for (const each of instances) {
-        const tool = toolIn(each, tools);
-        if (tool === undefined) own.push(each);
-        else yield toolEntryOf(each, tool);
-      }
+      yield* ofTools;
       yield* entriesOf(own);
     }
     output.emit({ group, entries: entries(), complete: true });
+    this.#options.observations.listed(group, own);
     this.#haveToolGroupsChanged ||= hadToolCopies !== tools.groups.has(group);
     if (hadToolCopies) for (const copy of freedCopies(instances)) this.#options.onFreed(copy);
     this.#nativeAddresses.delete(group);

@@ -1,8 +1,7 @@
 // The driver beside polaris-sync, which registers over gRPC, or over HTTP at servers that lack its batch call.
 
 import { expect, it } from 'vitest';
-import { metadataLimit } from './codec.ts';
-import { lengthOf } from './metadata-keys.ts';
+import { lengthOf, metadataLimit } from './metadata-keys.ts';
 import { copyOf, limit, orders, putAll, site } from './site.fixture.ts';
 
 const metadata = { __sync__: 'north' };

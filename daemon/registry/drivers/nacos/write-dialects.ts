@@ -30,7 +30,7 @@ export interface WriteDialect {
    */
   hasOverlay(copy: NacosInstance, namespace: string): ApiRequest<boolean> | undefined;
   /** Removes the registration at the address, whoever wrote it over HTTP. */
-  deregister(target: ServiceLocation & Address, namespace: string): ApiRequest<void>;
+  deregister(target: NacosInstance, namespace: string): ApiRequest<void>;
 }
 
 const beatOk = 10_200;
@@ -63,7 +63,7 @@ export const writesV1: WriteDialect = {
     decode: (body) => Number(objectOf(body, 'answer').clientBeatInterval) === copy.intervalMs,
   }),
   deregister: (target, namespace) => ({
-    call: write('DELETE', '/v1/ns/instance', targetForm(target, namespace)),
+    call: write('DELETE', '/v1/ns/instance', typedForm(target, namespace)),
     decode: expectOk,
   }),
 };
@@ -115,7 +115,7 @@ export const writesV3: WriteDialect = {
     },
   }),
   deregister: (target, namespace) => ({
-    call: write('DELETE', '/v3/client/ns/instance', targetForm(target, namespace)),
+    call: write('DELETE', '/v3/client/ns/instance', typedForm(target, namespace)),
     decode: expectSuccess,
   }),
 };
@@ -140,7 +140,7 @@ export function encodeRegistration(
   namespace: string,
 ): Readonly<Record<string, string>> {
   return {
-    ...targetForm(instance, namespace),
+    ...typedForm(instance, namespace),
     clusterName: instance.cluster,
     weight: String(instance.weight),
     enabled: String(instance.enabled),
@@ -149,7 +149,11 @@ export function encodeRegistration(
   };
 }
 
-/** Returns the fields that identify an instance. `/v1` also reads the group from the name. */
+function typedForm(instance: NacosInstance, namespace: string): Readonly<Record<string, string>> {
+  return { ...targetForm(instance, namespace), ephemeral: String(instance.ephemeral) };
+}
+
+/** Returns the fields that identify an ephemeral instance. `/v1` also reads the group from the name. */
 function targetForm(
   { group, name, ip, port }: ServiceLocation & Address,
   namespace: string,

@@ -67,12 +67,10 @@ public final class Main {
     String group = order.path("group").asText("DEFAULT_GROUP");
     switch (order.path("command").asText()) {
       case "register":
-        naming.registerInstance(
-            name, group, order.path("ip").asText(), order.path("port").asInt());
+        naming.registerInstance(name, group, instanceIn(order));
         return JSON.getNodeFactory().booleanNode(true);
       case "deregister":
-        naming.deregisterInstance(
-            name, group, order.path("ip").asText(), order.path("port").asInt());
+        naming.deregisterInstance(name, group, instanceIn(order));
         return JSON.getNodeFactory().booleanNode(true);
       case "select":
         return read(naming.selectInstances(name, group, true, false));
@@ -92,6 +90,15 @@ public final class Main {
       default:
         throw new IllegalArgumentException("unknown command: " + order.path("command").asText());
     }
+  }
+
+  private static Instance instanceIn(JsonNode order) {
+    Instance instance = new Instance();
+    instance.setIp(order.path("ip").asText());
+    instance.setPort(order.path("port").asInt());
+    instance.setClusterName("DEFAULT");
+    instance.setEphemeral(order.path("ephemeral").asBoolean(true));
+    return instance;
   }
 
   private static JsonNode read(List<Instance> instances) {

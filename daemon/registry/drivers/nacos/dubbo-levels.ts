@@ -1,0 +1,190 @@
+// Relates the two levels at which Dubbo 3 registers: the service of an application, and one service for each interface
+// (`providers:…`). A consumer that finds a provider at application level ignores the interface level, where the copies
+// of providers are. And an application that skips the interface level has nothing there to export.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { UnexportedService } from '../../../model/consumer-view.ts';
+import { because } from '../../../model/reason.ts';
+import type { Group } from '../../assemble.ts';
+import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isServing } from './codec.ts';
+import { hasStamp } from './metadata-keys.ts';
+import { defaultGroup, providersPrefix } from './service-id.ts';
+import { locationKey, locationOf, type NacosInstance, type ServiceLocation } from './wire.ts';
+
+/** The service of an application that has providers here. */
+interface Application {
+  readonly hosts: ReadonlySet<string>;
+  /** Changes with its interfaces. */
+  readonly revisions: ReadonlySet<string>;
+  /** Of the copies in this service whose interfaces consumers can learn. */
+  readonly copiedHosts: ReadonlySet<string>;
+}
+
+/** The applications in which consumers find an interface, and the hosts of the copies among their instances. */
+interface Preferred {
+  readonly applications: Set<string>;
+  readonly copiedHosts: Set<string>;
+}
+
+/** An application with providers that are only registered at application level. */
+export interface InstanceOnly {
+  readonly group: Group;
+  readonly revisions: string;
+}
+
+const revisionKey = 'dubbo.metadata.revision';
+/** The revision of an application that provides nothing. */
+const emptyRevision = '0';
+
+export class DubboLevels {
+  readonly #applications = new Map<Group, Application>();
+  /** The native providers in the service of an interface: their hosts, by application. */
+  readonly #providers = new Map<Group, ReadonlyMap<string, ReadonlySet<string>>>();
+  #isDirty = false;
+  /** By the group of an interface's service. For a mapping, which names no version, by `interfaceKey`. */
+  #preferred = new Map<string, Preferred>();
+  #instanceOnly: readonly InstanceOnly[] = [];
+  #mappings: ReadonlyMap<Group, readonly string[]> = new Map();
+
+  get instanceOnly(): readonly InstanceOnly[] {
+    return this.#instanceOnly;
+  }
+
+  /** Takes the list of a service. */
+  update(group: Group, instances: readonly NacosInstance[]): void {
+    const isInterface = instances[0]?.name.startsWith(providersPrefix) === true;
+    this.#put(this.#providers, group, isInterface ? providersIn(instances) : undefined);
+    this.#put(this.#applications, group, isInterface ? undefined : applicationIn(instances));
+  }
+
+  /** Takes the interfaces of the applications in `instanceOnly`. */
+  setMappings(mappings: ReadonlyMap<Group, readonly string[]>): void {
+    this.#mappings = mappings;
+    this.#isDirty = true;
+  }
+
+  /** Evaluates the updates. Returns a test for the services whose `bypassedBy` has changed, if there are any. */
+  settle(): ((group: Group) => boolean) | undefined {
+    if (!this.#isDirty) return undefined;
+    this.#isDirty = false;
+    const before = this.#preferred;
+    this.#evaluate();
+    const changed = new Set(
+      [...before.keys(), ...this.#preferred.keys()].filter(
+        (key) => !isDeepStrictEqual(before.get(key), this.#preferred.get(key)),
+      ),
+    );
+    if (changed.size === 0) return undefined;
+    return (group) => changed.has(group) || changed.has(interfaceKey(locationOf(group)));
+  }
+
+  /** Returns the applications that Dubbo 3 consumers call instead of the copy of a provider at `ip` in this service. */
+  bypassedBy(location: ServiceLocation, ip: string): readonly string[] {
+    if (this.#preferred.size === 0) return [];
+    const found = [locationKey(location), interfaceKey(location)].flatMap(
+      (key) => this.#preferred.get(key) ?? [],
+    );
+    if (found.some(({ copiedHosts }) => copiedHosts.has(ip))) return [];
+    return [...new Set(found.flatMap(({ applications }) => [...applications]))].sort();
+  }
+
+  /** Returns the interfaces of `instanceOnly`. An application whose interfaces are unknown stands for them. */
+  unexported(): readonly UnexportedService[] {
+    return this.#instanceOnly.flatMap(({ group: key }) => {
+      const { group, name: application } = locationOf(key);
+      const interfaces = this.#mappings.get(key) ?? [];
+      const reason = because('nacos-instance-only', { application });
+      return (interfaces.length === 0 ? [application] : interfaces).map((name) => ({
+        name: group === defaultGroup ? name : `${group}/${name}`,
+        reason,
+      }));
+    });
+  }
+
+  #put<T>(map: Map<Group, T>, group: Group, value: T | undefined): void {
+    if (isDeepStrictEqual(map.get(group), value)) return;
+    this.#isDirty = true;
+    if (value === undefined) map.delete(group);
+    else map.set(group, value);
+  }
+
+  #evaluate(): void {
+    this.#preferred = new Map();
+    this.#instanceOnly = [];
+    if (this.#applications.size === 0) return;
+    const atInterfaceLevel = new Set<string>();
+    for (const [group, byApplication] of this.#providers) {
+      const location = locationOf(group);
+      for (const [name, hosts] of byApplication) {
+        const application = this.#applications.get(locationKey({ ...location, name }));
+        if (application !== undefined && [...hosts].some((host) => application.hosts.has(host))) {
+          this.#prefer(group, name, application);
+        }
+        for (const host of hosts) atInterfaceLevel.add(hostKey({ ...location, name }, host));
+      }
+    }
+    this.#instanceOnly = [...this.#applications].flatMap(([group, application]) => {
+      const location = locationOf(group);
+      const hosts = [...application.hosts];
+      if (hosts.every((host) => atInterfaceLevel.has(hostKey(location, host)))) return [];
+      for (const name of this.#mappings.get(group) ?? []) {
+        const key = locationKey({ ...location, name: providersPrefix + name });
+        this.#prefer(key, location.name, application);
+      }
+      return [{ group, revisions: [...application.revisions].sort().join() }];
+    });
+  }
+
+  #prefer(key: string, name: string, { copiedHosts }: Application): void {
+    const preferred = this.#preferred.get(key) ?? {
+      applications: new Set<string>(),
+      copiedHosts: new Set<string>(),
+    };
+    preferred.applications.add(name);
+    for (const host of copiedHosts) preferred.copiedHosts.add(host);
+    this.#preferred.set(key, preferred);
+  }
+}
+
+/** Returns the key of an interface's service without version and group. */
+function interfaceKey(location: ServiceLocation): string {
+  return locationKey({ ...location, name: location.name.split(':', 2).join(':') });
+}
+
+/** Without the group, which can differ between the levels (`nacos.group`). */
+function hostKey({ project, name }: ServiceLocation, host: string): string {
+  return `${project}\n${name}\n${host}`;
+}
+
+function providersIn(
+  instances: readonly NacosInstance[],
+): ReadonlyMap<string, ReadonlySet<string>> | undefined {
+  const providers = new Map<string, Set<string>>();
+  for (const { ip, metadata } of instances) {
+    const { application = '' } = metadata;
+    if (hasStamp(metadata)) continue;
+    providers.set(application, (providers.get(application) ?? new Set<string>()).add(ip));
+  }
+  return providers.size === 0 ? undefined : providers;
+}
+
+function applicationIn(instances: readonly NacosInstance[]): Application | undefined {
+  const revisionOf = ({ metadata }: NacosInstance): string => metadata[revisionKey] ?? '';
+  const called = instances.filter(
+    (each) =>
+      isDubboApplication(each.metadata) && revisionOf(each) !== emptyRevision && isServing(each),
+  );
+  const natives = called.filter(({ metadata }) => !hasStamp(metadata));
+  if (natives.length === 0) return undefined;
+  const revisions = new Set(natives.map(revisionOf));
+  // With `remote`, the interfaces are in the configuration of the origin's Nacos, which is not copied.
+  const isDescribed = (copy: NacosInstance): boolean =>
+    copy.metadata['dubbo.metadata.storage-type'] !== 'remote' || revisions.has(revisionOf(copy));
+  const copies = called.filter((each) => hasStamp(each.metadata) && isDescribed(each));
+  return {
+    hosts: new Set(natives.map(({ ip }) => ip)),
+    revisions,
+    copiedHosts: new Set(copies.map(({ ip }) => ip)),
+  };
+}

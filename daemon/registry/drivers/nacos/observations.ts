@@ -1,0 +1,61 @@
+// Keeps what the lists of services mean for consumers, and tells the engine when that changes.
+
+import type { ServiceKey } from '../../../model/service.ts';
+import type { Clock } from '../../../support/clock.ts';
+import type { Group, InformerContext } from '../../assemble.ts';
+import type { NacosApi } from './api.ts';
+import { DubboLevels } from './dubbo-levels.ts';
+import { DubboMappings } from './dubbo-mappings.ts';
+import type { Listing } from './entries.ts';
+import { ServiceStates } from './service-states.ts';
+import type { NacosInstance } from './wire.ts';
+
+export interface ObservationOptions {
+  readonly api: Pick<NacosApi, 'interfacesOf'>;
+  readonly clock: Clock;
+  readonly informer: InformerContext<Listing>;
+  readonly consumerViewChanged: (key: ServiceKey) => void;
+}
+
+export class Observations {
+  readonly states = new ServiceStates();
+  readonly levels = new DubboLevels();
+  readonly #options: ObservationOptions;
+  readonly #mappings: DubboMappings;
+  readonly #changed = new Set<Group>();
+
+  constructor(options: ObservationOptions) {
+    this.#options = options;
+    this.#mappings = new DubboMappings(options.api, options.clock);
+  }
+
+  /** Takes the complete list of a service. */
+  listed(group: Group, instances: readonly NacosInstance[]): void {
+    if (this.states.update(group, instances)) this.#changed.add(group);
+    this.levels.update(group, instances);
+  }
+
+  afterRead(): void {
+    this.#announce();
+    // The next read does not wait for the mappings. If reading them fails, it is repeated after that read.
+    this.#readMappings().catch(() => undefined);
+  }
+
+  async #readMappings(): Promise<void> {
+    const mappings = await this.#mappings.refresh(this.levels.instanceOnly);
+    if (mappings === undefined) return;
+    this.levels.setMappings(mappings);
+    this.#announce();
+  }
+
+  #announce(): void {
+    const hasChangedLevel = this.levels.settle();
+    if (hasChangedLevel === undefined && this.#changed.size === 0) return;
+    for (const { group, key } of this.#options.informer.cache.services()) {
+      if (this.#changed.has(group) || hasChangedLevel?.(group) === true) {
+        this.#options.consumerViewChanged(key);
+      }
+    }
+    this.#changed.clear();
+  }
+}
