@@ -2,6 +2,7 @@
 
 const byKind: Readonly<Record<string, readonly (readonly [string, unknown])[]>> = {
   kubernetes: [['registry.options.isolate', true]],
+  nacos: [['registry.options.copyType', 'per-service']],
 };
 
 /** Returns them by their keys. A site that has this kind already keeps its options. */

@@ -40,6 +40,12 @@ describe('what the wizard’s answers equal', () => {
     expect(safeOptions('kubernetes', 'kubernetes')).toEqual([]);
   });
 
+  it('lets copies follow the type of their service in a new Nacos site', () => {
+    expect(toCommand(new Map(safeOptions('nacos', 'servicecenter')))).toBe(
+      "SYNCER_REGISTRY_DEFAULTS='copyType: per-service' syncer daemon",
+    );
+  });
+
   it('includes the join, but no code that is used up and no password', () => {
     expect(toCommand(values, ' 44DG8 ZR000\n0TFYD')).toMatch(
       /\n# .*\nsyncer join 44DG8-ZR000-0TFYD$/,

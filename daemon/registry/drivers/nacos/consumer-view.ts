@@ -9,7 +9,7 @@ import { mainEndpointOf } from '../../codec/endpoints.ts';
 import { encodeInstance, normaliseInstance, weightOf } from './codec.ts';
 import type { DubboLevels } from './dubbo-levels.ts';
 import { dialOf } from './endpoints.ts';
-import { interfaceSettingOf, isRead } from './fit.ts';
+import { interfaceSettingOf } from './fit.ts';
 import { lengthOf, metadataLimit } from './metadata-keys.ts';
 import type { NacosSettings } from './options.ts';
 import { groupedName, mayPersist, type PersistenceSettings } from './persistence.ts';
@@ -79,7 +79,7 @@ function sizeDefects(copy: Instance, held: Instance, identity: Identity): readon
     return [unusable(because('view-nacos-too-large', { length, limit: metadataLimit }))];
   }
   const [wanted, kept] = [copy.properties, held.properties];
-  const missing = missingKeys(wanted, kept).filter((key) => isRead(key, wanted));
+  const missing = missingKeys(wanted, kept);
   const merged = missing.filter((key) => {
     const setting = interfaceSettingOf(key, wanted);
     return setting !== undefined && kept[setting] === wanted[key];

@@ -73,7 +73,7 @@ export function fitted(instance: Instance, roomIn: (instance: Instance) => numbe
 }
 
 /** Returns whether a consumer may read this key among these properties to make a call. */
-export function isRead(key: string, properties: StringMap): boolean {
+function isRead(key: string, properties: StringMap): boolean {
   return affectsCalls(key) && dubboRoleOf(key, properties) !== 'unread';
 }
 

@@ -1,4 +1,4 @@
-// Copies beside applications that register with `ephemeral: false`, judged by the official client. Nacos connects to
+// What the official client gets, and whether it can register with `ephemeral: false` beside copies. Nacos connects to
 // persistent instances to check them, so all addresses are listeners of this test.
 
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ async function listen() {
   return { port: (listener.address() as AddressInfo).port, close: () => listener.close() };
 }
 
-describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, () => {
+describe.skipIf(missing !== '')(`the official client at a Nacos${missing}`, () => {
   let server: NacosServer;
   let client: Awaited<ReturnType<typeof startJavaProcess>>;
 
@@ -67,7 +67,7 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
       }, limit)
       .toEqual(ports.toSorted());
 
-  it('are rejected by default, with a warning, and accepted once their service is listed', async () => {
+  it('registers as persistent beside copies once its service is listed, and before that there is a warning', async () => {
     const [{ port, at, put }, own] = await Promise.all([copyIn('db-main'), listen()]);
     const before = await start();
     await put(before);
@@ -86,7 +86,7 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
     await untilFound('db-main', own.port);
   });
 
-  it('are accepted beside the copies of a new service, and ephemeral ones elsewhere', async () => {
+  it('registers as persistent in a new listed service, and as ephemeral in others', async () => {
     const observed = await start({ copyType: 'per-service', persistentServices: ['ledger'] });
     for (const name of ['ledger', 'web']) {
       const [{ port, put }, own] = await Promise.all([copyIn(name), listen()]);
@@ -96,7 +96,7 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
     }
   });
 
-  it('get copies with per-service, and by default a defect that names this setting', async () => {
+  it('gets copies in a persistent service with per-service, and otherwise a defect names that', async () => {
     const [legacy, own] = await Promise.all([copyIn('legacy'), listen()]);
     await register('legacy', own.port);
     await untilFound('legacy', own.port);
@@ -120,7 +120,7 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
     expect(after.instance(legacy.at)).toMatchObject({ status: 'UP' });
   });
 
-  it('keep the address of a copy that they have taken', async () => {
+  it('keeps the address of a persistent copy that it has taken', async () => {
     const observed = await start({ copyType: 'persistent' });
     const { port, at, put } = await copyIn('moved');
     await put(observed);
@@ -132,7 +132,7 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
     await untilFound('moved', port);
   });
 
-  it('lose a copy that nobody renews, although Nacos would keep it', async () => {
+  it('loses a persistent copy that nobody renews, although Nacos would keep it', async () => {
     const observed = await start({ copyType: 'persistent' });
     const { port, service, copy, at, put } = await copyIn('forgotten');
     await put(observed);
@@ -141,5 +141,40 @@ describe.skipIf(missing !== '')(`persistent applications at a Nacos${missing}`, 
     value(await observed.driver.putInstance(service, { ...copy, healthCheck }, never));
     await untilFound('forgotten');
     expect(value(await observed.driver.readInstance(at, never))).toBeUndefined();
+  });
+
+  it('gets one of two copies with the same address, and none that an operator has disabled', async () => {
+    const observed = await start();
+    const first = await copyIn('twice');
+    await first.put(observed);
+    const service = { ...first.service, version: '2.0.0' };
+    const second = { ...first.copy, serviceId: 'twice:::2.0.0', instanceId: 'second' };
+    value(await observed.driver.putInstance(service, second, never));
+    const defects = () => [
+      first.defectsAt(observed),
+      observed.driver.consumerView?.(second, service).defects?.map(({ reason }) => reason.key),
+    ];
+    await expect.poll(defects, limit).toEqual([undefined, ['reason.view-nacos-shared']]);
+    await untilFound('twice', first.port);
+
+    const form = { serviceName: 'twice', ip: '127.0.0.1', port: `${first.port}`, enabled: 'false' };
+    const body = new URLSearchParams(form);
+    const edited = await fetch(`${server.url}/v3/admin/ns/instance`, { method: 'PUT', body });
+    expect(edited.status).toBe(200);
+    await untilFound('twice');
+    await expect
+      .poll(defects, limit)
+      .toEqual([['reason.view-nacos-disabled'], ['reason.view-nacos-displaced']]);
+  });
+
+  it('gets no copy of a Dubbo provider whose essential keys do not fit', async () => {
+    const { driver } = await start();
+    const { service, copy } = await copyIn('too-large');
+    const provider = { side: 'provider', interface: 'com.acme.Api', token: 'x'.repeat(1_000) };
+    const large = { ...copy, properties: { ...copy.properties, ...provider } };
+    expect(await driver.putInstance(service, large, never)).toMatchObject({
+      failure: { code: 'too-large', detail: expect.stringContaining('cannot be left out') },
+    });
+    expect(await client.ask('select', { service: 'too-large' })).toEqual([]);
   });
 });
