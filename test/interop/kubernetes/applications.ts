@@ -1,4 +1,4 @@
-// Deploys applications with kubectl, and starts the syncer of a cluster. The server must run its controllers.
+// Deploys applications with kubectl, and starts the syncer of a cluster. Pods get into slices only if the server runs its controllers.
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -8,7 +8,7 @@ import {
   prefixed,
   sliceNameOf,
 } from '../../../daemon/registry/drivers/kubernetes/codec.ts';
-import { hostAndPortsOf } from '../../../daemon/registry/drivers/kubernetes/ports.ts';
+import { hostAndPortsOf } from '../../../daemon/registry/drivers/kubernetes/shape/ports.ts';
 import {
   asObjectName,
   identityAnnotations,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { nodeShape, serviceShape, sliceShape, type ServiceObject } from './wire.ts';
-import { outsideInstances } from './outside-address.ts';
-import { offerOf, portsProperty, type Copy } from './ports.ts';
-import { slicePortsOf } from './service-shape.ts';
+import { outsideInstances } from './exporting/outside-address.ts';
+import { offerOf, portsProperty, type Copy } from './shape/ports.ts';
+import { slicePortsOf } from './shape/service-shape.ts';
 
 it('calls pods with two addresses at the one that their Service prefers, whichever slice changed last', () => {
   const slice = (addressType: string, address: string, ready = true) =>

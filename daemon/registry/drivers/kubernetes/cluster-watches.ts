@@ -4,7 +4,7 @@
 import { Emitter } from '../../../../proto/emitter.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import type { Client } from './client.ts';
-import { leftOut } from './left-out.ts';
+import { leftOut } from './exporting/left-out.ts';
 import {
   createResourceWatch,
   type ResourceWatch,

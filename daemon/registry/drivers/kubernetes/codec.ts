@@ -23,7 +23,7 @@ import {
   type SliceObject,
 } from './wire.ts';
 import { isOurs } from './ownership.ts';
-import { isCallable, type NamedPort } from './ports.ts';
+import { isCallable, type NamedPort } from './shape/ports.ts';
 import {
   asServiceName,
   identityAnnotations,

@@ -7,9 +7,9 @@ import { stampKeys } from '../../../model/stamp.ts';
 import { targetOf, viewOf } from '../../codec/consumer-view.ts';
 import { endpointPartsOf, mainEndpointOf } from '../../codec/endpoints.ts';
 import { isOurs } from './ownership.ts';
-import { isCallable, offerOf, portsProperty, type Offer, type OfferedPort } from './ports.ts';
+import { isCallable, offerOf, portsProperty, type Offer, type OfferedPort } from './shape/ports.ts';
 import type { ObjectName } from './service-id.ts';
-import { callableFamilies, familyOfAddress, hostOf, slicePortsOf } from './service-shape.ts';
+import { callableFamilies, familyOfAddress, hostOf, slicePortsOf } from './shape/service-shape.ts';
 import type { KubernetesOptions } from './settings.ts';
 import { objectKey, type ServiceObject, type SliceObject } from './wire.ts';
 

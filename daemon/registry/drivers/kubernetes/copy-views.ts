@@ -2,7 +2,7 @@
 
 import type { ConsumerView } from '../../../model/consumer-view.ts';
 import type { Instance, ServiceKey } from '../../../model/service.ts';
-import type { ClusterFamilies } from './cluster-families.ts';
+import type { ClusterFamilies } from './shape/cluster-families.ts';
 import { sliceNameOf } from './codec.ts';
 import { consumerViewOf } from './consumer-view.ts';
 import { familyOf, type ObjectName } from './service-id.ts';

@@ -4,8 +4,8 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 
-/** After this time, a name is resolved again. */
-const maxAgeMs = 60_000;
+/** After this time, a name is resolved again. It is shorter than the interval of host-follower.ts. */
+const maxAgeMs = 50_000;
 const timeoutMs = 2_000;
 
 export interface HostAddresses {

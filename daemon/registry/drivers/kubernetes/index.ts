@@ -10,11 +10,12 @@ import {
 } from '../../plugin/definition.ts';
 import { AddressRange } from './address-range.ts';
 import { createClient } from './client.ts';
-import { ClusterFamilies } from './cluster-families.ts';
+import { ClusterFamilies } from './shape/cluster-families.ts';
 import { ClusterWatches } from './cluster-watches.ts';
 import { copyRefOf } from './codec.ts';
 import { createCopyViews } from './copy-views.ts';
 import { createHostAddresses } from './host-address.ts';
+import { followHosts } from './host-follower.ts';
 import { createLogins } from './login.ts';
 import { ManagedServices } from './managed-services.ts';
 import { kubernetes } from './options.ts';
@@ -78,7 +79,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         const ref = settings.isOwn(slice) ? copyRefOf(slice) : undefined;
         if (ref !== undefined) await writer.rewrite(ref);
       };
-      const families = new ClusterFamilies(client, nowMs);
+      const families = new ClusterFamilies(client, settings.marks, nowMs);
       const shared = { client, watches, settings, families };
       const managed: ManagedServices = new ManagedServices({
         ...shared,
@@ -89,6 +90,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         settle: (place, signal) => relocation.settle(place, signal),
       });
       const writing = { ...shared, managed, placement, hosts: createHostAddresses(nowMs) };
+      const stopFollowing = followHosts({ ...writing, view: watches.view, clock, rewrite });
       const relocation = new Relocation({ ...writing, moved: consumerViewChanged });
       const warnings = createWarnings({ watches, settings, range, managed });
       const source = new KubernetesSource({ ...shared, environment, informer, tools, warnings });
@@ -98,7 +100,6 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           ...writing,
           informer,
           relocation,
-          rewrite,
           ownerLease: createOwnerLease(client, settings, clock, logger),
         }),
         consumerView: createCopyViews({
@@ -111,6 +112,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         blindSpots: () => source.blindSpots,
         close() {
           managed.stop();
+          stopFollowing();
           return client.close();
         },
       };

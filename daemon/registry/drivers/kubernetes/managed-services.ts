@@ -6,16 +6,17 @@ import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { WriteResult } from '../../driver.ts';
 import { done, failedAs, isRefusal } from '../../write-failure.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
-import type { ClusterFamilies } from './cluster-families.ts';
+import type { ClusterFamilies } from './shape/cluster-families.ts';
 import { decodeSlice, isMirror, movedTo, takesCopies } from './codec.ts';
 import { mirrorCopies } from './former-names.ts';
 import { LegacyEndpoints } from './legacy-endpoints.ts';
 import { isOurs } from './ownership.ts';
 import type { Placement } from './placement.ts';
-import type { Copy } from './ports.ts';
+import type { Copy } from './shape/ports.ts';
+import { syncSecondFamily } from './shape/second-family.ts';
 import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from './service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
-import { hasPortsFor, shapeOf, type Shape } from './service-shape.ts';
+import { hasPortsFor, needsReplacing, shapeOf, type Shape } from './shape/service-shape.ts';
 import { ServiceWrites, type ServiceWritesOptions } from './service-writes.ts';
 import { Takeovers } from './takeover.ts';
 import { objectKey, owner, sliceManager, type ServiceObject, type SliceObject } from './wire.ts';
@@ -124,7 +125,7 @@ export class ManagedServices {
   /** Frees the name of a Service whose copies have moved. Its owner gets another cluster IP, which nobody has cached. */
   vacate(place: ObjectName, signal: AbortSignal): Promise<WriteResult<void>> {
     return this.#lock.run(objectKey(place), async () => {
-      const cleared = await mirrorCopies(this.#options, place, [], signal);
+      const cleared = await this.#syncOtherSlices(place, [], signal);
       const service = this.#serviceAt(objectKey(place));
       return cleared.ok && service !== undefined ? this.#deleteEmpty(service, signal) : cleared;
     });
@@ -234,7 +235,8 @@ export class ManagedServices {
     const released = isTaken
       ? await this.#takeovers.release(service, first !== undefined, signal)
       : done;
-    const mirrored = await mirrorCopies(this.#options, place, forwarded ?? [], signal);
+    if (first !== undefined && !isTaken) await this.#options.families.find(place.namespace);
+    const mirrored = await this.#syncOtherSlices(place, forwarded ?? [], signal);
     if (isTaken || !mirrored.ok) return released.ok ? mirrored : released;
     if (first === undefined)
       return service === undefined ? done : this.#deleteEmpty(service, signal);
@@ -242,17 +244,28 @@ export class ManagedServices {
     if (service === undefined && !placement.admits(identity)) return done;
     const instances = copies.flatMap((slice) => decodeSlice(slice)?.instance ?? []);
     const content = await this.#shapeOf(place, instances, service);
-    const written = await (service === undefined
-      ? this.#writes.create(identity, content, signal)
+    const isNew = service === undefined || (!forwarded && needsReplacing(service, content));
+    const written = await (isNew
+      ? this.#writes.create(identity, content, signal, service)
       : this.#writes.update(service, content, signal));
     // A policy that refuses the update must not keep the `Endpoints` from following the copies.
-    const current = written.ok ? written.value : service;
+    const current = written.ok ? written.value : this.#serviceAt(key);
     if (current === undefined || !isOurs(current)) return written;
     await this.#imports.sync(current, signal);
     const synced = settings.options.endpoints
       ? await this.#endpoints.sync(current, copies, signal)
       : done;
     return written.ok ? synced : written;
+  }
+
+  /** Writes the slices that only follow those of copies. */
+  async #syncOtherSlices(
+    place: ObjectName,
+    forwarded: readonly SliceObject[],
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> {
+    const mirrored = await mirrorCopies(this.#options, place, forwarded, signal);
+    return mirrored.ok ? syncSecondFamily(this.#options, place, signal) : mirrored;
   }
 
   /** Returns the copies that a former name leads to. `undefined` for any other Service. */

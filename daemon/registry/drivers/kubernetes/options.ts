@@ -4,7 +4,7 @@ import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
 import { readSettings, type KindDescription } from '../../settings.ts';
 import { defaultAddress } from './find-context.ts';
 import { settingsFrom, type Settings } from './settings.ts';
-import { addressModes } from './outside-address.ts';
+import { addressModes } from './exporting/outside-address.ts';
 
 export const kubernetes = {
   kind: 'kubernetes',

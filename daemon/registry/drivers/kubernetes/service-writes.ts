@@ -45,11 +45,15 @@ export class ServiceWrites {
     this.#client = options.client;
   }
 
-  /** Returns the existing Service instead, whoever's it is, if somebody was faster. */
+  /**
+   * Returns the existing Service instead, whoever's it is, if somebody was faster. `replaced` is deleted first, but only if
+   * there is an address for the new one.
+   */
   create(
     identity: Identity,
     content: ServiceContent,
     signal: AbortSignal,
+    replaced?: ServiceObject,
   ): Promise<WriteResult<ServiceObject>> {
     const { settings, range } = this.#options;
     const { place } = identity;
@@ -57,6 +61,8 @@ export class ServiceWrites {
     const post = () =>
       this.#client.call('POST', collectionPath('services', place.namespace), body, signal);
     const create = async (): Promise<WriteResult<ServiceObject>> => {
+      const deleted = replaced && (await this.delete(replaced, signal));
+      if (deleted?.ok === false) return deleted;
       let answer = await post();
       if (isNotFound(answer) && settings.options.isolate) {
         const metadata = { name: place.namespace, ...settings.marks };

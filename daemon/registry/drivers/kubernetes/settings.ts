@@ -2,10 +2,10 @@
 
 import type { RegistryAccess } from '../../access.ts';
 import type { OptionValuesOf } from '../../plugin/definition.ts';
-import { withConsulAnnotations } from './consul-annotations.ts';
+import { withConsulAnnotations } from './exporting/consul-annotations.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
-import type { Selection } from './left-out.ts';
+import type { Selection } from './exporting/left-out.ts';
 import {
   lastAppliedKey,
   manager,

@@ -12,7 +12,6 @@ import { decodeSlice, sliceNameOf } from './codec.ts';
 import type { OwnerLease } from './owner-lease.ts';
 import { isOurs } from './ownership.ts';
 import type { Placement } from './placement.ts';
-import { hostAndPortsOf, isCallable } from './ports.ts';
 import type { Relocation } from './relocation.ts';
 import { identityOf, locate, parseServiceId, serviceIdOf, type ObjectName } from './service-id.ts';
 import { deleteSlice, putCopy, type SliceWriterOptions } from './slice-writer.ts';
@@ -34,12 +33,10 @@ export interface SinkOptions extends SliceWriterOptions {
   readonly placement: Placement;
   readonly relocation: Relocation;
   readonly ownerLease: OwnerLease;
-  /** Writes a copy of this site again, in the background. */
-  rewrite(slice: SliceObject): Promise<void>;
 }
 
 export function createSink(options: SinkOptions): Sink<Registration> {
-  const { client, watches, settings, managed, hosts, ownerLease, relocation } = options;
+  const { client, watches, settings, managed, ownerLease, relocation } = options;
   const { view } = watches;
 
   const watchedSlice = (ref: InstanceRef): SliceObject | undefined => {
@@ -69,18 +66,6 @@ export function createSink(options: SinkOptions): Sink<Registration> {
     relocation.write(locate(copy.serviceId), signal, () =>
       putCopy(options, copy, service?.text, existing?.slice, signal),
     );
-
-  /** Rewrites a copy if the address of its host has changed. */
-  const followHost = async (slice: SliceObject, copy: Instance): Promise<void> => {
-    const { host } = hostAndPortsOf(copy.endpoints);
-    const written = slice.endpoints[0]?.addresses[0];
-    if (host === written) return;
-    const service = view.group(objectKey(locate(copy.serviceId).place))?.service;
-    const address = await hosts.of(host, service?.spec.ipFamilies[0]);
-    if (address !== undefined && address !== written && isCallable(address)) {
-      await options.rewrite(slice);
-    }
-  };
 
   return {
     services: createServices(options),
@@ -152,10 +137,7 @@ export function createSink(options: SinkOptions): Sink<Registration> {
       const missing: InstanceRef[] = [];
       for (const ref of refs) {
         const slice = parseServiceId(ref.serviceId) && watchedSlice(ref);
-        const copy = slice && decodeSlice(slice)?.instance;
-        if (slice === undefined || copy === undefined) missing.push(ref);
-        // The next renewal tries again.
-        else followHost(slice, copy).catch(() => undefined);
+        if (slice === undefined || decodeSlice(slice) === undefined) missing.push(ref);
       }
       return { ok: true, value: missing };
     },

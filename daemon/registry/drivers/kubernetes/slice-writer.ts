@@ -7,14 +7,14 @@ import type { WriteResult } from '../../driver.ts';
 import type { Result } from '../../result.ts';
 import { collectionPath, isConflict, isNotFound, objectPath } from './api.ts';
 import type { Client } from './client.ts';
-import type { ClusterFamilies } from './cluster-families.ts';
+import type { ClusterFamilies } from './shape/cluster-families.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import { encodeSlice, hasSameContent, type SliceBody } from './codec.ts';
 import type { HostAddresses } from './host-address.ts';
 import type { ManagedServices } from './managed-services.ts';
 import { isOurs } from './ownership.ts';
 import { locate } from './service-id.ts';
-import { sliceTargetOf } from './service-shape.ts';
+import { sliceTargetOf } from './shape/service-shape.ts';
 import type { Settings } from './settings.ts';
 import { sliceShape, withMarks, type RawMetadata, type SliceObject } from './wire.ts';
 

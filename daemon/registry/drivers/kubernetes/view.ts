@@ -22,8 +22,12 @@ import {
   type ServiceObject,
   type SliceObject,
 } from './wire.ts';
-import { outsideInstances, whyNoAddress, type AddressContext } from './outside-address.ts';
-import { hasPort } from './port-order.ts';
+import {
+  outsideInstances,
+  whyNoAddress,
+  type AddressContext,
+} from './exporting/outside-address.ts';
+import { hasPort } from './exporting/port-order.ts';
 import { isOurs } from './ownership.ts';
 import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 

@@ -142,23 +142,17 @@ it('lets pods call the copies when the application that these stood by for is un
     .toMatchObject({ ports: [{ name: 'http' }], endpoints: [{ conditions: { ready: true } }] });
 });
 
-it('follows a host to its new address with all of its copies, whenever they are renewed', async () => {
-  const seen = start();
+it('follows a host to its new address with all of its copies', async () => {
+  world.speed = 200;
+  const seen = start({ everyMs: 10_000 });
   await seen.untilCondition('answering');
   const endpoints = ['rest://gate.example.com:80'];
-  const copies = [
-    await put(sampleService({ name: 'orders' }), { endpoints }),
-    await put(sampleService({ name: 'stock' }), { endpoints }),
-  ];
+  await put(sampleService({ name: 'orders' }), { endpoints });
+  await put(sampleService({ name: 'stock' }), { endpoints });
   world.address = '10.0.0.2';
-  world.aheadMs = 61_000;
   const moved = () =>
     server.all('endpointslices').filter((slice) => JSON.stringify(slice).includes('"10.0.0.2"'));
-  for (const [index, { serviceId, instanceId }] of copies.entries()) {
-    const ref = { domain: 'default', project: 'default', serviceId, instanceId };
-    value(await seen.driver.renew([ref], never));
-    await expect.poll(moved, { timeout: 5_000 }).toHaveLength(index + 1);
-  }
+  await expect.poll(moved, { timeout: 20_000 }).toHaveLength(2);
 });
 
 it('creates a Service again that somebody deletes, with its Endpoints, which Kubernetes deletes, too', async () => {

@@ -1,7 +1,7 @@
 // Finds the port of an application's Service that its consumers use, and the protocol of each port.
 
-import { hostPort } from '../../../support/address.ts';
-import type { ServiceObject, ServicePort } from './wire.ts';
+import { hostPort } from '../../../../support/address.ts';
+import type { ServiceObject, ServicePort } from '../wire.ts';
 
 export interface Protocol {
   /** `http`, or the scheme of another protocol. */

@@ -1,7 +1,7 @@
 // Reads the annotations of consul-k8s' catalog sync on a Service (`registry.options.consulAnnotations`), so that nobody
 // has to rewrite them. Our own annotations take precedence.
 
-import { consulPrefix, manager, owner, type ServiceObject } from './wire.ts';
+import { consulPrefix, manager, owner, type ServiceObject } from '../wire.ts';
 
 /** The values that Go's `ParseBool` accepts. consul-k8s ignores any other. */
 const truthy = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);

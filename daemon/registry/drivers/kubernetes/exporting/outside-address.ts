@@ -1,8 +1,8 @@
 // Determines the address of a Service for callers outside the cluster. The API does not contain it.
 // So it depends on the type of the Service, or on its annotation `servicecenter-syncer/address`.
 
-import { because, type Reason } from '../../../model/reason.ts';
-import type { Instance } from '../../../model/service.ts';
+import { because, type Reason } from '../../../../model/reason.ts';
+import type { Instance } from '../../../../model/service.ts';
 import {
   commonStatus,
   instanceAt,
@@ -11,8 +11,8 @@ import {
   type Found,
 } from './exported-instance.ts';
 import { atAnnotatedAddresses, behindIngresses } from './gates.ts';
-import { familyOfAddress } from './service-shape.ts';
-import type { IngressObject, NodeObject, ServiceObject, SliceObject } from './wire.ts';
+import { familyOfAddress } from '../shape/service-shape.ts';
+import type { IngressObject, NodeObject, ServiceObject, SliceObject } from '../wire.ts';
 
 /**
  * `auto` uses whatever the Service has for callers outside. Pods are only called if that is

@@ -1,7 +1,7 @@
 // Decides what a Service of ours looks like for its copies, and which address and ports the slice of a copy has. Pure.
 
 import { isIP } from 'node:net';
-import { isOurs } from './ownership.ts';
+import { isOurs } from '../ownership.ts';
 import {
   offerOf,
   portBesideNatives,
@@ -10,10 +10,7 @@ import {
   type Offer,
   type OfferedPort,
 } from './ports.ts';
-import type { ServiceObject, ServicePort, SliceObject } from './wire.ts';
-
-/** Spring Cloud Kubernetes chooses a port, and TLS, by these labels. */
-const shapeLabels = ['primary-port-name', 'secured'] as const;
+import type { ServiceObject, ServicePort, SliceObject } from '../wire.ts';
 
 interface ShapedPort extends NamedPort {
   readonly targetPort: number;
@@ -29,6 +26,7 @@ export interface Shape {
     readonly sessionAffinity: 'ClientIP' | 'None';
     readonly ports: readonly ShapedPort[];
   };
+  /** Spring Cloud Kubernetes chooses a port, and TLS, by these. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -77,25 +75,12 @@ export function shapeOf(copies: readonly Copy[], context: ShapeContext): Shape {
   };
 }
 
-/** Returns how a Service gets this shape. Kubernetes allows no change of its cluster IP, or of its first family. */
-export function changeTo(
-  { spec, metadata }: ServiceObject,
-  shape: Shape,
-): 'none' | 'update' | 'replace' {
-  const { clusterIP, ipFamilies = spec.ipFamilies, sessionAffinity, ports } = shape.spec;
-  if ((spec.clusterIP === 'None') !== (clusterIP === 'None')) return 'replace';
-  if (spec.ipFamilies[0] !== ipFamilies[0]) return 'replace';
-  const textOf = (all: readonly ServicePort[]): string =>
-    all
-      .map(({ name, port, protocol, appProtocol }) => [name, port, protocol, appProtocol].join(' '))
-      .sort()
-      .join();
-  const isSame =
-    spec.ipFamilies.length === ipFamilies.length &&
-    (spec.sessionAffinity === 'ClientIP') === (sessionAffinity === 'ClientIP') &&
-    textOf(spec.ports) === textOf(ports) &&
-    shapeLabels.every((label) => metadata.labels[label] === shape.labels[label]);
-  return isSame ? 'none' : 'update';
+/** Returns whether a Service cannot get this shape, because Kubernetes allows no change of its cluster IP or first family. */
+export function needsReplacing({ spec }: ServiceObject, shape: Shape): boolean {
+  const { clusterIP, ipFamilies = spec.ipFamilies } = shape.spec;
+  return (
+    (spec.clusterIP === 'None') !== (clusterIP === 'None') || spec.ipFamilies[0] !== ipFamilies[0]
+  );
 }
 
 /** Returns what the slice of a copy contains under this Service. The host may be a name, which must be resolved. */

@@ -1,10 +1,10 @@
 // Finds out which address families a cluster has. No object that the driver may read says so, but the server fills them
 // in when it checks a Service without creating it.
 
-import { Emitter } from '../../../../proto/emitter.ts';
-import { collectionPath } from './api.ts';
-import type { Client } from './client.ts';
-import { manager, owner, serviceShape } from './wire.ts';
+import { Emitter } from '../../../../../proto/emitter.ts';
+import { collectionPath, isNotFound } from '../api.ts';
+import type { Client } from '../client.ts';
+import { manager, owner, serviceShape, withMarks, type Marks } from '../wire.ts';
 
 /** If the server has not told the families, it is asked again after this time. */
 const retryIntervalMs = 60_000;
@@ -18,13 +18,15 @@ const trialService = {
 export class ClusterFamilies {
   readonly found = new Emitter();
   readonly #client: Client;
+  readonly #marks: Marks;
   readonly #nowMs: () => number;
   #known: readonly string[] | undefined;
   #asking: Promise<void> | undefined;
   #dueMs = -Infinity;
 
-  constructor(client: Client, nowMs: () => number) {
+  constructor(client: Client, marks: Marks, nowMs: () => number) {
     this.#client = client;
+    this.#marks = marks;
     this.#nowMs = nowMs;
   }
 
@@ -45,7 +47,10 @@ export class ClusterFamilies {
 
   async #ask(namespace: string): Promise<void> {
     const path = `${collectionPath('services', namespace)}?dryRun=All`;
-    const answer = await this.#client.call('POST', path, trialService);
+    const metadata = withMarks(trialService.metadata, this.#marks);
+    const answer = await this.#client.call('POST', path, { ...trialService, metadata });
+    // The namespace may be created with its first Service.
+    if (isNotFound(answer)) this.#dueMs = -Infinity;
     const families = answer.ok ? serviceShape.safeParse(answer.value).data?.spec.ipFamilies : [];
     if (families === undefined || families.length === 0) return;
     this.#known = families;

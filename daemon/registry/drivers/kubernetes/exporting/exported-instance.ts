@@ -1,19 +1,19 @@
 // Builds the instance that other sites get for one address of an application's Service.
 
-import type { DataCenterInfo, Instance } from '../../../model/service.ts';
-import { bracketed } from '../../../support/address.ts';
-import { withFirstAsPrimary } from '../../codec/endpoints.ts';
+import type { DataCenterInfo, Instance } from '../../../../model/service.ts';
+import { bracketed } from '../../../../support/address.ts';
+import { portlessScheme, withFirstAsPrimary } from '../../../codec/endpoints.ts';
 import { withConsulPort } from './consul-annotations.ts';
 import { chosenPort, endpointOf, isForMonitoring, portsByUse, protocolOf } from './port-order.ts';
 import type { Protocol } from './port-order.ts';
-import { defaultPorts, hostAndPortsOf, portlessScheme, portsProperty } from './ports.ts';
+import { defaultPorts, hostAndPortsOf, portsProperty } from '../shape/ports.ts';
 import {
   serviceProperty,
   writeDeclaration,
   type Declaration,
   type DeclaredPort,
-} from './service-property.ts';
-import type { ServiceObject, ServicePort, SliceEndpoint, SliceObject } from './wire.ts';
+} from '../shape/service-property.ts';
+import type { ServiceObject, ServicePort, SliceEndpoint, SliceObject } from '../wire.ts';
 
 export type Found = Omit<Instance, 'serviceId' | 'version'>;
 

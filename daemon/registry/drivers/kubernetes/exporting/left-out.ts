@@ -1,11 +1,11 @@
 // Decides which Services of applications other sites see, and says why the others are left out.
 
-import type { UnexportedService } from '../../../model/consumer-view.ts';
-import { because, type Reason } from '../../../model/reason.ts';
+import type { UnexportedService } from '../../../../model/consumer-view.ts';
+import { because, type Reason } from '../../../../model/reason.ts';
 import { annotatedAddresses } from './outside-address.ts';
-import { isSystemService } from './service-id.ts';
-import type { KubernetesOptions } from './settings.ts';
-import { objectKey, type ServiceObject } from './wire.ts';
+import { isSystemService } from '../service-id.ts';
+import type { KubernetesOptions } from '../settings.ts';
+import { objectKey, type ServiceObject } from '../wire.ts';
 
 /** Labels of other tools, for what they have imported from elsewhere. */
 const foreignLabels = [

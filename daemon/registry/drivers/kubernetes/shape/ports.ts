@@ -2,11 +2,11 @@
 // an instance, which may have another number.
 
 import { isIP } from 'node:net';
-import type { Instance } from '../../../model/service.ts';
-import { readAddress } from '../../../support/address.ts';
-import { endpointPartsOf, type EndpointParts } from '../../codec/endpoints.ts';
+import type { Instance } from '../../../../model/service.ts';
+import { readAddress } from '../../../../support/address.ts';
+import { endpointPartsOf, portlessScheme, type EndpointParts } from '../../../codec/endpoints.ts';
 import { isPort, readDeclaration, serviceProperty, type Declaration } from './service-property.ts';
-import type { ServicePort } from './wire.ts';
+import type { ServicePort } from '../wire.ts';
 
 export type Copy = Pick<Instance, 'endpoints' | 'properties'>;
 
@@ -43,9 +43,6 @@ export interface Offer {
 
 /** The numbers of a Service's ports by their `kind`, which is all that older syncers read: `http=8080 grpc=9090`. */
 export const portsProperty = 'kubernetes-ports';
-
-/** The scheme of an endpoint without a port, which the pods of a headless Service without ports have. */
-export const portlessScheme = 'ip://';
 
 /** The ports that callers expect for `http://orders` and `https://orders`. */
 export const defaultPorts: ReadonlyMap<string, number> = new Map([

@@ -2,8 +2,8 @@
 
 import { instancesAtGates, type Found, type Gate } from './exported-instance.ts';
 import { chosenPort, endpointOf, isForMonitoring, portsByUse, protocolOf } from './port-order.ts';
-import { isPort } from './service-property.ts';
-import type { IngressObject, ServiceObject, ServicePort } from './wire.ts';
+import { isPort } from '../shape/service-property.ts';
+import type { IngressObject, ServiceObject, ServicePort } from '../wire.ts';
 
 /** An Ingress passes on HTTP only. A port with `tcp` in its name may have any protocol. */
 const overHttp = new Map([
