@@ -8,7 +8,7 @@ import type { DubboApplication } from '../layouts/dubbo-application.ts';
 import { providersFolder, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
 import type { NodeIndex } from '../node-index.ts';
 import { isNodeName } from '../service-id.ts';
-import { join, type Tree } from '../tree.ts';
+import { join, parentOf, type Tree } from '../tree.ts';
 
 /** The folder of an application at application level. */
 interface Place {
@@ -140,7 +140,10 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
       const interfaces = [...tree.children(`${roots.dubbo}/mapping`)].flatMap(({ name }) => {
         const providers = mappedTo(name).filter((app) => apps.has(app));
         for (const app of providers) unnamed.delete(app);
-        return providers.length === 0 ? [] : [entry(name, providers.join(', '))];
+        // Its providers may be there all the same.
+        const folder = providersFolder(roots.dubbo, name);
+        const isDenied = tree.denied.has(folder) || tree.denied.has(parentOf(folder));
+        return providers.length === 0 || isDenied ? [] : [entry(name, providers.join(', '))];
       });
       // Their mapping is in another metadata center.
       return [...interfaces, ...[...unnamed].map((app) => entry(app, app))];

@@ -32,6 +32,7 @@ import org.apache.dubbo.rpc.service.GenericService;
 public class Main {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Map<String, ReferenceConfig<GenericService>> REFERENCES = new HashMap<>();
+  private static int services;
 
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
@@ -57,6 +58,8 @@ public class Main {
 
   private static ServiceConfig<GenericService> service(JsonNode provided) {
     ServiceConfig<GenericService> service = new ServiceConfig<>();
+    // Dubbo 2.7 ignores a second service without an id.
+    service.setId("service-" + ++services);
     service.setInterface(provided.path("interface").asText());
     service.setVersion(provided.path("version").asText("1.0.0"));
     service.setGroup(provided.path("group").asText(null));
