@@ -16,7 +16,9 @@ export function problemOfRejection(
   const name = refusal instanceof InvalidSettingError ? refusal.setting : 'kind';
   const isOption = Object.hasOwn(kinds[kind as DriverName].options, name);
   const key = isOption ? `${optionsKey}.${name}` : `registry.${name}`;
-  const entry = entries.find((one) => one.key === (isOption ? optionsKey : key));
+  // A missing key has no source, so the message names that of the option that needs it.
+  const isMissing = refusal instanceof InvalidSettingError && refusal.expected.is === 'partner';
+  const entry = entries.find((one) => one.key === (isOption || isMissing ? optionsKey : key));
   const source = sourceName(entry?.source ?? { kind: 'default' });
   const value = showValue(isOption ? options[name] : entry?.value);
   const wrongValue = (expects: Message): ConfigProblem => ({
