@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { healthTable, renderSentence, renderText, type HealthCode } from '../../../proto/health.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
+import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { ClusterProblem } from '../../ha/diagnosis.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
@@ -113,6 +114,14 @@ describe('conditions', () => {
     [
       'copies-contested',
       { contested: { copies: 2, times: 3, service: 'orders', sinceMs: nowMs - 60_000 } },
+    ],
+    [
+      'writes-refused',
+      {
+        refusedWrites: [
+          { cluster: 'b', count: 2, service: 'orders', code: 'quota', reason: verbatim('full') },
+        ],
+      },
     ],
     ['own-copies', { ownCopies: 3 }],
     ['service-conflicts', { conflicts: 1 }],

@@ -14,11 +14,13 @@ const down: WriteFailure = { code: 'unreachable', retry: true, detail: 'no answe
 function setUp(answer: (key: string) => WriteResult<void> = () => ok) {
   const clock = new VirtualClock();
   const failures: WriteFailure[] = [];
+  const settled: string[] = [];
   const starts: { readonly key: string; readonly contentKey: string; readonly atMs: number }[] = [];
   const queue = new WriteQueue({
     clock,
     random: seededRandom(1),
     failed: (_job, failure) => failures.push(failure),
+    settled: (key) => settled.push(key),
     progressed: () => undefined,
   });
   const job = (
@@ -40,10 +42,25 @@ function setUp(answer: (key: string) => WriteResult<void> = () => ok) {
       return answer(key);
     },
   });
-  return { clock, queue, starts, failures, job };
+  return { clock, queue, starts, failures, settled, job };
 }
 
 describe('WriteQueue', () => {
+  it('tells when a failed write is no longer retried', async () => {
+    let isLifted = false;
+    const { clock, queue, settled, job } = setUp(() =>
+      isLifted ? ok : { ok: false, failure: down },
+    );
+    queue.setOpen(true);
+    for (const key of ['cancelled', 'written']) queue.put(job(key, 'content'));
+    await clock.advanceAsync(100);
+    expect(settled).toEqual([]);
+    queue.cancel('cancelled');
+    isLifted = true;
+    await clock.advanceAsync(30_000);
+    expect(settled).toEqual(['cancelled', 'written']);
+  });
+
   it('writes the last intent of a key, and no more often than its bucket allows', async () => {
     const intents = fc.array(fc.record({ key: fc.constantFrom('a', 'b'), afterMs: fc.nat(100) }), {
       maxLength: 60,

@@ -25,7 +25,10 @@ describe.skipIf(skipped !== '')(
     const provide = async (name: string, app?: string) =>
       site.provide(name, `${node.ipv4}:${await node.answering(name)}`, app);
     const answers = (name: string, service: string) =>
-vi.waitFor(async () => expect(await node.call(`${name}.default`, 80), name).toBe(service), patience);
+      vi.waitFor(
+        async () => expect(await node.call(`${name}.default`, 80), name).toBe(service),
+        patience,
+      );
     const names = async (start: string) =>
       (await site.list('services', 'default'))
         .map(({ metadata }) => metadata.name)
@@ -108,8 +111,8 @@ vi.waitFor(async () => expect(await node.call(`${name}.default`, 80), name).toBe
           metadata.uid,
         ]);
       await expect.poll(() => site.said('diff'), patience).not.toMatch(/not written|missing/i);
-      expect(await site.said('log')).toMatch(/created/i);
-      expect(await site.said('log')).not.toMatch(/removed/i);
+      expect(await site.said('activity')).toMatch(/created/i);
+      expect(await site.said('activity')).not.toMatch(/removed/i);
       const before = await services();
       await site.restartSyncer();
       await provide('later');
