@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { sampleService } from '../../../driver-kit/conformance/native-application.ts';
-import { sizeOf } from './address-range.ts';
+import { sizeOf } from './services/address-range.ts';
 import { kubernetesFailure } from './api.ts';
 import { copyOf, never, put, putService, server, start, useApiServer } from './index.fixture.ts';
 import { kubernetesSettings } from './options.ts';
 import { isOurs } from './ownership.ts';
-import { newService } from './service-body.ts';
+import { newService } from './services/service-body.ts';
 import { identityOf } from './service-id.ts';
 import { lastAppliedKey, serviceShape } from './wire.ts';
 

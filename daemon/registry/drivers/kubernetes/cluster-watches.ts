@@ -12,7 +12,7 @@ import {
   type WatchState,
   type Named,
 } from './resource-watch.ts';
-import { findMultiCluster } from './service-import.ts';
+import { findMultiCluster } from './services/service-import.ts';
 import type { Settings } from './settings.ts';
 import { View } from './view.ts';
 import {

@@ -205,7 +205,7 @@ export function takesCopies(service: ServiceObject): boolean {
   return service.spec.type !== 'ExternalName' && !isSystemService(service.metadata);
 }
 
-/** For a former name (former-names.ts), returns the name of the Service that has the copies now. */
+/** For a former name (services/former-names.ts), returns the name of the Service that has the copies now. */
 export function movedTo(service: ServiceObject): string | undefined {
   const target = service.metadata.annotations['moved-to'];
   return target !== undefined && isOurs(service) ? target : undefined;

@@ -8,7 +8,7 @@ import {
   type BuiltInEnvironment,
   type OptionValues,
 } from '../../plugin/definition.ts';
-import { AddressRange } from './address-range.ts';
+import { AddressRange } from './services/address-range.ts';
 import { createClient } from './client.ts';
 import { ClusterFamilies } from './shape/cluster-families.ts';
 import { ClusterWatches } from './cluster-watches.ts';
@@ -17,15 +17,15 @@ import { createCopyViews } from './copy-views.ts';
 import { createHostAddresses } from './host-address.ts';
 import { followHosts } from './host-follower.ts';
 import { createLogins } from './login.ts';
-import { ManagedServices } from './managed-services.ts';
+import { ManagedServices } from './services/managed-services.ts';
 import { kubernetes } from './options.ts';
 import { createOwnerLease } from './owner-lease.ts';
-import { Placement, preferredPlace } from './placement.ts';
-import { Relocation } from './relocation.ts';
+import { Placement, preferredPlace } from './services/placement.ts';
+import { Relocation } from './services/relocation.ts';
 import { settingsFrom, type KubernetesOptions } from './settings.ts';
 import { createSink, type Registration } from './sink.ts';
 import { KubernetesSource } from './source.ts';
-import { createWarnings } from './warnings.ts';
+import { createWarnings } from './services/warnings.ts';
 import { objectKey, type SliceObject } from './wire.ts';
 
 /** A ship's wheel, as in the logo of Kubernetes. */

@@ -11,7 +11,7 @@ import type { ClusterFamilies } from './shape/cluster-families.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import { encodeSlice, hasSameContent, type SliceBody } from './codec.ts';
 import type { HostAddresses } from './host-address.ts';
-import type { ManagedServices } from './managed-services.ts';
+import type { ManagedServices } from './services/managed-services.ts';
 import { isOurs } from './ownership.ts';
 import { locate } from './service-id.ts';
 import { sliceTargetOf } from './shape/service-shape.ts';

@@ -1,11 +1,11 @@
 // Writes the `Endpoints` object of one of our Services. Spring Cloud Kubernetes reads it, and Kubernetes does not create
 // one from slices.
 
-import type { WriteResult } from '../../driver.ts';
-import { done } from '../../write-failure.ts';
-import { collectionPath, isForbidden, isNotFound, kubernetesFailure, objectPath } from './api.ts';
-import type { Client } from './client.ts';
-import { isAppliedOver } from './ownership.ts';
+import type { WriteResult } from '../../../driver.ts';
+import { done } from '../../../write-failure.ts';
+import { collectionPath, isForbidden, isNotFound, kubernetesFailure, objectPath } from '../api.ts';
+import type { Client } from '../client.ts';
+import { isAppliedOver } from '../ownership.ts';
 import { releaseEndpoints } from './takeover.ts';
 import {
   historyOf,
@@ -18,7 +18,7 @@ import {
   type RawMetadata,
   type ServiceObject,
   type SliceObject,
-} from './wire.ts';
+} from '../wire.ts';
 
 const labels = { [manager]: owner, [skipMirrorLabel]: 'true' };
 
@@ -67,6 +67,10 @@ export class LegacyEndpoints {
     if (!written.ok) return kubernetesFailure(written.error, action);
     this.#written.set(objectKey(place), content);
     return done;
+  }
+
+  has(key: string): boolean {
+    return this.#written.has(key);
   }
 
   forget(key: string): void {

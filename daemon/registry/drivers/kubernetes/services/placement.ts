@@ -1,10 +1,10 @@
 // Chooses the namespace and the name of the Service under which the copies of a service go. A name belongs to its
 // owner: the service that has exactly this name. Any other one only has it until the owner arrives (relocation.ts).
 
-import type { ServiceKey } from '../../../model/service.ts';
-import { hash52 } from '../../../support/hash.ts';
-import { decodeSlice, movedTo, takesCopies } from './codec.ts';
-import { isOurs } from './ownership.ts';
+import type { ServiceKey } from '../../../../model/service.ts';
+import { hash52 } from '../../../../support/hash.ts';
+import { decodeSlice, movedTo, takesCopies } from '../codec.ts';
+import { isOurs } from '../ownership.ts';
 import {
   asServiceName,
   familyIn,
@@ -12,10 +12,10 @@ import {
   identityOf,
   type Identity,
   type ObjectName,
-} from './service-id.ts';
-import type { Settings } from './settings.ts';
-import type { View } from './view.ts';
-import { objectKey, type ServiceObject } from './wire.ts';
+} from '../service-id.ts';
+import type { Settings } from '../settings.ts';
+import type { View } from '../view.ts';
+import { objectKey, type ServiceObject } from '../wire.ts';
 
 /** Returns where the copies of a new service go if that name is free. */
 export function preferredPlace(

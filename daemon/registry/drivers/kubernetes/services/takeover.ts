@@ -1,16 +1,22 @@
 // Takes our labels off the objects that an application has applied over ours. Kubernetes copies the labels of a Service
 // to the application's slices and `Endpoints`, and corrects those by itself.
 
-import { boundedMap } from '../../../support/expiring-map.ts';
-import { markForConsulK8s } from '../../codec/other-tools.ts';
-import type { WriteResult } from '../../driver.ts';
-import type { Result } from '../../result.ts';
-import { done } from '../../write-failure.ts';
-import { isDeniedByPolicy, isForbidden, isNotFound, kubernetesFailure, objectPath } from './api.ts';
-import type { Client } from './client.ts';
-import { hasOwnConfiguration, isAppliedOver, isOurs, isOwnWriter } from './ownership.ts';
+import { boundedMap } from '../../../../support/expiring-map.ts';
+import { markForConsulK8s } from '../../../codec/other-tools.ts';
+import type { WriteResult } from '../../../driver.ts';
+import type { Result } from '../../../result.ts';
+import { done } from '../../../write-failure.ts';
+import {
+  isDeniedByPolicy,
+  isForbidden,
+  isNotFound,
+  kubernetesFailure,
+  objectPath,
+} from '../api.ts';
+import type { Client } from '../client.ts';
+import { hasOwnConfiguration, isAppliedOver, isOurs, isOwnWriter } from '../ownership.ts';
 import { configurationIn, without, type RawService } from './service-body.ts';
-import type { ObjectName } from './service-id.ts';
+import type { ObjectName } from '../service-id.ts';
 import {
   historyOf,
   lastAppliedKey,
@@ -23,7 +29,7 @@ import {
   type Marks,
   type RawMetadata,
   type ServiceObject,
-} from './wire.ts';
+} from '../wire.ts';
 
 const maxRemembered = 10_000;
 const nothingToDo: Result<unknown> = { ok: true, value: undefined };

@@ -2,9 +2,9 @@
 // ServiceImport, so that pods find applications of other sites as
 // `orders.apps.svc.clusterset.local`, too.
 
-import type { Result } from '../../result.ts';
-import type { Client } from './client.ts';
-import { manager, owner, objectKey, type Marks, type ServiceObject } from './wire.ts';
+import type { Result } from '../../../result.ts';
+import type { Client } from '../client.ts';
+import { manager, owner, objectKey, type Marks, type ServiceObject } from '../wire.ts';
 
 const group = '/apis/multicluster.x-k8s.io';
 /** If the cluster lacks the API, it is asked again after this time. */

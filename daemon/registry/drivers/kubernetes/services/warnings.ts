@@ -1,15 +1,15 @@
 // Finds the settings and Services with which copies can harm applications.
 
-import { because, type Reason } from '../../../model/reason.ts';
+import { because, type Reason } from '../../../../model/reason.ts';
 import type { AddressRange } from './address-range.ts';
-import type { ClusterWatches } from './cluster-watches.ts';
-import { decodeSlice } from './codec.ts';
+import type { ClusterWatches } from '../cluster-watches.ts';
+import { decodeSlice } from '../codec.ts';
 import type { ManagedServices } from './managed-services.ts';
-import { isOurs } from './ownership.ts';
+import { isOurs } from '../ownership.ts';
 import { preferredPlace } from './placement.ts';
-import { identityOf } from './service-id.ts';
-import type { Settings } from './settings.ts';
-import type { View } from './view.ts';
+import { identityOf } from '../service-id.ts';
+import type { Settings } from '../settings.ts';
+import type { View } from '../view.ts';
 
 const maxListed = 5;
 

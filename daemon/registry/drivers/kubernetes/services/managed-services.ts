@@ -1,31 +1,26 @@
 // Maintains our Services, which let pods find copies by a DNS name. A Service is created with its first copy, has the
 // ports that its copies need, and is deleted some time after its last copy.
 
-import type { Timer } from '../../../support/clock.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { WriteResult } from '../../driver.ts';
-import { done, failedAs, isRefusal } from '../../write-failure.ts';
-import type { BuiltInEnvironment } from '../../plugin/definition.ts';
-import type { ClusterFamilies } from './shape/cluster-families.ts';
-import { decodeSlice, isMirror, movedTo, takesCopies } from './codec.ts';
+import { createKeyedLock } from '../../../../support/keyed-lock.ts';
+import type { WriteResult } from '../../../driver.ts';
+import { done, failedAs, isRefusal } from '../../../write-failure.ts';
+import type { BuiltInEnvironment } from '../../../plugin/definition.ts';
+import type { ClusterFamilies } from '../shape/cluster-families.ts';
+import { decodeSlice, isMirror, movedTo, takesCopies } from '../codec.ts';
 import { mirrorCopies } from './former-names.ts';
 import { LegacyEndpoints } from './legacy-endpoints.ts';
-import { isOurs } from './ownership.ts';
+import { isOurs } from '../ownership.ts';
 import type { Placement } from './placement.ts';
-import type { Copy } from './shape/ports.ts';
-import { syncSecondFamily } from './shape/second-family.ts';
-import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from './service-id.ts';
+import type { Copy } from '../shape/ports.ts';
+import { syncSecondFamily } from '../shape/second-family.ts';
+import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from '../service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
-import { hasPortsFor, needsReplacing, shapeOf, type Shape } from './shape/service-shape.ts';
+import { hasPortsFor, needsReplacing, shapeOf, type Shape } from '../shape/service-shape.ts';
+import { ServiceSchedule } from './service-schedule.ts';
 import { ServiceWrites, type ServiceWritesOptions } from './service-writes.ts';
 import { Takeovers } from './takeover.ts';
-import { objectKey, owner, sliceManager, type ServiceObject, type SliceObject } from './wire.ts';
+import { objectKey, owner, sliceManager, type ServiceObject, type SliceObject } from '../wire.ts';
 
-/** Changes within this time are written together. */
-const debounceMs = 200;
-/** With thousands of copies an update takes long, so the pause after it is this many times as long. */
-const pauseFactor = 10;
-const maxCostMs = 1_000;
 /** A Service of ours is kept this long without copies, because the next copy may follow soon. */
 const keepEmptyMs = 10_000;
 /**
@@ -51,10 +46,9 @@ export class ManagedServices {
   readonly #imports: ServiceImports;
   readonly #endpoints: LegacyEndpoints;
   readonly #takeovers: Takeovers;
+  readonly #due: ServiceSchedule;
   // The lock and the maps are by the key of the Service.
   readonly #lock = createKeyedLock();
-  readonly #scheduled = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
-  readonly #lastCostMs = new Map<string, number>();
   readonly #withoutServiceSinceMs = new Map<string, number>();
   /** The key of its former name. */
   readonly #formerNames = new Map<string, string>();
@@ -69,6 +63,12 @@ export class ManagedServices {
     this.#imports = createServiceImports(client, settings.marks, () => this.#now());
     this.#endpoints = new LegacyEndpoints(client, settings.marks);
     this.#takeovers = new Takeovers(client, settings.marks);
+    const { clock, logger } = options.environment;
+    this.#due = new ServiceSchedule(clock, (key) =>
+      this.#run(key).catch((error: unknown) => {
+        logger.error({ err: error, key }, 'a Service could not be reconciled');
+      }),
+    );
     options.watches.groupChanged.on((key) => {
       this.#schedule(key);
       const former = this.#formerNames.get(key);
@@ -87,7 +87,7 @@ export class ManagedServices {
 
   stop(): void {
     this.#state = 'stopped';
-    for (const { timer } of this.#scheduled.values()) timer.cancel();
+    this.#due.stop();
   }
 
   /** Returns the Service of an identity, or creates it for this copy. */
@@ -148,32 +148,17 @@ export class ManagedServices {
     return this.#options.watches.view.group(key)?.service;
   }
 
-  #schedule(key: string, minDelayMs = debounceMs): void {
+  #schedule(key: string, minDelayMs?: number): void {
     if (this.#state !== 'active') return;
-    const { clock, logger } = this.#options.environment;
-    const group = this.#options.watches.view.group(key);
-    const isEmpty =
-      group?.service !== undefined && group.slices.size === 0 && isOurs(group.service);
-    const pauseMs = pauseFactor * (this.#lastCostMs.get(key) ?? 0);
-    const delayMs = isEmpty ? keepEmptyMs : Math.max(minDelayMs, pauseMs);
-    const dueMs = this.#now() + delayMs;
-    const scheduled = this.#scheduled.get(key);
-    if (scheduled !== undefined && scheduled.dueMs <= dueMs) return;
-    scheduled?.timer.cancel();
-    const timer = clock.after(delayMs, () => {
-      this.#scheduled.delete(key);
-      this.#run(key).catch((error: unknown) => {
-        logger.error({ err: error, key }, 'a Service could not be reconciled');
-      });
-    });
-    this.#scheduled.set(key, { timer, dueMs });
+    const { service, slices } = this.#options.watches.view.group(key) ?? {};
+    const isEmpty = service !== undefined && slices?.size === 0 && isOurs(service);
+    this.#due.add(key, isEmpty ? keepEmptyMs : minDelayMs);
   }
 
   async #run(key: string): Promise<void> {
     if (this.#keepsFree(key)) return;
     const [namespace = '', name = ''] = key.split('/');
     const place = { namespace, name };
-    const beganMs = this.#now();
     const outcome = await this.#options.environment.background.run(async ({ signal }) => {
       const reconciled = await this.#lock.run(key, () => this.#reconcile(place, signal));
       // This and the rewrites run without the lock, because whoever writes a copy may be waiting for it.
@@ -197,10 +182,6 @@ export class ManagedServices {
       );
       for (const slice of outdated) await this.#options.rewrite(slice);
     }
-    const tookMs = this.#now() - beganMs;
-    // With few copies, this is only the time that calls had to wait.
-    if (tookMs > debounceMs) this.#lastCostMs.set(key, Math.min(tookMs, maxCostMs));
-    else this.#lastCostMs.delete(key);
   }
 
   /** Returns whether the Service of copies was deleted so recently that its name has to stay free. */
@@ -232,9 +213,8 @@ export class ManagedServices {
     const copies = forwarded ?? this.#copiesAt(key);
     const [first] = copies;
     const isTaken = service !== undefined && !isOurs(service);
-    const released = isTaken
-      ? await this.#takeovers.release(service, first !== undefined, signal)
-      : done;
+    const hadCopies = first !== undefined || this.#endpoints.has(key);
+    const released = isTaken ? await this.#takeovers.release(service, hadCopies, signal) : done;
     if (first !== undefined && !isTaken) await this.#options.families.find(place.namespace);
     const mirrored = await this.#syncOtherSlices(place, forwarded ?? [], signal);
     if (isTaken || !mirrored.ok) return released.ok ? mirrored : released;

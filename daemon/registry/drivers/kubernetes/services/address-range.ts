@@ -2,14 +2,14 @@
 
 import { BlockList, isIP } from 'node:net';
 import * as z from 'zod';
-import type { WriteResult } from '../../driver.ts';
-import { failedAs } from '../../write-failure.ts';
-import { collectionPath } from './api.ts';
-import type { Client } from './client.ts';
-import { isOurs } from './ownership.ts';
-import type { Settings } from './settings.ts';
-import type { View } from './view.ts';
-import { owner } from './wire.ts';
+import type { WriteResult } from '../../../driver.ts';
+import { failedAs } from '../../../write-failure.ts';
+import { collectionPath } from '../api.ts';
+import type { Client } from '../client.ts';
+import { isOurs } from '../ownership.ts';
+import type { Settings } from '../settings.ts';
+import type { View } from '../view.ts';
+import { owner } from '../wire.ts';
 
 /** An administrator can add a range at any time. It is only read again when a Service is created. */
 const maxAgeMs = 20_000;

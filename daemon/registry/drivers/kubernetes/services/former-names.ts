@@ -2,12 +2,12 @@
 // them, so pods that call either name reach the same instances.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { WriteResult } from '../../driver.ts';
-import { done } from '../../write-failure.ts';
-import { kubernetesFailure } from './api.ts';
-import { isMirror, prefixed } from './codec.ts';
-import type { ObjectName } from './service-id.ts';
-import { deleteSlice, putSlice, type SliceWriterOptions } from './slice-writer.ts';
+import type { WriteResult } from '../../../driver.ts';
+import { done } from '../../../write-failure.ts';
+import { kubernetesFailure } from '../api.ts';
+import { isMirror, prefixed } from '../codec.ts';
+import type { ObjectName } from '../service-id.ts';
+import { deleteSlice, putSlice, type SliceWriterOptions } from '../slice-writer.ts';
 import {
   manager,
   objectKey,
@@ -16,7 +16,7 @@ import {
   siteLabel,
   sliceManager,
   type SliceObject,
-} from './wire.ts';
+} from '../wire.ts';
 
 /** Gives the Service at `place` a mirror of each of these copies, and no other. */
 export async function mirrorCopies(

@@ -1,9 +1,9 @@
 // Creates, changes and deletes Services of ours. Each write fails if somebody has changed the Service since we checked
 // that it is ours.
 
-import type { WriteResult } from '../../driver.ts';
-import type { Result } from '../../result.ts';
-import { done, failedAs } from '../../write-failure.ts';
+import type { WriteResult } from '../../../driver.ts';
+import type { Result } from '../../../result.ts';
+import { done, failedAs } from '../../../write-failure.ts';
 import type { AddressRange } from './address-range.ts';
 import {
   collectionPath,
@@ -12,10 +12,10 @@ import {
   kubernetesFailure,
   objectPath,
   slicesPath,
-} from './api.ts';
-import type { Client } from './client.ts';
-import type { ClusterWatches } from './cluster-watches.ts';
-import { isOurs } from './ownership.ts';
+} from '../api.ts';
+import type { Client } from '../client.ts';
+import type { ClusterWatches } from '../cluster-watches.ts';
+import { isOurs } from '../ownership.ts';
 import {
   handedOver,
   hasContent,
@@ -25,9 +25,9 @@ import {
   type RawService,
   type ServiceContent,
 } from './service-body.ts';
-import type { Identity } from './service-id.ts';
-import type { Settings } from './settings.ts';
-import { objectKey, prefix, serviceShape, type ServiceObject } from './wire.ts';
+import type { Identity } from '../service-id.ts';
+import type { Settings } from '../settings.ts';
+import { objectKey, prefix, serviceShape, type ServiceObject } from '../wire.ts';
 
 export interface ServiceWritesOptions {
   readonly client: Client;

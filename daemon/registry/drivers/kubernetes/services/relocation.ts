@@ -2,17 +2,17 @@
 // for something else, or their Service is gone and may not be created there. Each copy is written at its new place before
 // it is deleted at the old one, and the name is given away only after the last one.
 
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { ServiceKey } from '../../../model/service.ts';
-import type { WriteResult } from '../../driver.ts';
-import { done, failedAs, type Failed } from '../../write-failure.ts';
-import { kubernetesFailure } from './api.ts';
-import { decodeSlice, isConsulAlias, sliceNameOf, type DecodedSlice } from './codec.ts';
-import { isOurs } from './ownership.ts';
+import { createKeyedLock } from '../../../../support/keyed-lock.ts';
+import type { ServiceKey } from '../../../../model/service.ts';
+import type { WriteResult } from '../../../driver.ts';
+import { done, failedAs, type Failed } from '../../../write-failure.ts';
+import { kubernetesFailure } from '../api.ts';
+import { decodeSlice, isConsulAlias, sliceNameOf, type DecodedSlice } from '../codec.ts';
+import { isOurs } from '../ownership.ts';
 import type { Placement } from './placement.ts';
-import { familyIn, familyOf, serviceIdOf, type Identity, type ObjectName } from './service-id.ts';
-import { deleteSlice, putCopy, type SliceWriterOptions } from './slice-writer.ts';
-import { objectKey, type SliceObject } from './wire.ts';
+import { familyIn, familyOf, serviceIdOf, type Identity, type ObjectName } from '../service-id.ts';
+import { deleteSlice, putCopy, type SliceWriterOptions } from '../slice-writer.ts';
+import { objectKey, type SliceObject } from '../wire.ts';
 
 export interface RelocationOptions extends SliceWriterOptions {
   readonly placement: Placement;

@@ -1,11 +1,11 @@
 // What we write to a Service of ours. It looks as if kubectl had applied it, so that an application's `kubectl apply`
 // replaces our ports and labels. Otherwise both would be merged, which the server rejects or which keeps our label.
 
-import type { StringMap } from '../../../model/service.ts';
-import { markForConsulK8s } from '../../codec/other-tools.ts';
-import { prefixed } from './codec.ts';
-import { kubectlManager, ownConfigurationMark } from './ownership.ts';
-import { identityAnnotations, type Identity, type ObjectName } from './service-id.ts';
+import type { StringMap } from '../../../../model/service.ts';
+import { markForConsulK8s } from '../../../codec/other-tools.ts';
+import { prefixed } from '../codec.ts';
+import { kubectlManager, ownConfigurationMark } from '../ownership.ts';
+import { identityAnnotations, type Identity, type ObjectName } from '../service-id.ts';
 import {
   lastAppliedKey,
   manager,
@@ -16,7 +16,7 @@ import {
   type Marks,
   type RawMetadata,
   type ServiceObject,
-} from './wire.ts';
+} from '../wire.ts';
 
 /** A Service with all its fields, as the server returns it. */
 export interface RawService {
