@@ -3,13 +3,19 @@
 import type { Text, WhyAnswer } from './gen/syncer/control/v1/control.ts';
 import { textOf } from './health.ts';
 
-/** Returns the differences that the sentence does not name, and whether the address was tried. */
-export function whyNotes({ sentence, view, probe }: WhyAnswer): readonly Text[] {
+/** Returns what the sentence does not say: other differences, the name to ask for, and whether the address was tried. */
+export function whyNotes({ sentence, view, probe, instances }: WhyAnswer): readonly Text[] {
   const said = JSON.stringify(sentence);
   const notes = (view?.differences ?? []).flatMap(({ kind, reason }) => {
     if (reason === undefined || said.includes(JSON.stringify(reason))) return [];
     if (kind === 'renamed' && sentence?.key === 'why.other-name-here') return [];
     return [textOf('why.also', { reason })];
   });
+  const { name = '', differences = [] } = view ?? {};
+  const isAsExpected = name === '' || name.toLowerCase() === instances[0]?.key?.name.toLowerCase();
+  // Such as a name with its namespace or group, which nobody takes for another name.
+  if (!isAsExpected && !differences.some(({ kind }) => kind === 'renamed')) {
+    notes.push(textOf('why.asked-as', { name }));
+  }
   return probe?.text === undefined ? notes : [...notes, probe.text];
 }

@@ -13,8 +13,9 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
 
-  const { cluster }: { cluster: string } = $props();
+  const { cluster, isOwn = false }: { cluster: string; isOwn?: boolean } = $props();
   const { t } = language;
+  const title = $derived(t(isOwn ? 'ui.site.unexported-title' : 'ui.link.differences'));
   const { daemon } = getHost();
   const shown = 50;
   // During a move, many instances are registered twice, as they should be.
@@ -44,10 +45,10 @@
 {/if}
 
 {#if rows.length > 0 || (found.error !== undefined && daemonState.connection.state === 'connected')}
-  <Card title={t('ui.link.differences')} footer={more > 0 ? rest : undefined}>
+  <Card {title} footer={more > 0 ? rest : undefined}>
     {#if found.error !== undefined}
       <Failed
-        what={t('ui.link.differences')}
+        what={title}
         error={found.error}
         shownSinceMs={found.loadedMs}
         onretry={() => void found.refresh()}

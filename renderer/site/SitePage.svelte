@@ -147,7 +147,7 @@
     <Differences cluster={name} />
   {/if}
   {#if troubles.some(({ code }) => code === 'unexported-services')}
-    <Differences cluster={name} />
+    <Differences cluster={name} isOwn />
   {/if}
   {#if isKnown && isOwn}<ReplicasCard />{/if}
   {#if members.length > 0}<MemberTable {members} />{/if}

@@ -106,6 +106,9 @@ it('names what the driver says in diff, why, the status and the report, while it
   });
   expect((await shown('s-orders')).why).toEqual(['here', true]);
 
+  await see({ name: 'orders.imports' });
+  expect((await shown()).words).toContain('Consumers here ask for orders.imports.');
+
   await see({});
   expect(await shown()).toMatchObject(well);
 });

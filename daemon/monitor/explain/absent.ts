@@ -17,7 +17,11 @@ export function leftOutHere({ question: { name }, registry }: WhyFacts): Answer 
   if (name === '') return undefined;
   const own = registry.unexported?.find((each) => isCalled(name, each));
   if (own !== undefined) {
-    return answer('unexported', { service: own.name, reason: own.reason }, 'show-differences');
+    return answer(
+      'unexported',
+      { service: own.name, reason: own.reason },
+      own.isIntended === true ? 'show-site' : 'show-differences',
+    );
   }
   const service = registry.unreachable.find((each) => `/${each}`.endsWith(`/${name}`));
   if (service !== undefined) return answer('inside-only', { service }, 'show-site');
@@ -37,7 +41,7 @@ export function leftOutThere({ question: { name }, sites }: WhyFacts): Answer | 
 }
 
 /** Whether `name` is that of the service, with or without its namespace, or a part of its path. */
-function isCalled(name: string, service: UnexportedService): boolean {
+export function isCalled(name: string, service: UnexportedService): boolean {
   const isPath = service.name.startsWith('/');
   return isPath
     ? `${service.name}/`.includes(`/${name}/`)

@@ -3,7 +3,9 @@
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 import { routeText } from '../../../proto/site-state.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
+import { isCalled } from './absent.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
@@ -17,7 +19,8 @@ export interface SiteLine {
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
 const none: Counts = { count: 0, up: 0, leftOut: 0 };
 
-export function siteLines({ cluster, sites, instances, traces }: WhyFacts): readonly SiteLine[] {
+export function siteLines(facts: WhyFacts): readonly SiteLine[] {
+  const { cluster, sites, instances, traces, question, registry } = facts;
   const counts = new Map<string, Counts>();
   let lost = 0;
   for (const row of instances) {
@@ -35,8 +38,13 @@ export function siteLines({ cluster, sites, instances, traces }: WhyFacts): read
     });
   }
   const countsOf = (name: string): Counts => counts.get(name) ?? none;
+  const unexportedAt = (name: string, services: readonly UnexportedService[] = []) =>
+    !counts.has(name) && services.some((each) => isCalled(question.name, each))
+      ? textOf('why.site.keeps-back')
+      : undefined;
   const lines = sites.flatMap((site) => {
-    const text = lineOf(site, countsOf(site.cluster));
+    const text =
+      lineOf(site, countsOf(site.cluster)) ?? unexportedAt(site.cluster, site.unexported?.services);
     return text === undefined ? [] : [{ cluster: site.cluster, text }];
   });
   const listed = new Set(lines.map((line) => line.cluster));
@@ -45,7 +53,9 @@ export function siteLines({ cluster, sites, instances, traces }: WhyFacts): read
     without.length > maxNamed
       ? [{ cluster: '', text: textOf('why.site.others', { count: without.length }) }]
       : without.map((site) => ({ cluster: site.cluster, text: textOf('why.site.none') }));
-  const own = textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
+  const own =
+    unexportedAt(cluster, registry.unexported) ??
+    textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
   const routes = new Map(sites.map((site) => [site.cluster, site.route]));
   const withRoute = (line: SiteLine): SiteLine => {
     const way = routes.get(line.cluster);

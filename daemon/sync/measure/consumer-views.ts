@@ -2,10 +2,17 @@
 // asks, once for each record, and in portions if there are many.
 
 import { isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { affectsCalls, type ComparedView, type ViewDifference } from '../../model/consumer-view.ts';
 import { maxGaps } from '../../model/import-report.ts';
-import type { Reason } from '../../model/reason.ts';
-import { serviceKeyText, serviceTitle, type ServiceKey } from '../../model/service.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import {
+  serviceKeyText,
+  serviceTitle,
+  type Instance,
+  type Service,
+  type ServiceKey,
+} from '../../model/service.ts';
 import { compareView } from '../../registry/codec/compare-view.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -197,8 +204,7 @@ export class ConsumerViews {
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
     const content = { quarantined: false, epoch: 0, localServiceId, copyId };
     const copy = copyOf(contribution, originalOf(source), content);
-    const seen = consumerView(copy, contribution.service);
-    const view = { name: seen.name, differences: compareView(seen, copy) };
+    const view = comparedView(consumerView, copy, contribution.service);
     const generation = this.#generations.get(contribution) ?? { last: undefined };
     this.#generations.set(contribution, generation);
     if (generation.last === undefined || !isSame(generation.last.view, view)) {
@@ -206,6 +212,21 @@ export class ConsumerViews {
     }
     source.viewed = generation.last;
     return generation.last.view;
+  }
+}
+
+/** A fault of the driver with one copy must not end the status, or the heartbeats that carry the counts. */
+function comparedView(
+  consumerView: NonNullable<RegistryDriver['consumerView']>,
+  copy: Instance,
+  service: Service,
+): ComparedView {
+  try {
+    const seen = consumerView(copy, service);
+    return { name: seen.name, differences: compareView(seen, copy) };
+  } catch (error) {
+    const reason = because('view-failed', { detail: errorMessage(error) });
+    return { name: service.name, differences: [{ kind: 'changed', reason }] };
   }
 }
 

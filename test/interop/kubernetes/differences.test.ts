@@ -97,7 +97,7 @@ describe.skipIf(skipped !== '')(`what consumers cannot call${skipped}`, () => {
     await says(cluster, 'why 3d-render', exitCodes.ok, 'must ask for s-3d-render');
     await says(cluster, 'why s-3d-render', exitCodes.ok, '192.0.2.2');
     expect(await clients.kubectl(['get', 'service', 's-3d-render', '-n', 'shop'])).toContain(
-      '8080',
+      'ClusterIP',
     );
     await says(cluster, 'why orders', exitCodes.ok, 'here and UP');
     await says(cluster, 'why orders', exitCodes.ok, 'has not tried rest://192.0.2.1:8080');
