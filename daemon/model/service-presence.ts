@@ -17,6 +17,8 @@ export interface OriginCounts {
   readonly outdated: number;
   /** Of `foundUp`: copies that cannot be reached. */
   readonly unreachable: number;
+  /** Of `foundUp`: copies that consumers cannot call as at their site. */
+  readonly impaired?: number;
   /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
   readonly leftOut: number;
   /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move, or as another tool's copy. */
@@ -58,6 +60,8 @@ export const serviceHealths = [
   'unknown',
   /** No instance that is UP can be reached. */
   'unreachable',
+  /** Consumers cannot call some copies as at their origin. */
+  'differs',
   /** Some instances are UP, and some are not. */
   'partial',
   /** No site has instances. Many registries keep such services for ever. */
@@ -100,6 +104,7 @@ export function foundHere(
       return registered === 0 ? 'empty' : leftOut < registered ? 'missing' : 'left-out';
     if (up === 0) return kept === 0 ? 'down' : 'unknown';
     if (unreachable === up) return 'unreachable';
+    if (origins.some(({ impaired = 0 }) => impaired > 0)) return 'differs';
     return up + kept < total ? 'partial' : 'well';
   };
   return { health: health(), total, up, kept };

@@ -9,6 +9,7 @@ const tones: Readonly<Record<string, HealthTone>> = {
   down: 'bad',
   missing: 'bad',
   unreachable: 'warn',
+  differs: 'warn',
   partial: 'warn',
   empty: 'off',
   well: 'good',

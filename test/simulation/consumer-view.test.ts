@@ -10,6 +10,7 @@ import { because, verbatim } from '../../daemon/model/reason.ts';
 import { encodeService } from '../../daemon/model/record-codec.ts';
 import { instanceRecordKey, type ExportHealth } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
+import { foundHere } from '../../daemon/model/service-presence.ts';
 import { readInstanceStamp, stampKeys } from '../../daemon/model/stamp.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
 import type { RegistryDriver, RegistryObserver } from '../../daemon/registry/driver.ts';
@@ -96,6 +97,8 @@ it('names what the driver says in diff, why, the status and the report, while it
   await see({ target: { host: '10.0.0.0', port: 80, protocol: 'http' } });
   expect(await shown()).toMatchObject({ diff: ['different', 'changed'], why: ['changed', false] });
   expect(engine.status().peers[0]).toMatchObject({ impaired: 1 });
+  const presence = engine.presence();
+  expect(foundHere(presence.services[0]!.origins, presence).health).toBe('differs');
 
   await see({ name: 's-orders', isRenamed: true });
   expect(await shown()).toMatchObject({

@@ -1,5 +1,6 @@
 // Counts the instances of each service by site and status. Only services that have changed are counted again.
 
+import { affectsCalls } from '../../model/consumer-view.ts';
 import { withoutVersion, type InstanceStatus, type ServiceKey } from '../../model/service.ts';
 import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
 import type { LocalService } from '../local/local-view.ts';
@@ -113,8 +114,9 @@ function countOrigins(
     const counts = register(wanted, status);
     if (!isUpHere || status !== 'UP' || wanted.source.unproven) continue;
     counts.outdated -= 1;
-    const isUnusable = consumerViews.of(wanted)?.differences[0]?.kind === 'unusable';
-    if (isUnusable || wanted.isHostLocal || whyUnreachable(wanted) !== undefined) {
+    const worst = consumerViews.of(wanted)?.differences[0];
+    if (worst !== undefined && affectsCalls(worst)) counts.impaired = (counts.impaired ?? 0) + 1;
+    if (worst?.kind === 'unusable' || wanted.isHostLocal || whyUnreachable(wanted) !== undefined) {
       counts.unreachable += 1;
     }
   }

@@ -73,7 +73,8 @@ export interface MatrixRow {
   versions: MatrixVersion[];
   /**
    * For consumers here: `down` (nothing up), `missing` (no instance has arrived), `unknown`, `unreachable`, `partial`,
-   * `empty` (no instances anywhere), `well`, `left-out` (by a rule).
+   * `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
+   * `left-out` (by a rule).
    */
   health: string;
   /** Instances in the registry here; those that are UP; those that are listed as UP, which their site does not confirm now. */
