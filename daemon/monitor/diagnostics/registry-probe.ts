@@ -2,6 +2,7 @@
 
 import { Agent, request } from 'undici';
 import type { RegistryAccess } from '../../registry/access.ts';
+import { trustOptions } from '../../registry/http/tls-options.ts';
 
 const timeoutMs = 3_000;
 const largestBodyBytes = 1024 * 1024;
@@ -27,7 +28,7 @@ export async function askRegistry(
   let dispatcher: Agent | undefined;
   try {
     const { insecure, ...pems } = tls?.() ?? {};
-    dispatcher = new Agent({ connect: { ...pems, rejectUnauthorized: insecure !== true } });
+    dispatcher = new Agent({ connect: { ...pems, ...trustOptions({ ca: pems.ca, insecure }) } });
     const response = await request(new URL('/v4/default/registry/version', address), {
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
       dispatcher,

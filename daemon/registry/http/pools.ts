@@ -5,6 +5,7 @@ import { certificateProblem, renewed, type TlsTexts } from '../../support/renewe
 import { trustSystemCas } from '../../support/system-ca.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
+import { trustOptions } from './tls-options.ts';
 
 /** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
 const shutdownWindowMs = 3_000;
@@ -100,7 +101,7 @@ function connectorOf(tls: TlsTexts & { insecure?: boolean | undefined }, timeout
     const now = JSON.stringify(pem);
     // Reused while the certificates are the same, because it caches TLS sessions.
     if (connector === undefined || now !== loaded) {
-      connector = buildConnector({ timeout, ...pem, rejectUnauthorized: insecure !== true });
+      connector = buildConnector({ timeout, ...pem, ...trustOptions({ ca: pem.ca, insecure }) });
       loaded = now;
     }
     connector(wanted, done);

@@ -1,24 +1,12 @@
 // Connections that accept the same certificates and proxies as those of kubectl.
 
-import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import {
-  checkServerIdentity,
-  DEFAULT_CIPHERS,
-  getCACertificates,
-  type PeerCertificate,
-} from 'node:tls';
+import { DEFAULT_CIPHERS, getCACertificates } from 'node:tls';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
 import { trustSystemCas } from '../../../support/system-ca.ts';
+import { trustOptions, type ClientTls } from '../../http/tls-options.ts';
 
-export interface Tls {
-  readonly ca?: string | undefined;
-  readonly cert?: string | undefined;
-  readonly key?: string | undefined;
-  /** The name that the server's certificate must have, instead of the host. */
-  readonly serverName?: string | undefined;
-  readonly insecure?: boolean | undefined;
-}
+export type Tls = Omit<ClientTls, 'passphrase'>;
 
 /**
  * Go accepts RSA keys of 1,024 bits, which OpenSSL does at level 1. Electron has BoringSSL, which
@@ -44,7 +32,8 @@ export function dispatcherOf(
   });
 }
 
-function optionsOf({ ca, cert, key, serverName, insecure = false }: Tls) {
+function optionsOf(tls: Tls) {
+  const { ca, cert, key, serverName } = tls;
   return defined({
     ca,
     cert,
@@ -52,18 +41,8 @@ function optionsOf({ ca, cert, key, serverName, insecure = false }: Tls) {
     ciphers,
     // TLS has no server names that are addresses.
     servername: isIP(serverName ?? '') === 0 ? serverName : undefined,
-    rejectUnauthorized: !insecure,
-    // Go trusts each certificate that it is given, not only roots.
-    allowPartialTrustChain: ca !== undefined,
-    checkServerIdentity: (host: string, peer: PeerCertificate) =>
-      checkName(serverName ?? host, peer),
+    ...trustOptions(tls),
   });
-}
-
-/** Some releases of Node do not find an IPv6 address in a certificate. */
-function checkName(name: string, peer: PeerCertificate): Error | undefined {
-  const isNamed = isIP(name) === 6 && new X509Certificate(peer.raw).checkIP(name) !== undefined;
-  return isNamed ? undefined : checkServerIdentity(name, peer);
 }
 
 function proxyOptions(proxy: string, tls: Tls) {

@@ -7,6 +7,7 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
 import { ok, refused } from './driver.fixture.ts';
+import { MongoDb } from './mongodb.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { createSink, type SinkOptions } from './sink.ts';
 
@@ -94,6 +95,7 @@ it('does not replace a copy again and again because the server raises its health
       api,
       clock: new VirtualClock(),
       capabilities,
+      mongodb: new MongoDb(api, capabilities),
       defaults: createServerDefaults(capabilities, () => 0),
       informer: { wrote: () => undefined, deleted: () => undefined },
     } as Partial<SinkOptions> as SinkOptions);

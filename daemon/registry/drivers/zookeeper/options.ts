@@ -4,6 +4,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { renewed } from '../../../support/renewed-certificates.ts';
 import { trustSystemCas } from '../../../support/system-ca.ts';
 import { ownersWaitMs, requestTimeoutMs, toolOptions } from '../../default-options.ts';
+import { trustOptions } from '../../http/tls-options.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { parseConnectString, serverText } from './client/connect-string.ts';
 import type { Roots } from './content.ts';
@@ -104,7 +105,7 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
       ? () => {
           const { insecure, ...texts } = renewed(tls);
           if (texts.ca === undefined) trustSystemCas();
-          return { ...texts, rejectUnauthorized: insecure !== true };
+          return { ...texts, ...trustOptions({ ca: texts.ca, insecure }) };
         }
       : undefined,
     roots: rootsOf(settings),
