@@ -10,7 +10,7 @@ describe('a file of rules', () => {
   it.each(['rules.md', 'zh-CN/rules.md'])('may hold each example of %s', (name) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n([^`]*)```/g)].map(([, text = '']) => text);
-    expect(examples.length).toBe(8);
+    expect(examples.length).toBe(9);
     for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
   });
 

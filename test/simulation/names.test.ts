@@ -239,6 +239,15 @@ describe('two spellings at a registry that ignores case', () => {
     expect(found()).toEqual({ pay: [2] });
   });
 
+  it('keep the one in lower case at a Kubernetes, where consumers of both ask for it', async () => {
+    const { offer, leave, restart, found } = await started({ ...byName, kind: 'kubernetes' });
+    await offer('eureka', both);
+    await leave('eureka', 2);
+    await restart();
+    await offer('eureka', both.slice(0, 1));
+    expect(found()).toEqual({ Pay: [1], pay: [1] });
+  });
+
   it('lose nothing while the exports of two sites arrive after a restart', async () => {
     const { offer, restart, found } = await started();
     await offer('eureka-1', both.slice(0, 1));

@@ -3,7 +3,6 @@
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
-import type { Clock } from '../../support/clock.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -22,14 +21,14 @@ import type {
 import { Fallbacks } from './fallback.ts';
 import type { Moves } from './moves.ts';
 import { conflictsIn, without } from './resolve.ts';
-import { Spellings } from './spellings.ts';
+import { Spellings, type SpellingsOptions } from './spellings.ts';
 
-export interface DesiredOptions extends DerivedOptions {
+export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
   /** The registry here treats `Orders` and `orders` as the same name. */
   readonly ignoresCase: boolean;
-  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly view: DerivedOptions['view'] & SpellingsOptions['view'];
   readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
 
@@ -41,7 +40,7 @@ export class DesiredState extends Contributions {
   readonly #moves: DesiredOptions['moves'];
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
-    super(rules, options.ignoresCase ? undefined : new Spellings(options.clock));
+    super(rules, options.ignoresCase ? undefined : new Spellings(options));
     this.#copies = new DerivedCopies(options);
     this.#fallbacks = new Fallbacks(options.clock);
     this.#whyUnreachable = options.whyUnreachable;

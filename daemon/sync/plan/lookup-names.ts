@@ -24,6 +24,11 @@ const namings = new Map<string, Naming>([
   ['nacos', { scopes: ['project', 'app'], ignoresCase: false }],
 ]);
 
+/** Whether consumers ask for every service in lower case, because its name is a DNS label. */
+export function lowersCase(kind: string): boolean {
+  return kind === 'kubernetes';
+}
+
 /** Returns the naming under which services are the same if any of these kinds takes them for the same. */
 export function namingOf(...kinds: readonly string[]): Naming {
   const each = kinds.flatMap((kind) => namings.get(kind) ?? []);

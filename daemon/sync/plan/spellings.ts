@@ -2,7 +2,9 @@
 // tells the two apart, each gets an alias under the other spelling: a second copy of each of its instances.
 
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { isAlias } from '../../model/stamp.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { LocalView } from '../local/local-view.ts';
 import type { Contribution } from './desired.ts';
 
 /**
@@ -16,20 +18,27 @@ interface Group {
   readonly members: Set<Contribution>;
   /** By name: the last member that has left with it. */
   left: Map<string, { readonly member: Contribution; readonly atMs: number }> | undefined;
-  /** Whether there is more than one name. Otherwise nothing has to be worked out. */
+  /** Whether there may be more than one name. Otherwise nothing has to be worked out. */
   isMixed: boolean;
 }
 
 const none: readonly Contribution[] = [];
 
+export interface SpellingsOptions {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly view: Pick<LocalView, 'versionsOf'>;
+  /** Consumers here ask for every name in lower case. */
+  readonly lowersCase: boolean;
+}
+
 export class Spellings {
-  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #options: SpellingsOptions;
   readonly #groups = new Map<string, Group>();
   /** By name. Contributions are compared by identity. */
   readonly #aliases = new WeakMap<Contribution, Map<string, Contribution>>();
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
-    this.#clock = clock;
+  constructor(options: SpellingsOptions) {
+    this.#options = options;
   }
 
   add(member: Contribution): void {
@@ -38,7 +47,7 @@ export class Spellings {
     const group = this.#groups.get(id) ?? { members: new Set(), left: undefined, isMixed: false };
     this.#groups.set(id, group);
     group.members.add(member);
-    group.isMixed = isMixed(group);
+    group.isMixed = this.#isMixed(group);
   }
 
   /** `hasLeft`: the service is gone at its origin, and not only changed. */
@@ -49,9 +58,9 @@ export class Spellings {
     if (group.members.size === 0) this.#groups.delete(id);
     else if (hasLeft && group.isMixed && ignoresCase(member)) {
       group.left ??= new Map();
-      group.left.set(member.service.name, { member, atMs: this.#clock.monotonicMs() });
+      group.left.set(member.service.name, { member, atMs: this.#options.clock.monotonicMs() });
     }
-    group.isMixed = isMixed(group);
+    group.isMixed = this.#isMixed(group);
   }
 
   /** Returns the aliases of this service and of all that differ from it only in case and version. */
@@ -67,15 +76,38 @@ export class Spellings {
 
   #aliasesIn({ members, left }: Group): readonly Contribution[] {
     const present = [...members].filter(ignoresCase);
-    const sinceMs = this.#clock.monotonicMs() - lingerMs;
+    const sinceMs = this.#options.clock.monotonicMs() - lingerMs;
     const recent = [...(left?.values() ?? [])].filter(({ atMs }) => atMs > sinceMs);
     const inUse = [...present, ...recent.map(({ member }) => member)];
     const spellings = [...new Map(inUse.map((each) => [each.service.name, each])).values()];
-    return present.flatMap((own) =>
-      spellings
-        .filter((other) => isOtherSpelling(own, other))
-        .map(({ service }) => this.#alias(own, service.name)),
+    return present.flatMap((own) => {
+      const others = spellings.filter((other) => isOtherSpelling(own, other));
+      const names = new Set(others.map(({ service }) => service.name));
+      if (this.#keepsLowerCase(own)) names.add(own.service.name.toLowerCase());
+      return Array.from(names, (name) => this.#alias(own, name));
+    });
+  }
+
+  /**
+   * At a Kubernetes, the spelling in lower case has taken the name that consumers of all spellings ask for. So that
+   * alias stays for as long as it has copies.
+   */
+  #keepsLowerCase({ service }: Contribution): boolean {
+    const { lowersCase, view } = this.#options;
+    const name = service.name.toLowerCase();
+    if (!lowersCase || name === service.name) return false;
+    return [...view.versionsOf(serviceKeyText({ ...service, name }))].some(({ copies }) =>
+      copies.values().some(({ instance }) => isAlias(instance)),
     );
+  }
+
+  #isMixed({ members, left }: Group): boolean {
+    const names = new Set(left?.keys());
+    for (const { service } of members) {
+      names.add(service.name);
+      if (this.#options.lowersCase) names.add(service.name.toLowerCase());
+    }
+    return names.size > 1;
   }
 
   #alias(own: Contribution, name: string): Contribution {
@@ -95,12 +127,6 @@ export class Spellings {
 
 function groupIdOf(keyText: string): string {
   return withoutVersion(keyText).toLowerCase();
-}
-
-function isMixed({ members, left }: Group): boolean {
-  const names = new Set(left?.keys());
-  for (const { service } of members) names.add(service.name);
-  return names.size > 1;
 }
 
 function ignoresCase({ peer }: Contribution): boolean {

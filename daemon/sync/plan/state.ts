@@ -8,6 +8,7 @@ import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts
 import type { Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired-state.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
+import { lowersCase } from './lookup-names.ts';
 import { Moves } from './moves.ts';
 import { LocalView } from '../local/local-view.ts';
 import { LostCopies } from '../local/lost-copies.ts';
@@ -97,6 +98,7 @@ export class SyncState {
       moves: this.moves,
       whyUnreachable,
       ignoresCase: driver.ignoresCase === true,
+      lowersCase: lowersCase(driver.kind),
       minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),
     });
