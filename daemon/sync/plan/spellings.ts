@@ -97,7 +97,7 @@ export class Spellings {
     const name = service.name.toLowerCase();
     if (!lowersCase || name === service.name) return false;
     return [...view.versionsOf(serviceKeyText({ ...service, name }))].some(({ copies }) =>
-      copies.values().some(({ instance }) => isAlias(instance)),
+      [...copies.values()].some(({ instance }) => isAlias(instance)),
     );
   }
 

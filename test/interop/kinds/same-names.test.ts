@@ -166,8 +166,25 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
     });
   }
 
-  const atNacos = (group: string, service: string, ip: string, metadata = {}) =>
-    nacosClient!.ask('register', { service, group, ip, port: 20_880, metadata });
+  /** Registers an instance with a lease that outlasts the tests. */
+  async function atNacos(
+    groupName: string,
+    serviceName: string,
+    ip: string,
+    more = {},
+  ): Promise<void> {
+    const lease = {
+      'preserved.heart.beat.timeout': '3600000',
+      'preserved.ip.delete.timeout': '3600000',
+    };
+    const metadata = JSON.stringify({ ...more, ...lease });
+    const body = new URLSearchParams({ groupName, serviceName, ip, port: '20880', metadata });
+    const answer = await fetch(`${site('nacos').url}/v3/client/ns/instance`, {
+      method: 'POST',
+      body,
+    });
+    expect(await answer.json()).toMatchObject({ code: 0 });
+  }
   const dubboAtNacos = (group: string, name: string, ip: string) =>
     atNacos(group, `providers:${name}:1.0.0:`, ip, {
       interface: name,
@@ -185,7 +202,7 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
     });
     try {
       await client.connected(AbortSignal.timeout(10_000));
-      const urls = (await client.children(`/dubbo/${name}/providers`))?.children ?? [];
+      const urls = await client.children(`/dubbo/${name}/providers`);
       return urls.map((url) => new URL(decodeURIComponent(url)).hostname).sort();
     } finally {
       await client.close();
