@@ -1,6 +1,7 @@
 // Describes a merge of two services: where each comes from, and the import rule that separates them. Pure.
 
 import { stringify } from 'yaml';
+import type { Merge } from '../../model/merge.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
 import type { Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
@@ -20,20 +21,6 @@ export interface Member extends ServiceAtHome {
   /** `undefined` for the natives of this site. */
   readonly contribution: Contribution | undefined;
 }
-
-/** One name under which consumers here get services that are apart at home. These are the values of its texts. */
-export type Merge = Readonly<{
-  name: string;
-  /** The service that should keep the name, as its site calls it. */
-  one: string;
-  oneSite: string;
-  other: string;
-  otherSite: string;
-  /** The import rule that separates `other`, as YAML in one line. */
-  rule: string;
-  /** Where the rule belongs in the list, from 1. */
-  position: number;
-}>;
 
 const notProduction = /^(dev|test|stag|qa|uat|acceptance|pre|sandbox)/i;
 

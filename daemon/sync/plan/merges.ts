@@ -2,6 +2,7 @@
 // are compared, by one instance each.
 
 import { isDeepStrictEqual } from 'node:util';
+import type { Merge } from '../../model/merge.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { withoutVersion, type Instance, type Service } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
@@ -15,7 +16,7 @@ import {
   partsApart,
   type ServiceAtHome,
 } from './lookup-names.ts';
-import { byClaim, describeMerge, type Member, type Merge } from './merge-remedy.ts';
+import { byClaim, describeMerge, type Member } from './merge-remedy.ts';
 import type { ServicePlan } from './plan.ts';
 import type { Plans } from './plans.ts';
 import type { SyncState } from './state.ts';

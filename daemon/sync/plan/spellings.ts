@@ -43,7 +43,7 @@ export class Spellings {
 
   add(member: Contribution): void {
     if (!member.verdict.included) return;
-    const id = groupIdOf(member.keyText);
+    const id = inAllSpellings(member.keyText);
     const group = this.#groups.get(id) ?? { members: new Set(), left: undefined, isMixed: false };
     this.#groups.set(id, group);
     group.members.add(member);
@@ -52,7 +52,7 @@ export class Spellings {
 
   /** `hasLeft`: the service is gone at its origin, and not only changed. */
   delete(member: Contribution, hasLeft: boolean): void {
-    const id = groupIdOf(member.keyText);
+    const id = inAllSpellings(member.keyText);
     const group = this.#groups.get(id);
     if (group?.members.delete(member) !== true) return;
     if (group.members.size === 0) this.#groups.delete(id);
@@ -65,7 +65,7 @@ export class Spellings {
 
   /** Returns the aliases of this service and of all that differ from it only in case and version. */
   around(keyText: string): readonly Contribution[] {
-    const group = this.#groups.get(groupIdOf(keyText));
+    const group = this.#groups.get(inAllSpellings(keyText));
     return group?.isMixed === true ? this.#aliasesIn(group) : none;
   }
   all(): readonly Contribution[] {
@@ -125,7 +125,8 @@ export class Spellings {
   }
 }
 
-function groupIdOf(keyText: string): string {
+/** Returns the part of a key that all versions and spellings of a service have in common. */
+export function inAllSpellings(keyText: string): string {
   return withoutVersion(keyText).toLowerCase();
 }
 

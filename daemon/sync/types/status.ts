@@ -2,12 +2,12 @@
 
 import type { UnexportedList, UnexportedService } from '../../model/consumer-view.ts';
 import type { DifferenceFigures, LagFigures } from '../../model/import-report.ts';
+import type { Merge } from '../../model/merge.ts';
 import type { Move } from '../../model/move.ts';
 import type { ObjectiveStatus } from '../../model/objective.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { LinkState, SiteLink } from '../../model/records.ts';
 import type { BlindSpots, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
-import type { Merge } from '../plan/merge-remedy.ts';
 
 /** An export that was refused. Both numbers count services and instances. */
 export interface Excess {

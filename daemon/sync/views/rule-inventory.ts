@@ -9,9 +9,10 @@ import type {
   RuleSubject,
 } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
-import { serviceKeyText, withoutVersion, type Instance } from '../../model/service.ts';
+import { serviceKeyText, type Instance } from '../../model/service.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import { planOf, type ServicePlan } from '../plan/plan.ts';
+import { inAllSpellings } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { compileRules, nameUnder } from '../rules/rules.ts';
@@ -61,7 +62,7 @@ function* compareCopies(
   const affected = new Set<string>();
   for (const { service, cluster } of changed) {
     for (const each of [present, other]) {
-      affected.add(withoutVersion(serviceKeyText(nameUnder(each, service, cluster))));
+      affected.add(inAllSpellings(serviceKeyText(nameUnder(each, service, cluster))));
     }
     yield;
   }
@@ -73,11 +74,11 @@ function* compareCopies(
   ) {
     for (const { keyText, copies } of locals) {
       const isUnheard = [...copies.values()].some(({ stamp }) => unheard.has(stamp.originCluster));
-      if (isUnheard) affected.add(withoutVersion(keyText));
+      if (isUnheard) affected.add(inAllSpellings(keyText));
     }
   }
   if (affected.size === 0) return;
-  const isAffected = (keyText: string): boolean => affected.has(withoutVersion(keyText));
+  const isAffected = (keyText: string): boolean => affected.has(inAllSpellings(keyText));
   const desired = state.emptyDesired(other);
   for (const peer of state.peers.all.values()) {
     for (const source of peer.services()) {
@@ -95,7 +96,7 @@ function* compareCopies(
   ];
   for (const keyText of new Set(keys.filter(isAffected))) {
     const local = state.view.byKey(keyText);
-    const [source] = [...desired.contributions(keyText), ...state.desired.contributions(keyText)];
+    const [source] = [...desired.withAliases(keyText), ...state.desired.withAliases(keyText)];
     const service = (local ?? source)?.service;
     if (service === undefined) continue;
     yield {

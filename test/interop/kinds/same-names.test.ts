@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import { runSyncer } from '../../driver-kit/run-syncer.ts';
@@ -133,8 +134,13 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
   };
   const setRules = async (place: Place, direction: string, rule: string): Promise<void> => {
     const flags = ['--config', configOf(place), '--data-dir', daemons.get(place)!.dataDir, '--yes'];
-    const result = await runSyncer(['config', 'set', `rules.${direction}=[${rule}]`, ...flags]);
-    expect(result).toMatchObject({ code: 0 });
+    const result = await runSyncer([
+      'config',
+      'set',
+      `rules.${direction}=${JSON.stringify(parse(`[${rule}]`))}`,
+      ...flags,
+    ]);
+    expect(result.code, result.errors).toBe(0);
   };
   /** Waits until the status names both origins, and returns the rule that it offers. */
   const offeredRule = (place: Place, origins: string): Promise<string> =>
@@ -142,7 +148,7 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
       async () => {
         const status = await syncer(place, 'status');
         expect(status).toContain(origins);
-        expect(status).not.toContain('In sync');
+        expect(status).toContain('different services share');
         return /add (\{ match.*?\}) to rules\.import as rule 1\./.exec(status)?.[1];
       },
       limitMs,
