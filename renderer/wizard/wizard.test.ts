@@ -42,7 +42,7 @@ describe('what the wizard’s answers equal', () => {
 
   it('lets copies follow the type of their service in a new Nacos site', () => {
     expect(toCommand(new Map(safeOptions('nacos', 'servicecenter')))).toBe(
-      "SYNCER_REGISTRY_DEFAULTS='copyType: per-service' syncer daemon",
+      `SYNCER_REGISTRY_DEFAULTS='copyType: "per-service"' syncer daemon`,
     );
   });
 

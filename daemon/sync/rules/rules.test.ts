@@ -230,3 +230,14 @@ describe('renaming', () => {
     expect(named(rule)).toEqual({ ...service, ...expected });
   });
 });
+
+it.each([
+  ['dubbo', 'dubbo'],
+  ['{cluster}', 'b'],
+  ['{cluster}-{app}', undefined],
+])('takes the app %s of a Dubbo service for its registry group: %s', (app, group) => {
+  const service = { ...key, properties: { 'dubbo-service': 'Api::' } } as unknown as Service;
+  const rule: Rule = { match: {}, action: 'include', rename: { app } };
+  const { rename } = compileRules({ ...defaultRules, import: [rule] }).importVerdict(service, 'b');
+  expect(rename?.(service, 'b').properties['dubbo-registry-group']).toBe(group);
+});

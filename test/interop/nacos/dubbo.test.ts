@@ -14,6 +14,7 @@ import {
   type DubboOptions,
 } from '../zookeeper/clients/dubbo.ts';
 import { startZooKeeper } from '../zookeeper/zookeeper-server.ts';
+import { createNamespaces } from './nacos-native.ts';
 import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 const limit = { timeout: 60_000, interval: 1_000 };
@@ -36,6 +37,19 @@ rules:
     - match: { service: ${orderApi} }
       action: include
       rename: { app: shop }
+`;
+/** Another namespace stands for another Nacos. */
+const atEast = `
+registry:
+  options: { namespace: east }
+rules:
+  export:
+    - match: { service: '*' }
+      action: exclude
+  import:
+    - match: { app: PROD }
+      action: include
+      rename: { app: dubbo }
 `;
 
 describe.skipIf(missing !== '')(`Dubbo between a ZooKeeper and a Nacos${missing}`, () => {
@@ -149,5 +163,34 @@ describe.skipIf(missing !== '')(`Dubbo between a ZooKeeper and a Nacos${missing}
     const provides = [{ ...api, text: 'south', asDefaults: true }];
     await startForTest({ registry: atZooKeeper(), name: 'login', release: '2.6', provides });
     await consumer.untilAnswers(api, ['south']);
+  });
+
+  it('calls a provider of another Nacos at application level, in the group that a rule names', async () => {
+    const api = 'com.acme.PriceApi';
+    await createNamespaces(nacos.url, 'east');
+    const file = join(folder, 'east.yaml');
+    await writeFile(file, atEast);
+    const east = await startDaemon({
+      cluster: 'east',
+      registries: [nacos.url],
+      join: [south.gossip],
+      flags: ['--sc-plugin', 'nacos', '--config', file],
+    });
+    onTestFinished(async () => {
+      await east.stop();
+    });
+    const registry = `${atNacos()}?namespace=east`;
+    const offer = (text: string) => ({ name: 'price', provides: [{ interface: api, text }] });
+    const [caller] = await Promise.all([
+      startForTest({ registry, name: 'caller', group: 'dubbo' }),
+      startForTest({ ...offer('east'), registry, group: 'dubbo' }),
+      startForTest({ ...offer('north'), registry: atNacos(), group: 'PROD' }),
+    ]);
+    await caller.untilAnswers(api, ['east', 'north']);
+    await expect.poll(() => caller.directory(api), limit).toMatchObject({ level: 'application' });
+    await caller.untilAnswers(api, ['east', 'north']);
+    const explained = await why(api, east);
+    expect(explained).toContain('north');
+    expect(explained).not.toContain('FORCE_INTERFACE');
   });
 });

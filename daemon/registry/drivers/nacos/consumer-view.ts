@@ -17,6 +17,8 @@ import { defaultGroup, identityFor, nameProblem, type Identity } from './service
 import type { ServiceStates } from './service-states.ts';
 import { locationKey, type ServiceLocation } from './wire.ts';
 
+const ordinaryKeyLength = 64;
+
 /** What the driver has read. */
 export interface Observed {
   readonly settings: PersistenceSettings;
@@ -74,6 +76,9 @@ function hasLostGroup({ app, properties }: Service, { group }: ServiceLocation):
 }
 
 function sizeDefects(copy: Instance, held: Instance, identity: Identity): readonly Defect[] {
+  // Encoding is slow, and `normaliseInstance` has left room for the keys of an ordinary service.
+  const isOrdinary = Object.values(identity.key).join('').length <= ordinaryKeyLength;
+  if (held.properties === copy.properties && isOrdinary) return [];
   const length = lengthOf(encodeInstance(held, identity, undefined).metadata);
   if (length > metadataLimit) {
     return [unusable(because('view-nacos-too-large', { length, limit: metadataLimit }))];
