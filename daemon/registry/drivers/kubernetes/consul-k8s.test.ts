@@ -56,6 +56,17 @@ it('gives the weight to an external address, and takes a port by its name', asyn
   ]);
 });
 
+it('takes the protocol of the port that it names by its number, also at an annotated address', async () => {
+  const ports = [
+    { name: 'http', port: 80 },
+    { name: 'grpc', port: 90 },
+  ];
+  annotated('web', { port: '90', 'servicecenter-syncer/address': 'gate.example.com' }, { ports });
+  expect((await read({ consulAnnotations: true })).instances).toMatchObject([
+    { endpoints: ['grpc://gate.example.com:90'] },
+  ]);
+});
+
 it.for([
   [{}, ['no', 'odd', 'ours', 'yes']],
   [{ consulAnnotations: true }, ['odd', 'ours', 'yes']],

@@ -33,13 +33,16 @@ export function chosenPort({ metadata, spec, consul }: ServiceObject): ServicePo
   const { annotations, labels } = metadata;
   const named = (name: string | undefined): ServicePort | undefined =>
     name === '' ? undefined : spec.ports.find((each) => each.name === name);
-  const numbered = spec.ports.filter(({ port }) => String(port) === annotations.port);
+  const numbered = (text: string | undefined): ServicePort | undefined => {
+    const all = spec.ports.filter(({ port }) => String(port) === text);
+    return all.find(({ protocol }) => protocol === 'TCP') ?? all[0];
+  };
   return (
     named(annotations.port) ??
-    numbered.find(({ protocol }) => protocol === 'TCP') ??
-    numbered[0] ??
+    numbered(annotations.port) ??
     named(labels.port) ??
     named(consul?.port) ??
+    numbered(consul?.port) ??
     named(labels['primary-port-name'])
   );
 }
