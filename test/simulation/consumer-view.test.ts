@@ -241,9 +241,13 @@ it.each(seeds)(
             return `i/${stamp.originService}/${stamp.originInstance}`;
           }),
       );
-      const missing = Array.from(engine.differences('b'), ({ row, reason }) => {
+      const missing = [...engine.differences('b')].flatMap(({ kind, row, reason }) => {
         expect(reason).not.toEqual(because('differs'));
-        return `i/${row.originServiceId}/${row.originInstanceId}`;
+        const key = `i/${row.originServiceId}/${row.originInstanceId}`;
+        if (kind !== 'merged') return [key];
+        // Equal names in two applications: this difference is about a copy that exists.
+        expect(copies).toContain(key);
+        return [];
       });
       expect([...copies, ...missing].sort()).toEqual([...exported].sort());
     };
