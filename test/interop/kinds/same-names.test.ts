@@ -208,7 +208,8 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
     });
     try {
       await client.connected(AbortSignal.timeout(10_000));
-      const urls = await client.children(`/dubbo/${name}/providers`);
+      const folder = `/dubbo/${name}/providers`;
+      const urls = (await client.exists(folder)) === undefined ? [] : await client.children(folder);
       return urls.map((url) => new URL(decodeURIComponent(url)).hostname).sort();
     } finally {
       await client.close();
