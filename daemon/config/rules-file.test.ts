@@ -17,7 +17,7 @@ describe('a file of rules', () => {
   it.each(['connectivity.md', 'zh-CN/connectivity.md'])('may hold the rules of %s', (name) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n(rules:[^`]*)```/g)].map(([, text = '']) => text);
-    expect(examples.length).toBe(2);
+    expect(examples.length).toBe(3);
     for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
   });
 
