@@ -3,6 +3,7 @@
 
 import type { Target } from '../../../daemon/model/consumer-view.ts';
 import type { StringMap } from '../../../daemon/model/service.ts';
+import type { Provider } from './applications.ts';
 
 function targetAt(host: string, port: number, protocol: string): Target {
   return { host: host.replace(/^\[|\]$/g, ''), port, protocol };
@@ -63,6 +64,35 @@ export function nacosTargets(instances: readonly NacosJson[]): Target[] {
       const http = secure === 'true' ? 'https' : 'http';
       return targetAt(ip, port, protocol === 'rest' ? http : protocol);
     });
+}
+
+export function isNacosName(name: string): boolean {
+  return name.length <= 512 && !/^@|@@|[\s\u4e00-\u9fa5]/.test(name);
+}
+
+export function fitsNacos(metadata: StringMap): boolean {
+  return Object.entries(metadata).flat().join('').length <= 1_024;
+}
+
+export function nacosNameOf({ interface: name, version, group }: Provider): string {
+  return `providers:${name}:${version}:${group}`;
+}
+
+/** Whether a consumer of Dubbo accepts these parameters as those of the provider that it wants. */
+export function isProvider(parameters: StringMap, wanted: Provider): boolean {
+  return Object.entries(wanted).every(([key, value]) => (parameters[key] ?? '') === value);
+}
+
+/** Reads the name of a node in `/dubbo/<interface>/providers`. */
+export function dubboProviderIn(node: string): { target: Target; parameters: StringMap } {
+  const url = decodeURIComponent(node);
+  const { protocol, hostname, port } = new URL(url);
+  const pairs = url
+    .slice(url.indexOf('?') + 1)
+    .split('&')
+    .map((pair) => pair.split(/=(.*)/s, 2));
+  const parameters = Object.fromEntries(pairs) as StringMap;
+  return { target: targetAt(hostname, Number(port), protocol.slice(0, -1)), parameters };
 }
 
 export interface SpringJson {

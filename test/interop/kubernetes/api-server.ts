@@ -15,7 +15,7 @@ const trusting = new Agent({ connect: { rejectUnauthorized: false } });
 
 export interface ApiServer {
   readonly port: number;
-  /** Makes a call with all permissions. Throws if the server rejects it. */
+  /** Makes a call with all permissions. Throws if the server rejects it. `PATCH` is a server-side apply. */
   call(method: string, path: string, body?: object): Promise<unknown>;
   /** Restarts the server on the same port, without its data. */
   replace(): Promise<void>;
@@ -83,7 +83,12 @@ export async function startApiServer({
         dispatcher: trusting,
         headers: {
           authorization: 'Bearer syncer-admin',
-          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+          ...(body === undefined
+            ? {}
+            : {
+                'content-type':
+                  method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json',
+              }),
         },
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });

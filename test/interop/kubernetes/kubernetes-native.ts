@@ -115,7 +115,9 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
       const place = { namespace, name: isOther ? asObjectName(`${name}-${version}`) : plain };
       const identity = { place, key };
       const serviceId = serviceIdOf(identity);
-      await server.call('POST', servicesPath, bodyOf(identity, service));
+      // Like `kubectl apply --server-side`, because a copy may have this name.
+      const body = { apiVersion: 'v1', kind: 'Service', ...bodyOf(identity, service) };
+      await server.call('PATCH', `${servicesPath}/${place.name}?fieldManager=kubectl`, body);
       services.set(serviceId, { identity, service });
       return { domain, project, serviceId };
     },

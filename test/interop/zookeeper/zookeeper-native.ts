@@ -200,14 +200,15 @@ export function zookeeperNative(address: string): NativeApplication & { close():
           data.length === 0 ? [] : [JSON.parse(data.toString()) as T],
         );
       };
-      // Copies are only written for the kinds of applications that are here.
-      const spring = await read<SpringJson>(`/services/${name}`);
-      if (spring.length > 0) return springTargets(spring);
+      const spring = springTargets(await read<SpringJson>(`/services/${name}`));
       const folder = chassisFolder({ ...defaultKey, name });
-      const chassis = await read<{ payload: Instance }>([root, ...folder].join('/'));
-      return chassis
+      const chassis = (await read<{ payload: Instance }>([root, ...folder].join('/')))
         .filter(({ payload }) => payload.status === 'UP')
         .flatMap(({ payload }) => payload.endpoints.slice(0, 1).map(targetIn));
+      // Copies are only written for the kinds of applications that are here, and only java-chassis speaks Highway.
+      const isForChassis =
+        spring.length === 0 || chassis.some(({ protocol }) => protocol === 'highway');
+      return isForChassis ? chassis : spring;
     },
     close: async () => shared?.close(),
   };

@@ -10,12 +10,13 @@ import {
   type InstanceRef,
   type Service,
 } from '@servicecenter-syncer/driver-kit';
-import type {
-  DriverFixture,
-  Lacks,
-  NativeApplication,
+import {
+  targetIn,
+  type DriverFixture,
+  type Lacks,
+  type NativeApplication,
 } from '@servicecenter-syncer/driver-kit/testing';
-import { serviceIdOf } from './file-format.ts';
+import { parseFile, serviceIdOf } from './file-format.ts';
 
 export const lacks: Lacks = {
   'native-leases': 'an endpoint in a file stays until somebody takes it out',
@@ -109,6 +110,20 @@ export async function makeFixture(): Promise<DriverFixture> {
       return [...own, ...copies.instances.map(({ service, id }) => [service, id])].flatMap(
         ([serviceId, id]) => (serviceId === ref.serviceId && id !== undefined ? [id] : []),
       );
+    },
+    async lookUp(name) {
+      const texts = await Promise.all(
+        [file, `${file}.copies.json`].map((each) => readFile(each, 'utf8').catch(() => '')),
+      );
+      const all = texts.map(parseFile);
+      const named = all.flatMap((each) => each.services).filter((each) => each.name === name);
+      return all
+        .flatMap((each) => each.instances)
+        .filter(
+          ({ serviceId, status }) =>
+            status === 'UP' && named.some((each) => each.serviceId === serviceId),
+        )
+        .flatMap(({ endpoints }) => endpoints.slice(0, 1).map(targetIn));
     },
   };
   await write();
