@@ -44,6 +44,10 @@ const chinese: Readonly<Record<string, string>> = {
   syncer_peer_differences:
     '此处缺失或与对端不同的实例数。不可达的实例计入 syncer_peer_unreachable。',
   syncer_peer_unreachable: '不可达的同步实例数。',
+  syncer_peer_impaired:
+    '消费者无法像在对端那样调用的同步实例数：不可用、已改变，或与其他服务合并。',
+  syncer_peer_renamed: '消费者须用其他名称查找的同步实例数。',
+  syncer_peer_unexported_services: '对端无法导出的服务数（以其报告为准）。',
   syncer_peer_held: '待确认的移除数。',
   syncer_peer_round_trip_seconds: '到对端的往返时间。',
   syncer_peer_clock_offset_seconds: '对端时钟与本机时钟的偏差。',
