@@ -38,6 +38,12 @@
     bind:password={draft.password}
     onkind={takeKind}
   />
+  {#if draft.values.has('registry.options.isolate')}
+    <div class="note">
+      <p>{t('ui.wizard.registry.isolated')}</p>
+      <p class="small quiet">{t('ui.wizard.registry.isolated-detail')}</p>
+    </div>
+  {/if}
   <div class="name">
     <Field
       key="clusterName"
@@ -60,6 +66,7 @@
 </StepForm>
 
 <style>
+  .note,
   .name {
     margin-top: var(--space-3);
   }

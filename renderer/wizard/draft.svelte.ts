@@ -12,6 +12,8 @@ import { readAddresses, readInviteCode } from './invitation.ts';
 export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
+const optionsKey = 'registry.options';
+
 /** Where each key is asked for: what is wrong with it is said there. */
 const placeOf: readonly (readonly [string, Step])[] = [
   ['registry.', 'registry'],
@@ -164,7 +166,9 @@ class Draft {
       const entry = this.#entries.get(key);
       if (entry?.locked === true) return [];
       if (value === undefined) {
-        return entry === undefined || isPreset(entry) ? [] : [{ key }];
+        // The options of a built-in driver share one entry.
+        const holder = key.startsWith(`${optionsKey}.`) ? this.#entries.get(optionsKey) : entry;
+        return holder === undefined || isPreset(holder) ? [] : [{ key }];
       }
       const valueJson = JSON.stringify(value);
       return valueJson === entry?.valueJson ? [] : [{ key, valueJson }];

@@ -5,10 +5,15 @@ const byKind: Readonly<Record<string, readonly (readonly [string, unknown])[]>> 
   nacos: [['registry.options.copyType', 'per-service']],
 };
 
-/** Returns them by their keys. A site that has this kind already keeps its options. */
+/**
+ * Returns them by their keys. A site that has this kind already keeps its options. Those of the former kind become
+ * `undefined`, because the new driver would refuse them.
+ */
 export function safeOptions(
   kind: string,
   kindInForce: string,
 ): readonly (readonly [string, unknown])[] {
-  return kind === kindInForce ? [] : (byKind[kind] ?? []);
+  if (kind === kindInForce) return [];
+  const former = (byKind[kindInForce] ?? []).map(([key]) => [key, undefined] as const);
+  return [...former, ...(byKind[kind] ?? [])];
 }

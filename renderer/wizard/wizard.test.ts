@@ -40,6 +40,10 @@ describe('what the wizard’s answers equal', () => {
     expect(safeOptions('kubernetes', 'kubernetes')).toEqual([]);
   });
 
+  it('removes its option when the site gets another kind of registry', () => {
+    expect(safeOptions('consul', 'kubernetes')).toEqual([['registry.options.isolate', undefined]]);
+  });
+
   it('lets copies follow the type of their service in a new Nacos site', () => {
     expect(toCommand(new Map(safeOptions('nacos', 'servicecenter')))).toBe(
       `SYNCER_REGISTRY_DEFAULTS='copyType: "per-service"' syncer daemon`,

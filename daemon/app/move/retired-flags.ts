@@ -4,6 +4,7 @@
 import { hash } from 'node:crypto';
 import { readEnvironment, readFlags, type Layer } from '../../config/layers.ts';
 import type { ConfigInput } from '../../config/load.ts';
+import { withOptionDefaults } from '../../config/option-defaults.ts';
 import { sourceName } from '../../config/problems.ts';
 import { readMoveRecord } from './record.ts';
 
@@ -16,7 +17,7 @@ export function isSiteKey(key: string): boolean {
 
 /** Returns the hashes of the flags and variables that set keys of the site. Hashes, because some are secrets. */
 export function siteFlagsOf({ flags, environment }: ConfigInput): readonly string[] {
-  return [readFlags(flags), readEnvironment(environment)].flatMap(hashesOf);
+  return [readFlags(flags), readVariables(environment)].flatMap(hashesOf);
 }
 
 /** Returns the input without the flags and variables of a retired site, and their names. */
@@ -37,8 +38,13 @@ export function withoutRetiredFlags(
       }),
     );
   const flags = without(input.flags, readFlags);
-  const environment = without(input.environment, readEnvironment);
+  const environment = without(input.environment, readVariables);
   return { input: { ...input, flags, environment }, names };
+}
+
+/** The options of the old driver would be unknown to the new one. */
+function readVariables(environment: Given): Layer {
+  return withOptionDefaults(readEnvironment(environment), environment);
 }
 
 function hashesOf({ values }: Layer): readonly string[] {

@@ -1,7 +1,9 @@
 // Tests that copies leave names, Services and addresses to their owners.
 
 import { describe, expect, it } from 'vitest';
-import { sampleService } from '../../../driver-kit/conformance/native-application.ts';
+import { sampleService, value } from '../../../driver-kit/conformance/native-application.ts';
+import type { ObservedDriver } from '../../../driver-kit/conformance/observed-driver.ts';
+import type { Instance } from '../../../model/service.ts';
 import { sizeOf } from './services/address-range.ts';
 import { kubernetesFailure } from './api.ts';
 import { copyOf, never, put, putService, server, start, useApiServer } from './index.fixture.ts';
@@ -63,7 +65,6 @@ it.each([
   [{ addLabels: ['team=a b'] }, "'a b' is no valid value"],
   [{ addLabels: ['app.kubernetes.io/managed-by=me'] }, 'the syncer sets'],
   [{ addAnnotations: ['owner'] }, 'write name=value'],
-  [{ isolate: true, namespace: 'default' }, 'cannot be isolated'],
 ])('refuses the options %j', (options, message) => {
   const registry = { addresses: ['http://127.0.0.1:1'], cluster: 'north' };
   expect(() => kubernetesSettings({ ...registry, ...options })).toThrow(message);
@@ -78,6 +79,53 @@ describe('the driver', () => {
         metadata.labels?.['kubernetes.io/service-name'],
         metadata.annotations?.['servicecenter-syncer/service'],
       ]);
+
+  const remove = async ({ driver }: ObservedDriver, copy: Instance): Promise<void> => {
+    const ref = { domain: 'default', project: 'default', ...copy };
+    value(await driver.removeInstance(ref, 'south', never));
+    value(await driver.removeService(ref, never));
+  };
+  const putEarlierService = (name: string, clusterIP?: string): void => {
+    const labels = { 'app.kubernetes.io/managed-by': 'servicecenter-syncer' };
+    const spec = { clusterIP, ports: [{ name: 'http', port: 80 }] };
+    server.put('services', { metadata: { name, namespace: 'apps', labels }, spec });
+  };
+  const inApps = (name: string) => sampleService({ app: 'apps', name, environment: '' });
+
+  it('keeps a name from before `isolate` while its service has no instances', async () => {
+    putEarlierService('orders');
+    const seen = start({ isolate: true });
+    await seen.untilCondition('answering');
+    await remove(seen, await put(inApps('orders')));
+    expect(server.get('endpoints', 'apps/orders')?.subsets).toEqual([]);
+    expect((await put(inApps('orders'))).serviceId).toMatch(/^apps:orders/);
+  });
+
+  it('keeps a Service whose Endpoints an application has applied, because they would go with it', async () => {
+    const seen = start();
+    await seen.untilCondition('answering');
+    const copy = await put(inApps('orders'));
+    const ours = await seen.until(() => server.get('endpoints', 'apps/orders'));
+    const subsets = [{ addresses: [{ ip: '10.7.0.7' }] }];
+    const metadata = { ...ours.metadata, annotations: { [lastAppliedKey]: '{}' } };
+    server.put('endpoints', { metadata, subsets });
+    await remove(seen, copy);
+    expect(server.get('services', 'apps/orders')).toBeDefined();
+    const kept = server.get('endpoints', 'apps/orders');
+    expect([kept?.metadata.labels, kept?.subsets]).toEqual([{}, subsets]);
+  });
+
+  it('gives an address back to a service that returns, where an earlier version has used the reserve', async () => {
+    server.put('servicecidrs', { metadata: { name: 'all' }, spec: { cidrs: ['10.96.0.0/26'] } });
+    for (let last = 1; last <= 55; last += 1) putEarlierService(`s${last}`, `10.96.0.${last}`);
+    const seen = start();
+    await seen.untilCondition('answering');
+    await expect(put(inApps('new'))).rejects.toThrow('the last 7 of its 62');
+    await remove(seen, await put(inApps('s1')));
+    expect(server.get('services', 'apps/s1')).toBeUndefined();
+    await put(inApps('s1'));
+    expect(server.get('services', 'apps/s1')).toBeDefined();
+  });
 
   it('gives a name to its owner, and lets no late write of the other service follow', async () => {
     const seen = start();
@@ -103,6 +151,7 @@ describe('the driver', () => {
   it.each([
     [{}, ['reason.kubernetes-shared-namespace']],
     [{ isolate: true }, []],
+    [{ isolate: true, namespace: '{app}' }, ['reason.kubernetes-shared-namespace']],
     [{ isolate: true, namespace: 'shop' }, ['reason.kubernetes-neighbours']],
   ])('warns with the options %j of %j', async (options, keys) => {
     putService('orders');

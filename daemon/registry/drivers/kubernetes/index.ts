@@ -61,7 +61,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   );
   const watches = new ClusterWatches(client, settings, environment);
   const placement = new Placement(watches.view, settings);
-  const range = new AddressRange(client, watches.view, settings, nowMs);
+  const range = new AddressRange(client, watches, settings, nowMs);
   const assembly = {
     kind: kubernetes.kind,
     pollMinMs: everyMs,

@@ -58,15 +58,12 @@ export interface Settings {
  * Returns the settings. Throws an error that says what is wrong with an option or the kubeconfig,
  * and how to correct it.
  */
-export function settingsFrom(options: KubernetesOptions, registry: RegistryAccess): Settings {
+export function settingsFrom(given: KubernetesOptions, registry: RegistryAccess): Settings {
+  // No error, because the manifest adds `isolate` to sites whose own file names such a namespace. They get a warning.
+  const options = { ...given, isolate: given.isolate && !isOfApplications(given.namespace) };
   const context = findContext(options.kubeconfig, options.context, registry);
   const home = context.namespace ?? 'default';
   const target = options.namespace ?? (options.isolate ? isolatedNamespace : home);
-  if (options.isolate && ['default', '{app}'].includes(target)) {
-    throw new Error(
-      `namespace: applications use '${target}', so it cannot be isolated: choose another one, such as ${isolatedNamespace}`,
-    );
-  }
   const { namespaces } = options;
   // The namespaces that copies are written to have to be read, too. With `{app}` they can be any.
   const isWhole = namespaces.length === 0 || target.includes('{app}');
@@ -93,6 +90,11 @@ export function settingsFrom(options: KubernetesOptions, registry: RegistryAcces
       options.consulAnnotations ? withConsulAnnotations(service, namespaces) : service,
     selection: { export: options.export, namespaces, labels },
   };
+}
+
+/** Returns whether a value of the option `namespace` puts copies among applications in any cluster. */
+export function isOfApplications(namespace: string | undefined): boolean {
+  return namespace === 'default' || namespace === '{app}';
 }
 
 function splitPair(option: string, pair: string): readonly [string, string] {

@@ -6,6 +6,7 @@ import type { WriteResult } from '../../../driver.ts';
 import { failedAs } from '../../../write-failure.ts';
 import { collectionPath } from '../api.ts';
 import type { Client } from '../client.ts';
+import type { ClusterWatches } from '../cluster-watches.ts';
 import { isOurs } from '../ownership.ts';
 import type { Settings } from '../settings.ts';
 import type { View } from '../view.ts';
@@ -13,8 +14,10 @@ import { owner } from '../wire.ts';
 
 /** An administrator can add a range at any time. It is only read again when a Service is created. */
 const maxAgeMs = 20_000;
-const reservedShare = 0.25;
-const minReserved = 8;
+/** Left to applications. It is small, because a cluster that has room for all copies must get them. */
+const reserved = 16;
+/** Left even to the copies that had an address before, as at a site where an earlier version has used the reserve. */
+const minReserved = 4;
 /** Reserved for documentation, so no cluster uses it. */
 const addressOutOfRange = '192.0.2.1';
 
@@ -44,14 +47,24 @@ export class AddressRange {
   readonly #nowMs: () => number;
   #reading: { readonly atMs: number; readonly result: Promise<Reading> } | undefined;
   #creating = 0;
+  // The keys of the Services that have an address.
+  readonly #ours = new Set<string>();
+  readonly #others = new Set<string>();
+  #peakOfOurs = 0;
   /** Whether the cluster was asked, and did not tell its range. */
   isUnknown = false;
 
-  constructor(client: Client, view: View, settings: Pick<Settings, 'scopes'>, nowMs: () => number) {
+  constructor(
+    client: Client,
+    { view, groupChanged }: ClusterWatches,
+    settings: Pick<Settings, 'scopes'>,
+    nowMs: () => number,
+  ) {
     this.#client = client;
     this.#view = view;
     this.#settings = settings;
     this.#nowMs = nowMs;
+    groupChanged.on((key) => this.#count(key));
   }
 
   /** Calls `create` if there is room for another address. It must add its Service to the view. */
@@ -69,21 +82,22 @@ export class AddressRange {
     }
   }
 
+  #count(key: string): void {
+    const service = this.#view.group(key)?.service;
+    this.#ours.delete(key);
+    this.#others.delete(key);
+    if (service === undefined || isIP(service.spec.clusterIP ?? '') === 0) return;
+    (isOurs(service) ? this.#ours : this.#others).add(key);
+    this.#peakOfOurs = Math.max(this.#peakOfOurs, this.#ours.size);
+  }
+
   #shortage({ cidrs, unwatched }: Reading): string | undefined {
     const size = sizeOf(cidrs);
-    let free = size - unwatched - this.#creating;
-    const share = Math.ceil(size * reservedShare);
-    // Usually the range is so large that the Services need not be counted.
-    if (free - this.#view.groupCount > share) return undefined;
-    let ours = this.#creating;
-    for (const key of this.#view.groupKeys()) {
-      const service = this.#view.group(key)?.service;
-      if (service === undefined || isIP(service.spec.clusterIP ?? '') === 0) continue;
-      free -= 1;
-      if (isOurs(service)) ours += 1;
-    }
-    // If applications have most of the range already, copies get half of the rest.
-    if (free > Math.min(share, Math.max(ours, minReserved))) return undefined;
+    const ours = this.#ours.size + this.#creating;
+    const free = size - unwatched - this.#others.size - ours;
+    // A service whose instances all restart loses its Service, and must get one again.
+    const toLeave = ours < this.#peakOfOurs ? minReserved : reserved;
+    if (free > Math.min(toLeave, Math.ceil(size / 4))) return undefined;
     return `the range of Service addresses (${cidrs.join(', ')}) is nearly full, and the last ${Math.max(free, 0)} of its ${size} addresses are left to applications. Add a ServiceCIDR, import fewer services (rules.import), or set registry.options.headless`;
   }
 

@@ -6,6 +6,7 @@ import { done } from '../../../write-failure.ts';
 import { collectionPath, isForbidden, isNotFound, kubernetesFailure, objectPath } from '../api.ts';
 import type { Client } from '../client.ts';
 import { isAppliedOver } from '../ownership.ts';
+import type { Settings } from '../settings.ts';
 import { releaseEndpoints } from './takeover.ts';
 import {
   historyOf,
@@ -25,12 +26,14 @@ const labels = { [manager]: owner, [skipMirrorLabel]: 'true' };
 export class LegacyEndpoints {
   readonly #client: Client;
   readonly #marks: Marks;
+  readonly #isWanted: boolean;
   /** What was last written, by the key of the Service. */
   readonly #written = new Map<string, string>();
 
-  constructor(client: Client, marks: Marks) {
+  constructor(client: Client, { marks, options }: Settings) {
     this.#client = client;
     this.#marks = marks;
+    this.#isWanted = options.endpoints;
   }
 
   async sync(
@@ -38,6 +41,7 @@ export class LegacyEndpoints {
     copies: readonly SliceObject[],
     signal: AbortSignal,
   ): Promise<WriteResult<void>> {
+    if (!this.#isWanted) return done;
     const client = this.#client;
     const place = { namespace, name };
     const subsets = subsetsOf(copies);

@@ -15,10 +15,10 @@ import type { Copy } from '../shape/ports.ts';
 import { syncSecondFamily } from '../shape/second-family.ts';
 import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from '../service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
-import { hasPortsFor, needsReplacing, shapeOf, type Shape } from '../shape/service-shape.ts';
+import { needsReplacing, shapeOf, type Shape } from '../shape/service-shape.ts';
 import { ServiceSchedule } from './service-schedule.ts';
 import { ServiceWrites, type ServiceWritesOptions } from './service-writes.ts';
-import { Takeovers } from './takeover.ts';
+import { isStandby, Takeovers } from './takeover.ts';
 import { objectKey, owner, sliceManager, type ServiceObject, type SliceObject } from '../wire.ts';
 
 /** A Service of ours is kept this long without copies, because the next copy may follow soon. */
@@ -61,7 +61,7 @@ export class ManagedServices {
     this.#options = options;
     this.#writes = new ServiceWrites(options);
     this.#imports = createServiceImports(client, settings.marks, () => this.#now());
-    this.#endpoints = new LegacyEndpoints(client, settings.marks);
+    this.#endpoints = new LegacyEndpoints(client, settings);
     this.#takeovers = new Takeovers(client, settings.marks);
     const { clock, logger } = options.environment;
     this.#due = new ServiceSchedule(clock, (key) =>
@@ -118,7 +118,7 @@ export class ManagedServices {
     return this.#lock.run(objectKey(place), async () => {
       const service = this.#serviceAt(objectKey(place));
       if (service !== undefined && familyIn(service) === familyOf(key))
-        await this.#deleteEmpty(service, signal);
+        await this.#retire(service, signal);
     });
   }
 
@@ -206,7 +206,7 @@ export class ManagedServices {
 
   /** Adapts a Service of ours to its copies, or leaves it to the application that has taken it. */
   async #reconcile(place: ObjectName, signal: AbortSignal): Promise<WriteResult<unknown>> {
-    const { placement, settings } = this.#options;
+    const { placement } = this.#options;
     const key = objectKey(place);
     const service = this.#serviceAt(key);
     const forwarded = service && this.#forwardedCopies(service);
@@ -218,13 +218,14 @@ export class ManagedServices {
     if (first !== undefined && !isTaken) await this.#options.families.find(place.namespace);
     const mirrored = await this.#syncOtherSlices(place, forwarded ?? [], signal);
     if (isTaken || !mirrored.ok) return released.ok ? mirrored : released;
-    if (first === undefined)
-      return service === undefined ? done : this.#deleteEmpty(service, signal);
+    if (first === undefined) return service === undefined ? done : this.#retire(service, signal);
     const identity = identityOf(place, first.metadata.annotations);
     if (service === undefined && !placement.admits(identity)) return done;
     const instances = copies.flatMap((slice) => decodeSlice(slice)?.instance ?? []);
     const content = await this.#shapeOf(place, instances, service);
-    const isNew = service === undefined || (!forwarded && needsReplacing(service, content));
+    const isNew =
+      service === undefined ||
+      (!forwarded && needsReplacing(service, content) && (await this.#writes.isUnshared(service)));
     const written = await (isNew
       ? this.#writes.create(identity, content, signal, service)
       : this.#writes.update(service, content, signal));
@@ -232,9 +233,7 @@ export class ManagedServices {
     const current = written.ok ? written.value : this.#serviceAt(key);
     if (current === undefined || !isOurs(current)) return written;
     await this.#imports.sync(current, signal);
-    const synced = settings.options.endpoints
-      ? await this.#endpoints.sync(current, copies, signal)
-      : done;
+    const synced = await this.#endpoints.sync(current, copies, signal);
     return written.ok ? synced : written;
   }
 
@@ -271,18 +270,21 @@ export class ManagedServices {
     return shapeOf(copies, { headless, families: await families.find(namespace), current });
   }
 
+  /** Deletes a Service without copies, unless they would get another name when they return. */
+  async #retire(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
+    const { metadata } = service;
+    const key = objectKey(metadata);
+    const deleted = this.#options.placement.mayCreate(identityOf(metadata, metadata.annotations))
+      ? await this.#deleteEmpty(service, signal)
+      : done;
+    const kept = this.#serviceAt(key);
+    const isUnused = kept !== undefined && isOurs(kept) && this.#copiesAt(key).length === 0;
+    return deleted.ok && isUnused ? this.#endpoints.sync(kept, [], signal) : deleted;
+  }
+
   async #deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
     if (!isOurs(service)) return done;
     this.#endpoints.forget(objectKey(service.metadata));
     return this.#writes.deleteEmpty(service, signal);
   }
-}
-
-/** Whether a copy is still the reserve of an application whose Service was deleted, or has the ports of another shape. */
-function isStandby(slice: SliceObject, service: ServiceObject): boolean {
-  const copy = decodeSlice(slice)?.instance;
-  return (
-    slice.endpoints.some(({ conditions }) => conditions.terminating === true) ||
-    (copy !== undefined && !hasPortsFor(service, slice, copy))
-  );
 }

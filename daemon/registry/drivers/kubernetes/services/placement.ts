@@ -67,6 +67,11 @@ export class Placement {
       return familyOf(claim) === family;
     }
     if (service !== undefined) return takesCopies(service) && familyIn(service) === family;
+    return this.mayCreate({ place, key });
+  }
+
+  /** With `isolate`, Services of ours outside of their namespace are from before that option. */
+  mayCreate({ place, key }: Identity): boolean {
     const settings = this.#settings;
     return !settings.options.isolate || place.namespace === preferredPlace(key, settings).namespace;
   }

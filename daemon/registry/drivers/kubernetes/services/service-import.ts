@@ -4,7 +4,16 @@
 
 import type { Result } from '../../../result.ts';
 import type { Client } from '../client.ts';
-import { manager, owner, objectKey, type Marks, type ServiceObject } from '../wire.ts';
+import { isAppliedOver } from '../ownership.ts';
+import {
+  historyOf,
+  manager,
+  objectKey,
+  owner,
+  type Marks,
+  type RawMetadata,
+  type ServiceObject,
+} from '../wire.ts';
 
 const group = '/apis/multicluster.x-k8s.io';
 /** If the cluster lacks the API, it is asked again after this time. */
@@ -29,7 +38,7 @@ export interface ServiceImports {
 }
 
 interface Import {
-  readonly metadata: Partial<Marks>;
+  readonly metadata: RawMetadata;
 }
 
 export function createServiceImports(
@@ -67,6 +76,7 @@ export function createServiceImports(
       const existing = found.ok ? (found.value as Import) : undefined;
       // It belongs to another tool.
       if (existing !== undefined && existing.metadata.labels?.[manager] !== owner) return;
+      if (isAppliedOver(existing && historyOf(existing.metadata))) return;
       const body = {
         apiVersion: api.slice('/apis/'.length),
         kind: 'ServiceImport',

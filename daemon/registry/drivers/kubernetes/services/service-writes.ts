@@ -8,6 +8,7 @@ import type { AddressRange } from './address-range.ts';
 import {
   collectionPath,
   isConflict,
+  isForbidden,
   isNotFound,
   kubernetesFailure,
   objectPath,
@@ -15,7 +16,7 @@ import {
 } from '../api.ts';
 import type { Client } from '../client.ts';
 import type { ClusterWatches } from '../cluster-watches.ts';
-import { isOurs } from '../ownership.ts';
+import { isAppliedOver, isOurs } from '../ownership.ts';
 import {
   handedOver,
   hasContent,
@@ -27,7 +28,15 @@ import {
 } from './service-body.ts';
 import type { Identity } from '../service-id.ts';
 import type { Settings } from '../settings.ts';
-import { objectKey, prefix, serviceShape, type ServiceObject } from '../wire.ts';
+import {
+  historyOf,
+  objectKey,
+  prefix,
+  serviceShape,
+  siteLabel,
+  type RawMetadata,
+  type ServiceObject,
+} from '../wire.ts';
 
 export interface ServiceWritesOptions {
   readonly client: Client;
@@ -61,7 +70,7 @@ export class ServiceWrites {
     const post = () =>
       this.#client.call('POST', collectionPath('services', place.namespace), body, signal);
     const create = async (): Promise<WriteResult<ServiceObject>> => {
-      const deleted = replaced && (await this.delete(replaced, signal));
+      const deleted = replaced && (await this.#delete(replaced, signal));
       if (deleted?.ok === false) return deleted;
       let answer = await post();
       if (isNotFound(answer) && settings.options.isolate) {
@@ -107,16 +116,38 @@ export class ServiceWrites {
     return this.#change(service, change, signal);
   }
 
-  /** Deletes a Service, unless the server shows a slice of it. */
+  /** Returns whether a Service surely has no slices or `Endpoints` of an application, which would go with it. */
+  async isUnshared(service: ServiceObject): Promise<boolean> {
+    const group = this.#options.watches.view.group(objectKey(service.metadata));
+    const slices = [...(group?.slices.values() ?? [])];
+    if (slices.some(({ metadata }) => metadata.labels[siteLabel] === undefined)) return false;
+    const applied = await this.#hasAppliedEndpoints(service);
+    return applied.ok && !applied.value;
+  }
+
+  /** Deletes a Service, unless the server shows a slice of it, or `Endpoints` of an application. */
   async deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
     const slices = await this.#client.call('GET', `${slicesPath(service.metadata)}&limit=1`);
     if (!slices.ok)
       return kubernetesFailure(slices.error, `reading the Service ${objectKey(service.metadata)}`);
     const { items } = slices.value as { readonly items?: readonly unknown[] };
-    return items?.length === 0 ? this.delete(service, signal) : done;
+    if (items?.length !== 0) return done;
+    const applied = await this.#hasAppliedEndpoints(service);
+    if (!applied.ok) return applied;
+    return applied.value ? done : this.#delete(service, signal);
   }
 
-  async delete(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
+  /** Kubernetes deletes the `Endpoints` of a Service with it, whoever has written them. */
+  async #hasAppliedEndpoints({ metadata }: ServiceObject): Promise<WriteResult<boolean>> {
+    const found = await this.#client.call('GET', objectPath('endpoints', metadata));
+    if (isNotFound(found) || isForbidden(found)) return { ok: true, value: false };
+    if (!found.ok)
+      return kubernetesFailure(found.error, `reading the Endpoints ${objectKey(metadata)}`);
+    const endpoints = found.value as { readonly metadata: RawMetadata };
+    return { ok: true, value: isAppliedOver(historyOf(endpoints.metadata)) };
+  }
+
+  async #delete(service: ServiceObject, signal: AbortSignal): Promise<WriteResult<void>> {
     const { metadata } = service;
     const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
     const deleted = await this.#client.call(

@@ -14,9 +14,11 @@ import {
   objectPath,
 } from '../api.ts';
 import type { Client } from '../client.ts';
+import { decodeSlice } from '../codec.ts';
 import { hasOwnConfiguration, isAppliedOver, isOurs, isOwnWriter } from '../ownership.ts';
 import { configurationIn, without, type RawService } from './service-body.ts';
 import type { ObjectName } from '../service-id.ts';
+import { hasPortsFor } from '../shape/service-shape.ts';
 import {
   historyOf,
   lastAppliedKey,
@@ -29,6 +31,7 @@ import {
   type Marks,
   type RawMetadata,
   type ServiceObject,
+  type SliceObject,
 } from '../wire.ts';
 
 const maxRemembered = 10_000;
@@ -67,6 +70,15 @@ export class Takeovers {
     this.#released.set(metadata.uid, true);
     return done;
   }
+}
+
+/** Whether a copy is still the reserve of an application whose Service was deleted, or has the ports of another shape. */
+export function isStandby(slice: SliceObject, service: ServiceObject): boolean {
+  const copy = decodeSlice(slice)?.instance;
+  return (
+    slice.endpoints.some(({ conditions }) => conditions.terminating === true) ||
+    (copy !== undefined && !hasPortsFor(service, slice, copy))
+  );
 }
 
 async function releaseService(

@@ -8,7 +8,7 @@ import type { ManagedServices } from './managed-services.ts';
 import { isOurs } from '../ownership.ts';
 import { preferredPlace } from './placement.ts';
 import { identityOf } from '../service-id.ts';
-import type { Settings } from '../settings.ts';
+import { isOfApplications, type Settings } from '../settings.ts';
 import type { View } from '../view.ts';
 
 const maxListed = 5;
@@ -65,8 +65,7 @@ function placementWarnings(view: View, settings: Settings): readonly Reason[] {
     }
   }
   const variables = headless ? 'no' : 'yes';
-  const isShared =
-    chosen === undefined || chosen === '{app}' || chosen === 'default' || neighbours.length > 0;
+  const isShared = chosen === undefined || isOfApplications(chosen) || neighbours.length > 0;
   if (!isolate && isShared)
     return [because('kubernetes-shared-namespace', { namespace, variables })];
   return [
