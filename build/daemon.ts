@@ -2,8 +2,8 @@
 // outside are written with, and the launcher.
 // The `dependencies` of package.json stay outside: better-sqlite3 is native, and etcd3 reads files of its own.
 
-import { build } from 'esbuild';
-import { copyFile, cp, rm, writeFile } from 'node:fs/promises';
+import { build, type Plugin } from 'esbuild';
+import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import manifest from '../package.json' with { type: 'json' };
@@ -11,6 +11,17 @@ import manifest from '../package.json' with { type: 'json' };
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
 const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'daemon');
+
+/** The engine reads a large catalogue faster as JSON than as source code. */
+const parsedCatalogues: Plugin = {
+  name: 'parsed-catalogues',
+  setup(bundler) {
+    bundler.onLoad({ filter: /[/\\]proto[/\\]locales[/\\].*\.json$/ }, async (file) => {
+      const json = JSON.stringify(JSON.parse(await readFile(file.path, 'utf8')));
+      return { contents: `export default JSON.parse(${JSON.stringify(json)})`, loader: 'js' };
+    });
+  },
+};
 
 await rm(outdir, { recursive: true, force: true });
 await build({
@@ -38,6 +49,8 @@ await build({
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
+  // Turns such literals into `new RegExp`. The engine parses a literal twice, which is slow for the emoji of string-width.
+  supported: { 'regexp-set-notation': false },
   external: Object.keys(manifest.dependencies),
   // Bundled CommonJS packages need `require` and `__dirname`.
   banner: {
@@ -49,6 +62,7 @@ await build({
       "const __dirname = syncerPath(new URL('.', import.meta.url));",
     ].join(''),
   },
+  plugins: [parsedCatalogues],
   logLevel: 'warning',
 });
 for (const file of ['launch.mjs', 'bundled-node.mjs']) {

@@ -36,6 +36,8 @@ export function translatorOf(locale: Locale, catalogue: Catalogue, errors?: 'ver
   const translate: Translate = (key, parameters = {}) => {
     const pattern = lookUp(catalogue, key) ?? lookUp(en, key);
     if (pattern === undefined) return `%${key}%`;
+    // Most texts have neither placeholders nor quoting, and the first format is slow to make.
+    if (!/[{']/.test(pattern)) return pattern;
     try {
       let format = formats.get(key);
       if (format === undefined) {

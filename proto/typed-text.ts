@@ -1,6 +1,8 @@
 // Cleans up typed values: removes invisible spaces and the quotes of an env file or word processor, and replaces the
 // punctuation of a Chinese keyboard.
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
 /** All kinds of spaces, and characters without width: joiners, direction marks, byte order marks. */
 const blank = '[\\s\\u00AD\\u200B-\\u200F\\u202A-\\u202E\\u2060\\uFEFF]';
 const outerBlanks = new RegExp(`^${blank}+|${blank}+$`, 'gu');
@@ -38,6 +40,27 @@ export function withoutQuotes(text: string): string {
   return isQuoted && !bare.slice(1, -1).includes(first)
     ? withoutOuterBlanks(bare.slice(1, -1))
     : bare;
+}
+
+/** Removes a single quote mark without a partner. */
+export function withoutStrayQuote(text: string): string {
+  const inner = text.replace(/^["“”„]|["“”]$/, '');
+  return /["“”„]/.test(inner) || inner === '' ? text : inner;
+}
+
+/** Replaces a leading `~`, `$HOME` or another variable, which no shell has done in a file. */
+export function expandedPath(text: string, variables: Variables): string {
+  const plain = text.replace(/^file:\/\/(?=\/)/i, '');
+  const match = /^(?:~|\$(\w+)|\$\{(\w+)\}|%(\w+)%)(?=$|[/\\])/.exec(plain);
+  if (match === null) return plain;
+  const name = match[1] ?? match[2] ?? match[3];
+  const value = name === undefined ? (variables.HOME ?? variables.USERPROFILE) : variables[name];
+  return value === undefined || value === '' ? plain : value + plain.slice(match[0].length);
+}
+
+/** Returns a path without the quotes of an env file, and with `~` or a variable at its start replaced. */
+export function pathMeant(typed: string, variables: Variables): string {
+  return expandedPath(withoutStrayQuote(withoutQuotes(typed)), variables);
 }
 
 /** Returns the text with full-width letters, digits and punctuation as ordinary ones. */

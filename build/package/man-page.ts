@@ -1,10 +1,12 @@
 // Generates the manual page of `syncer` in one language from the command table.
 
 import type { CommandSpec, OptionSpec } from '../../daemon/cli/command.ts';
-import { commands } from '../../daemon/cli/commands.ts';
+import { loadCommands } from '../../daemon/cli/commands.ts';
 import { optionsOf } from '../../daemon/cli/program.ts';
 import { exitCodes, type ExitCodeName } from '../../proto/errors.ts';
 import { createTranslator, type Locale, type Translate } from '../../proto/translate.ts';
+
+const commands = await loadCommands();
 
 /** Returns the page in troff's `man` macros, UTF-8. */
 export function manPage(locale: Locale, version: string): string {

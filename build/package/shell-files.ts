@@ -3,10 +3,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { commands } from '../../daemon/cli/commands.ts';
+import { loadCommands } from '../../daemon/cli/commands.ts';
 import { completionScript, type Shell } from '../../daemon/cli/commands/completion.ts';
 import { createTranslator, type Locale } from '../../proto/translate.ts';
 import { manPage } from './man-page.ts';
+
+const commands = await loadCommands();
 
 /** Where each shell looks for completions of packages. */
 const completionFiles: Readonly<Record<Shell, string>> = {

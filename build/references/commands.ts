@@ -1,12 +1,14 @@
 // The reference of the commands, from the same table and catalogue as `--help`.
 
 import type { CommandSpec, OptionSpec } from '../../daemon/cli/command.ts';
-import { commands } from '../../daemon/cli/commands.ts';
+import { loadCommands } from '../../daemon/cli/commands.ts';
 import { configOptions } from '../../daemon/cli/config-options.ts';
 import { optionsOf } from '../../daemon/cli/program.ts';
 import { exitCodes, type ExitCodeName } from '../../proto/errors.ts';
 import { createTranslator, type Locale, type Translate } from '../../proto/translate.ts';
 import { code, plain, table } from './markdown.ts';
+
+const commands = await loadCommands();
 
 const words = {
   en: {

@@ -46,6 +46,13 @@ export interface CommandSpec {
   ) => Promise<number> | Promise<void>;
 }
 
+/** What `syncer --help` lists of a command, which is known without its code. A test compares it with the spec. */
+export interface CommandEntry extends Pick<CommandSpec, 'name' | 'about'> {
+  /** What follows the name in the list: `[options] <site>`. Empty for a group. */
+  readonly usage: string;
+  readonly load: () => Promise<CommandSpec>;
+}
+
 /** An option that takes a text. */
 export function textOption(options: OptionValues, name: string): string | undefined {
   const value = options[name];

@@ -1,88 +1,141 @@
-// Every command, in the order of `--help`.
+// Every command, in the order of `--help`. The code of a command is loaded only if the command line names it.
 
-import type { CommandSpec } from './command.ts';
-import { acceptCommand } from './commands/accept.ts';
-import { activityCommand } from './commands/activity.ts';
-import { clusterCommand } from './commands/cluster.ts';
-import { clustersCommand } from './commands/clusters.ts';
-import { completionCommand } from './commands/completion.ts';
-import { configCommand } from './commands/config.ts';
-import { daemonCommand } from './commands/daemon.ts';
-import { diffCommand } from './commands/diff.ts';
-import { driverCommand } from './commands/driver.ts';
-import { demoCommand } from './commands/demo.ts';
-import { doctorCommand } from './commands/doctor.ts';
-import { explainCommand } from './commands/explain.ts';
-import { heldCommand } from './commands/held.ts';
-import { historyCommand } from './commands/history.ts';
-import { impactCommand } from './commands/impact.ts';
-import { importCommand } from './commands/import.ts';
-import { instancesCommand } from './commands/instances.ts';
-import { keysCommand } from './commands/keys.ts';
-import { labCommand } from './commands/lab.ts';
-import { forceLeaveCommand, leaveCommand } from './commands/leave.ts';
-import { logsCommand } from './commands/logs.ts';
-import { membersCommand } from './commands/members.ts';
-import { moveCommand } from './commands/move.ts';
-import { pauseCommand, resumeCommand } from './commands/pause.ts';
-import { notifyCommand } from './commands/notify.ts';
-import { planCommand } from './commands/plan.ts';
-import { expelCommand, inviteCommand, joinCommand, secureCommand } from './commands/pool.ts';
-import { queryCommand } from './commands/query.ts';
-import { retireCommand, withdrawCommand } from './commands/retire.ts';
-import { serviceCommand } from './commands/service.ts';
-import { servicesCommand } from './commands/services.ts';
-import { statusCommand } from './commands/status.ts';
-import { stopWaitingCommand } from './commands/stop-waiting.ts';
-import { supportBundleCommand } from './commands/support-bundle.ts';
-import { tokenCommand } from './commands/token.ts';
-import { uiCommand } from './commands/ui.ts';
-import { versionCommand } from './commands/version.ts';
-import { whyCommand } from './commands/why.ts';
+import type { MessageKey } from '../../proto/translate.ts';
+import type { CommandEntry, CommandSpec } from './command.ts';
 
-export const commands: readonly CommandSpec[] = [
-  daemonCommand,
-  serviceCommand(),
-  statusCommand,
-  clustersCommand,
-  clusterCommand,
-  servicesCommand,
-  instancesCommand,
-  whyCommand,
-  impactCommand,
-  historyCommand,
-  diffCommand,
-  explainCommand,
-  planCommand,
-  heldCommand,
-  stopWaitingCommand,
-  pauseCommand,
-  resumeCommand,
-  activityCommand,
-  inviteCommand,
-  joinCommand,
-  expelCommand,
-  secureCommand,
-  membersCommand,
-  queryCommand,
-  leaveCommand,
-  forceLeaveCommand,
-  acceptCommand,
-  moveCommand,
-  retireCommand,
-  withdrawCommand,
-  keysCommand,
-  doctorCommand,
-  supportBundleCommand,
-  notifyCommand,
-  uiCommand,
-  tokenCommand,
-  logsCommand,
-  configCommand,
-  importCommand,
-  driverCommand,
-  labCommand,
-  demoCommand,
-  versionCommand,
-  completionCommand(() => commands),
+/** The names that have a summary in the catalogue. */
+type CommandName<Key = MessageKey> = Key extends `cli.about.${infer Name}` ? Name : never;
+
+export const commands: readonly CommandEntry[] = [
+  entry('daemon', '[options]', async () => (await import('./commands/daemon.ts')).daemonCommand),
+  entry('service', '', async () => (await import('./commands/service.ts')).serviceCommand()),
+  entry('status', '[options]', async () => (await import('./commands/status.ts')).statusCommand),
+  entry(
+    'clusters',
+    '[options]',
+    async () => (await import('./commands/clusters.ts')).clustersCommand,
+  ),
+  entry('cluster', '', async () => (await import('./commands/cluster.ts')).clusterCommand),
+  entry(
+    'services',
+    '[options] [text]',
+    async () => (await import('./commands/services.ts')).servicesCommand,
+  ),
+  entry(
+    'instances',
+    '[options] [text]',
+    async () => (await import('./commands/instances.ts')).instancesCommand,
+  ),
+  entry('why', '[options] <words...>', async () => (await import('./commands/why.ts')).whyCommand),
+  entry(
+    'impact',
+    '[options] <site>',
+    async () => (await import('./commands/impact.ts')).impactCommand,
+  ),
+  entry(
+    'history',
+    '[options] <site>',
+    async () => (await import('./commands/history.ts')).historyCommand,
+  ),
+  entry(
+    'diff',
+    '[options] [cluster]',
+    async () => (await import('./commands/diff.ts')).diffCommand,
+  ),
+  entry(
+    'explain',
+    '[options] <subject>',
+    async () => (await import('./commands/explain.ts')).explainCommand,
+  ),
+  entry('plan', '[options]', async () => (await import('./commands/plan.ts')).planCommand),
+  entry('held', '', async () => (await import('./commands/held.ts')).heldCommand),
+  entry(
+    'stop-waiting',
+    '[options]',
+    async () => (await import('./commands/stop-waiting.ts')).stopWaitingCommand,
+  ),
+  entry(
+    'pause',
+    '[options] [cluster]',
+    async () => (await import('./commands/pause.ts')).pauseCommand,
+  ),
+  entry(
+    'resume',
+    '[options] [cluster]',
+    async () => (await import('./commands/pause.ts')).resumeCommand,
+  ),
+  entry(
+    'activity',
+    '[options]',
+    async () => (await import('./commands/activity.ts')).activityCommand,
+  ),
+  entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
+  entry(
+    'join',
+    '[options] <code...>',
+    async () => (await import('./commands/pool.ts')).joinCommand,
+  ),
+  entry('expel', '[options] <site>', async () => (await import('./commands/pool.ts')).expelCommand),
+  entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),
+  entry('members', '[options]', async () => (await import('./commands/members.ts')).membersCommand),
+  entry(
+    'query',
+    '[options] <service> [instance]',
+    async () => (await import('./commands/query.ts')).queryCommand,
+  ),
+  entry('leave', '[options]', async () => (await import('./commands/leave.ts')).leaveCommand),
+  entry(
+    'force-leave',
+    '[options] <member>',
+    async () => (await import('./commands/leave.ts')).forceLeaveCommand,
+  ),
+  entry('accept', '[options]', async () => (await import('./commands/accept.ts')).acceptCommand),
+  entry('move', '', async () => (await import('./commands/move.ts')).moveCommand),
+  entry(
+    'retire',
+    '[options] <site>',
+    async () => (await import('./commands/retire.ts')).retireCommand,
+  ),
+  entry(
+    'withdraw',
+    '[options]',
+    async () => (await import('./commands/retire.ts')).withdrawCommand,
+  ),
+  entry('keys', '', async () => (await import('./commands/keys.ts')).keysCommand),
+  entry(
+    'doctor',
+    '[options] [checks...]',
+    async () => (await import('./commands/doctor.ts')).doctorCommand,
+  ),
+  entry(
+    'support-bundle',
+    '[options] [file]',
+    async () => (await import('./commands/support-bundle.ts')).supportBundleCommand,
+  ),
+  entry('notify', '[options]', async () => (await import('./commands/notify.ts')).notifyCommand),
+  entry('ui', '[options]', async () => (await import('./commands/ui.ts')).uiCommand),
+  entry('token', '', async () => (await import('./commands/token.ts')).tokenCommand),
+  entry('logs', '[options]', async () => (await import('./commands/logs.ts')).logsCommand),
+  entry('config', '', async () => (await import('./commands/config.ts')).configCommand),
+  entry(
+    'import',
+    '[options] <file-or-url>',
+    async () => (await import('./commands/import.ts')).importCommand,
+  ),
+  entry('driver', '', async () => (await import('./commands/driver.ts')).driverCommand),
+  entry('lab', '[options]', async () => (await import('./commands/lab.ts')).labCommand),
+  entry('demo', '[options]', async () => (await import('./commands/demo.ts')).demoCommand),
+  entry('version', '[options]', async () => (await import('./commands/version.ts')).versionCommand),
+  entry('completion', '[options] <shell>', async () =>
+    (await import('./commands/completion.ts')).completionCommand(loadCommands),
+  ),
 ];
+
+/** Loads all commands, for completions and references. */
+export function loadCommands(): Promise<readonly CommandSpec[]> {
+  return Promise.all(commands.map(({ load }) => load()));
+}
+
+function entry(name: CommandName, usage: string, load: CommandEntry['load']): CommandEntry {
+  return { name, usage, about: `cli.about.${name}`, load };
+}

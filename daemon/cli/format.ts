@@ -22,7 +22,8 @@ export interface Formatter {
 
 export function createFormatter(t: Translate, locale: Locale): Formatter {
   const numbers = new Intl.NumberFormat(locale);
-  const dates = new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium' });
+  // Made on first use: that is slow, and many commands print no date.
+  let dates: Intl.DateTimeFormat | undefined;
   return {
     t,
     locale,
@@ -34,7 +35,10 @@ export function createFormatter(t: Translate, locale: Locale): Formatter {
         : t('cli.say.ago', { duration: formatDuration(roundDown(nowMs - timeMs), t) }),
     left: (timeMs, nowMs) =>
       timeMs === undefined ? '–' : formatDuration(roundDown(timeMs - nowMs), t),
-    time: (timeMs) => dates.format(timeMs),
+    time(timeMs) {
+      dates ??= new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium' });
+      return dates.format(timeMs);
+    },
     percent: (share) =>
       // Rounded down, so that 99.96 % never shows as 100 %.
       share === undefined

@@ -1,5 +1,6 @@
 // Finds the daemon for a command: the one at the given socket or data directory, or the one on this machine.
 
+import { homedir } from 'node:os';
 import {
   controlAddress,
   namedControlAddress,
@@ -7,12 +8,12 @@ import {
 } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
 import { probeControl } from '../../proto/control/probe.ts';
+import { stateRoot } from '../../proto/control/state-root.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { servicePaths, type Environment } from '../../proto/service/paths.ts';
+import { pathMeant } from '../../proto/typed-text.ts';
 import { findHolders, isHeld } from '../config/data-dir.ts';
-import { pathMeant } from '../config/load.ts';
-import { thisMachine } from '../config/machine.ts';
 import { knownName } from '../config/site-name.ts';
 
 export interface DaemonOptions {
@@ -38,7 +39,7 @@ export async function locateDaemon(
   version: string,
   service = servicePaths(process.platform, environment)?.dataDirectory,
 ): Promise<ControlAddress> {
-  const { stateRoot, home } = thisMachine(environment);
+  const home = homedir();
   // Read like the daemon reads them, so that both mean the same directory.
   const path = (typed = ''): string => pathMeant(typed, { HOME: home, ...environment });
   if (options.socket !== undefined) return namedControlAddress(path(options.socket));
@@ -47,14 +48,15 @@ export async function locateDaemon(
   if (path(SYNCER_SOCKET) !== '') return namedControlAddress(path(SYNCER_SOCKET));
   if (path(SYNCER_DATA_DIR) !== '') return controlAddress(path(SYNCER_DATA_DIR));
 
-  const found = findHolders(stateRoot).map(({ directory }) => directory);
+  const root = stateRoot(process.platform, home, environment);
+  const found = findHolders(root).map(({ directory }) => directory);
   // On Windows, a user's own daemon has always come before the service, even in an elevated terminal.
   if (service !== undefined && process.platform !== 'win32' && isHeld(service)) found.push(service);
   const [first] = found;
   if (first === undefined) {
     const address = service === undefined ? undefined : controlAddress(service);
     if (address !== undefined && (await probeControl(address)).outcome !== 'absent') return address;
-    throw new SyncerError('control.not-running', { address: stateRoot });
+    throw new SyncerError('control.not-running', { address: root });
   }
   if (found.length === 1) return controlAddress(first);
   const replica = options.oneDaemon === true ? undefined : await replicaForSite(found, version);

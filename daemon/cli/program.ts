@@ -2,12 +2,11 @@
 
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import stringWidth from 'string-width';
-import { exitCodes, SyncerError, type ExitCodeName, wrongArgument } from '../../proto/errors.ts';
+import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
-import { shellWord } from '../../proto/typed-text.ts';
-import { nearestFlag } from '../config/layers.ts';
 import { nearest } from '../support/nearest.ts';
-import type { CommandSpec, OptionSpec, OptionValues } from './command.ts';
+import { commandIn, flagsOf, namesOf, pathOf } from './command-tree.ts';
+import type { CommandEntry, CommandSpec, OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 import { wrap } from './width.ts';
@@ -47,18 +46,13 @@ export interface ProgramOptions {
 
 /** Runs one command line (without node and script). Returns the exit code; throws `SyncerError`. */
 export async function runProgram(
-  specs: readonly CommandSpec[],
+  entries: readonly CommandEntry[],
   argv: readonly string[],
   parts: ProgramOptions,
 ): Promise<number> {
   let exitCode = 0;
-  const root = dress(new Command('syncer'), parts)
-    .description(parts.t('cli.about.syncer'))
-    .version(parts.version, '-V, --version', parts.t('cli.option.version'))
-    .addOption(optionFrom(langOption, parts.t))
-    .addHelpText('after', () => `\n${parts.t('cli.help.more')}`);
   const done = (code: number): void => void (exitCode = code);
-  for (const spec of specs) root.addCommand(build(spec, parts, done));
+  const root = await buildRoot(entries, argv, parts, done);
   refuseHelpOfNothing(root, argv);
   refuseFlagAsValue(root, argv);
   try {
@@ -69,8 +63,40 @@ export async function runProgram(
     if (error.exitCode === 0) return 0;
     // Help that was shown because there was nothing to run.
     if (error.code === 'commander.help') return exitCodes.usage;
-    throw usageError(error, root, argv);
+    // Loaded here, because its suggestions need the schema of the configuration.
+    const { usageError } = await import('./usage-error.ts');
+    const withDaemon = await buildRoot(entries, [...argv, 'daemon'], parts, done);
+    throw usageError(error, root, withDaemon, argv);
   }
+}
+
+/** Loads the commands whose names are among `words`. The others cannot run, so they are only listed. */
+async function buildRoot(
+  entries: readonly CommandEntry[],
+  words: readonly string[],
+  parts: ProgramOptions,
+  done: (code: number) => void,
+): Promise<Command> {
+  const root = dress(new Command('syncer'), parts)
+    .description(parts.t('cli.about.syncer'))
+    .version(parts.version, '-V, --version', parts.t('cli.option.version'))
+    .addOption(optionFrom(langOption, parts.t))
+    .addHelpText('after', () => `\n${parts.t('cli.help.more')}`);
+  const usages = new Map(entries.map(({ name, usage }) => [name, usage]));
+  root.configureHelp({
+    ...root.configureHelp(),
+    subcommandTerm(command) {
+      const usage = usages.get(command.name());
+      return usage === undefined
+        ? new Help().subcommandTerm(command)
+        : `${command.name()} ${usage}`.trimEnd();
+    },
+  });
+  for (const { name, about, load } of entries) {
+    const spec = words.includes(name) ? await load() : { name, about, examples: [] };
+    root.addCommand(build(spec, parts, done));
+  }
+  return root;
 }
 
 /**
@@ -228,110 +254,6 @@ function helpEnd(spec: CommandSpec, t: Translate): string {
     .map(({ code, text: meaning }) => `  ${String(code).padStart(3)}  ${meaning}`);
   const examples = spec.examples.map((example) => `  ${example}`);
   return ['', t('cli.help.examples'), ...examples, '', t('cli.help.exits'), ...exits].join('\n');
-}
-
-function usageError(error: CommanderError, root: Command, argv: readonly string[]): SyncerError {
-  const named = /'([^']*)'/.exec(error.message)?.[1] ?? '';
-  const command = commandIn(root, argv);
-  switch (error.code) {
-    case 'commander.unknownCommand':
-      return new SyncerError('request.unknown-command', {
-        command: named,
-        nearest: nearest(named, namesOf(command)) ?? 'none',
-      });
-    case 'commander.unknownOption': {
-      // Its value may be a secret.
-      const option = named.replace(/=.*/s, '');
-      return new SyncerError('request.unknown-option', {
-        option,
-        command: pathOf(command),
-        nearest: flagMeant(option, flagsOf(command)) ?? behindCommand(option, root, argv) ?? 'none',
-      });
-    }
-    case 'commander.missingArgument':
-      return new SyncerError('request.missing-argument', {
-        argument: `<${named}>`,
-        command: pathOf(command),
-      });
-    case 'commander.optionMissingArgument':
-      return new SyncerError('request.missing-argument', {
-        argument: named,
-        command: pathOf(command),
-      });
-    case 'commander.excessArguments': {
-      const extra = command.args[command.registeredArguments.length] ?? argv.at(-1) ?? '';
-      // The word after a group is not one of its commands.
-      return command.commands.length > 0
-        ? new SyncerError('request.unknown-command', {
-            command: `${pathOf(command)} ${extra}`,
-            nearest: nearest(extra, namesOf(command)) ?? 'none',
-          })
-        : new SyncerError('request.excess-argument', {
-            argument: extra,
-            command: pathOf(command),
-            nearest: flagWith(extra, flagsOf(command)) ?? 'none',
-          });
-    }
-    default: {
-      const expected = /choices are ([^.]*)/.exec(error.message)?.[1] ?? '';
-      const other = /argument '([^']*)'/.exec(error.message)?.[1] ?? '';
-      // `command-argument value 'x' is invalid for argument 'shell'. Allowed choices are bash, zsh.`
-      if (error.message.startsWith('error: command-argument')) {
-        return wrongArgument(`<${other}>`, named, expected);
-      }
-      // `option '--output <form>' argument 'x' is invalid. Allowed choices are table, wide.`
-      return wrongArgument(named.split(' ')[0] ?? named, other, expected);
-    }
-  }
-}
-
-/** Returns the closest flag. People may type a key as a flag (`--registry-addresses`). */
-function flagMeant(wrong: string, flags: readonly string[]): string | undefined {
-  const byKey = nearestFlag(wrong);
-  return byKey !== undefined && flags.includes(byKey) ? byKey : nearest(wrong, flags);
-}
-
-/**
- * Returns the command for an option that was typed before or without it:
- * `syncer --sc-addr … daemon`.
- */
-function behindCommand(flag: string, root: Command, argv: readonly string[]): string | undefined {
-  const names = namesOf(root);
-  const from = argv.findIndex((word) => names.includes(word));
-  const words = from === -1 && flag !== '--json' ? ['daemon'] : argv.slice(from);
-  const command = commandIn(root, words);
-  return flagsOf(command).includes(flag) ? `${pathOf(command)} ${flag}` : undefined;
-}
-
-/** The option for a value that was typed without it: `syncer.yaml`, `sc-addr=http://…`. */
-function flagWith(word: string, flags: readonly string[]): string | undefined {
-  if (/\.ya?ml$/i.test(word) && flags.includes('--config')) return `--config ${shellWord(word)}`;
-  const [name = '', ...value] = word.split('=');
-  return flags.includes(`--${name}`) ? `--${name}=${shellWord(value.join('='))}` : undefined;
-}
-
-/** Returns the innermost command on the command line. */
-function commandIn(root: Command, argv: readonly string[]): Command {
-  let command = root;
-  for (const word of argv) {
-    const next = command.commands.find((candidate) => candidate.name() === word);
-    if (next === undefined) break;
-    command = next;
-  }
-  return command;
-}
-
-function pathOf(command: Command): string {
-  const parent = command.parent === null ? '' : `${pathOf(command.parent)} `;
-  return `${parent}${command.name()}`;
-}
-
-function namesOf(command: Command): readonly string[] {
-  return command.commands.map((candidate) => candidate.name());
-}
-
-function flagsOf(command: Command): readonly string[] {
-  return command.options.flatMap(({ long }) => (long === undefined ? [] : [long]));
 }
 
 function text(value: string | boolean | undefined): string | undefined {

@@ -19,8 +19,10 @@ import { fixtureBackend, type FixtureBackend } from '../api/control/backend.fixt
 import { instanceRow, peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
 import { startControlServer, type ControlServer } from '../api/control/server.ts';
 import { systemClock, type Clock } from '../support/clock.ts';
-import { commands } from './commands.ts';
+import { loadCommands } from './commands.ts';
 import { runCli } from './run-cli.ts';
+
+const commands = await loadCommands();
 
 let directory: string;
 let backend: FixtureBackend;

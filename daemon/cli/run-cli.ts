@@ -4,7 +4,13 @@ import { readFileSync } from 'node:fs';
 import { harmless } from '../../proto/harmless.ts';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
 import { redact, redactValues } from '../../proto/redact.ts';
-import { createTranslator, pickLocale, type Translate } from '../../proto/translate.ts';
+import {
+  englishCatalogue,
+  pickLocale,
+  translatorOf,
+  type Locale,
+  type Translate,
+} from '../../proto/translator.ts';
 import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
@@ -16,7 +22,7 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
   const argv = withDaemonFirst(typed.map(withPlainDashes));
   const locale = pickLocale(languageIn(argv), io.environment, io.systemLocale);
   const json = argv.includes('--json');
-  const translate = createTranslator(locale);
+  const translate = await loadTranslator(locale);
   const t: Translate = json ? translate : (key, parameters) => harmless(translate(key, parameters));
   try {
     return await runProgram(commands, argv, { io, t, locale, version: productVersion() });
@@ -33,6 +39,12 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
     );
     return error.exitCode;
   }
+}
+
+/** Loads a language other than English only for those who read it. */
+async function loadTranslator(locale: Locale): Promise<Translate> {
+  if (locale === 'en') return translatorOf(locale, englishCatalogue);
+  return (await import('../../proto/translate.ts')).createTranslator(locale);
 }
 
 /** Restores the dashes of a flag that a word processor or chat has replaced by a long dash. */

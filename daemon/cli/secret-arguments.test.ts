@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { isSecretName } from '../../proto/redact.ts';
+import { configKeys } from '../config/keys.ts';
 import { secretsIn } from './secret-arguments.ts';
 
 it.each([
@@ -14,4 +16,13 @@ it.each([
   ['keys list', []],
 ])('finds the secrets of “%s”', (line, secrets) => {
   expect([...new Set(secretsIn(line.split(' ')))]).toEqual(secrets);
+});
+
+it('knows which keys and flags the schema calls secret', () => {
+  for (const { path, flag, secret } of configKeys) {
+    for (const name of flag === undefined ? [path] : [path, `--${flag}`]) {
+      const isSecret = secret || isSecretName(name) || name.startsWith('registry.options');
+      expect(secretsIn([`${name}=value`]).includes('value'), name).toBe(isSecret);
+    }
+  }
 });

@@ -2,11 +2,18 @@
 
 import { basename } from 'node:path';
 import { isSecretName, redact } from '../../proto/redact.ts';
-import { configKeys, findKey } from '../config/keys.ts';
 
-const secretFlags: ReadonlySet<string> = new Set(
-  configKeys.flatMap(({ flag, secret }) => (secret && flag !== undefined ? [`--${flag}`] : [])),
-);
+/**
+ * The secret keys and flags of the configuration that `isSecretName` does not recognise. They are listed, and compared
+ * with the schema by a test, because the process list shows them for as long as the schema takes to load.
+ */
+const secretSettings: ReadonlySet<string> = new Set([
+  'gossip.keys',
+  '--encrypt',
+  'notify.urls',
+  '--notify-url',
+  'notify.receivers',
+]);
 
 /** Returns the secrets among the words of a command line (without node and script). */
 export function secretsIn(argv: readonly string[]): readonly string[] {
@@ -30,9 +37,7 @@ export function secretsIn(argv: readonly string[]): readonly string[] {
 /** `name` is a flag, or a key of `syncer config set`. */
 function takesSecret(name: string): boolean {
   const isDriverOption = name.startsWith('registry.options');
-  return (
-    secretFlags.has(name) || findKey(name)?.secret === true || isDriverOption || isSecretName(name)
-  );
+  return secretSettings.has(name) || isDriverOption || isSecretName(name);
 }
 
 /** Overwrites the command line that `ps` shows, if it contains a secret. Windows has no way to do so. */

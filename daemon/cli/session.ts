@@ -2,16 +2,14 @@
 
 import { readdir } from 'node:fs/promises';
 import { harmless } from '../../proto/harmless.ts';
-import { thisAccount } from '../../proto/control/caller.ts';
-import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
+import type { ControlClient } from '../../proto/control/client.ts';
 import { isDenial } from '../../proto/control/probe.ts';
-import { SyncerError } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/health.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
 import { withoutQuotes } from '../../proto/typed-text.ts';
 import type { CliIo } from './io.ts';
-import { locateDaemon, type DaemonOptions } from './locate.ts';
+import type { DaemonOptions } from './locate.ts';
 import { createStyle, type Style } from './style.ts';
 import { renderTable, type Column } from './table.ts';
 import { wrap } from './width.ts';
@@ -64,13 +62,16 @@ export function createSession(
 ): Session {
   const { t, locale } = language;
   const style = createStyle(io);
-  const isRemote = pageOf(options, io.environment) !== '';
+  const page = pageOf(options, io.environment);
+  const isRemote = page !== '';
   let isElsewhere = isRemote;
   let client: Promise<ControlClient> | undefined;
   let aheadMs = 0;
   const nowMs = (): number => io.clock.nowMs() + aheadMs;
   const open = async (): Promise<ControlClient> => {
-    const connected = await connect(options, io.environment, version);
+    // Loaded here, because gRPC takes longer to load than all the rest of the command line.
+    const { connect } = await import('./connect.ts');
+    const connected = await connect(page, options, io.environment, version);
     if (isRemote) aheadMs = (await connected.call('getState', {})).nowMs - io.clock.nowMs();
     else isElsewhere = await isClosed(connected.daemon.dataDirectory);
     return connected;
@@ -134,30 +135,12 @@ export function createSession(
 }
 
 /** Returns the address of the daemon's page, or an empty text for a daemon on this machine. */
-function pageOf({ url, socket, dataDir }: DaemonOptions, { SYNCER_URL = '' }: Environment): string {
+function pageOf(
+  { url, socket, dataDir }: DaemonOptions,
+  { SYNCER_URL = '' }: CliIo['environment'],
+): string {
   const isHere = socket !== undefined || dataDir !== undefined;
   return withoutQuotes(url ?? (isHere ? '' : SYNCER_URL));
-}
-
-type Environment = CliIo['environment'];
-
-/** A token limits what the command may do, even on this machine. */
-async function connect(
-  options: DaemonOptions,
-  environment: Environment,
-  version: string,
-): Promise<ControlClient> {
-  // An env file may have left its quotes.
-  const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
-  const url = pageOf(options, environment);
-  const caller = token === '' ? thisAccount(environment) : { token };
-  if (url === '') {
-    return connectControl(await locateDaemon(options, environment, version), { version, caller });
-  }
-  if (token === '') throw new SyncerError('access.no-token', { address: url });
-  // Loaded here, so that the other commands start without it.
-  const { httpTransport: pageCarrier } = await import('./http-transport.ts');
-  return connectOver(async () => pageCarrier(url), { version, caller });
 }
 
 function isClosed(directory: string): Promise<boolean> {

@@ -4,8 +4,10 @@
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
 import {
+  expandedPath,
   withoutOuterBlanks,
   withoutQuotes,
+  withoutStrayQuote,
   withPlainScheme,
   withPlainSigns,
   wordsOf,
@@ -99,12 +101,6 @@ function textOf(typed: string, form: TextForm, { variables, changed }: Reader): 
   return meant;
 }
 
-/** Removes a single quote mark without a partner. */
-function withoutStrayQuote(text: string): string {
-  const inner = text.replace(/^["“”„]|["“”]$/, '');
-  return /["“”„]/.test(inner) || inner === '' ? text : inner;
-}
-
 function formed(text: string, form: TextForm, variables: Reader['variables']): string {
   switch (form.kind) {
     case 'name':
@@ -112,22 +108,12 @@ function formed(text: string, form: TextForm, variables: Reader['variables']): s
     case 'sign':
       return withPlainSigns(text);
     case 'path':
-      return pathOf(text, variables);
+      return expandedPath(text, variables);
     case 'url':
       return withPlainScheme(withPlainSigns(text));
     case 'place':
       return addressOf(withPlainSigns(text).replaceAll(/\s*:\s*/g, ':'), form);
   }
-}
-
-/** Replaces a leading `~`, `$HOME` or another variable, which no shell has done in a file. */
-function pathOf(text: string, variables: Reader['variables']): string {
-  const plain = text.replace(/^file:\/\/(?=\/)/i, '');
-  const match = /^(?:~|\$(\w+)|\$\{(\w+)\}|%(\w+)%)(?=$|[/\\])/.exec(plain);
-  if (match === null) return plain;
-  const name = match[1] ?? match[2] ?? match[3];
-  const value = name === undefined ? (variables.HOME ?? variables.USERPROFILE) : variables[name];
-  return value === undefined || value === '' ? plain : value + plain.slice(match[0].length);
 }
 
 /** Returns `host:port` for `tcp://host:port/` or only a host, and for `*:port` or `:port` where we listen. */

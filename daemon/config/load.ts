@@ -5,7 +5,6 @@ import path from 'node:path';
 import * as z from 'zod';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
@@ -21,6 +20,7 @@ import type { Layer, RawValue } from './layers.ts';
 import type { FoundNode, NodeFacts, NodeRecord } from './node-name.ts';
 import { capped, sourceName } from './problems.ts';
 import { redacted } from '../../proto/redact.ts';
+import { pathMeant } from '../../proto/typed-text.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
 import { isSealed, type Sealing } from './sealing.ts';
@@ -33,7 +33,6 @@ import {
 } from './typed-value.ts';
 import type { Config } from './schema.ts';
 import type { KnownName } from './site-name.ts';
-import { filePath } from './values.ts';
 import type { LocalText } from '../registry/plugin/definition.ts';
 
 /** Facts about the machine that defaults depend on. */
@@ -214,11 +213,6 @@ function goSyncerFileOf(input: ConfigInput): GoSyncerFile | undefined {
     // Reading it as ours reports the reason.
     return undefined;
   }
-}
-
-/** Returns a path without the quotes of an env file, and with `~` or a variable at its start replaced. */
-export function pathMeant(typed: string, variables: ConfigInput['environment']): string {
-  return String(asMeant(filePath, typed, { variables, changed: () => undefined }));
 }
 
 /**

@@ -6,14 +6,8 @@ import { SyncerError } from '../errors.ts';
 import type { ControlAddress } from './address.ts';
 import { controlApi } from './api-version.ts';
 import { thisAccount, type Caller } from './caller.ts';
-import {
-  requests,
-  type ControlMethod,
-  type RequestOf,
-  type RequestSpec,
-  type ResponseOf,
-  type StreamMethod,
-} from './requests.ts';
+import type { ControlMethod, RequestOf, ResponseOf, StreamMethod } from './requests.ts';
+import { timeoutMsOf } from './timeouts.ts';
 import { defaultTimeoutMs, type Transport } from './transport.ts';
 import { socketTransport } from './socket-transport.ts';
 
@@ -22,7 +16,7 @@ type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
 export interface ControlClient {
   /** What the daemon said of itself. */
   readonly daemon: VersionResponse;
-  /** One request and its answer, by default within the timeout of requests.ts. Rejects with `SyncerError`. */
+  /** One request and its answer, by default within the timeout of timeouts.ts. Rejects with `SyncerError`. */
   call<Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,
@@ -99,7 +93,7 @@ function callOn(transport: Transport, caller: Caller): ControlClient['call'] {
   return async <Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,
-    timeoutMs = (requests[name] as RequestSpec).timeoutMs?.(request) ?? defaultTimeoutMs,
+    timeoutMs = timeoutMsOf(name, request),
   ) => {
     const { path, requestSerialize, responseDeserialize } = codecOf(name);
     const answer = await transport.call(path, requestSerialize(request), caller, timeoutMs);

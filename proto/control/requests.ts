@@ -1,5 +1,5 @@
-// Every request of the control API: the role that it needs, its timeout, and its name and schema in the HTTP API, which
-// the page also uses. The permission check, the clients, the contract of the page and the reference follow from this table.
+// Every request of the control API: the role that it needs, and its name and schema in the HTTP API, which
+// the page also uses. The permission check, the contract of the page and the reference follow from this table.
 
 import * as z from 'zod';
 import type { ControlServiceService, HeldSelection } from '../gen/syncer/control/v1/control.ts';
@@ -37,8 +37,6 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
   readonly role: Role;
   /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
   readonly stream?: boolean;
-  /** How long a client waits for the answer, if that is not the default. */
-  timeoutMs?(request: Request): number;
   /** By their names in the HTTP API. */
   readonly routes?: Readonly<
     Record<string, Route<Request, Request, Response> | MappedRoute<Request, Response>>
@@ -104,10 +102,6 @@ const probe = (kind: string) => ({
   }),
 });
 
-/** For requests that wait for other machines, read files, or go through all instances. */
-const slow = (): number => 60_000;
-/** These steps wait for a second daemon, and for all copies to be written or removed. */
-const moveTimeoutMs = (): number => 600_000;
 const endMove = body({ dryRun: z.boolean(), force: z.boolean() });
 
 export const requests = {
@@ -166,24 +160,20 @@ export const requests = {
   why: { role: 'viewer', routes: { why: body({ subject: name }) } },
   getImpact: {
     role: 'viewer',
-    timeoutMs: slow,
     routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
   },
   suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
   plan: {
     role: 'viewer',
-    timeoutMs: slow,
     routes: { plan: body({ rules: rulesText.optional() }) },
   },
   getRules: { role: 'viewer', routes: { rules: empty } },
   previewRules: {
     role: 'viewer',
-    timeoutMs: slow,
     routes: { previewRules: body({ rules: rulesText, sharing: sharing.optional() }) },
   },
   applyRules: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
   },
   listDifferences: {
@@ -226,7 +216,6 @@ export const requests = {
   stopWaiting: { role: 'operator', routes: { stopWaiting: empty } },
   closeSite: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: {
       // An empty name would withdraw all copies, which only the command line offers.
       retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
@@ -236,7 +225,6 @@ export const requests = {
   listMoves: { role: 'viewer', routes: { moves: empty } },
   getMove: {
     role: 'viewer',
-    timeoutMs: slow,
     routes: {
       move: mapped(
         z.strictObject({
@@ -253,7 +241,6 @@ export const requests = {
   },
   startMove: {
     role: 'administrator',
-    timeoutMs: moveTimeoutMs,
     routes: {
       startMove: body({
         from: name,
@@ -267,13 +254,12 @@ export const requests = {
       }),
     },
   },
-  finishMove: { role: 'administrator', timeoutMs: moveTimeoutMs, routes: { finishMove: endMove } },
-  cancelMove: { role: 'administrator', timeoutMs: moveTimeoutMs, routes: { cancelMove: endMove } },
+  finishMove: { role: 'administrator', routes: { finishMove: endMove } },
+  cancelMove: { role: 'administrator', routes: { cancelMove: endMove } },
 
   listMembers: { role: 'viewer' },
   query: {
     role: 'viewer',
-    timeoutMs: (request) => request.timeoutMs + slow(),
     routes: {
       query: mapped(z.strictObject({ service: name, instance: name }), (given) => ({
         ...given,
@@ -285,17 +271,14 @@ export const requests = {
   leave: {
     role: 'administrator',
     // For a planned absence, all copies may have to be written again with longer leases.
-    timeoutMs: ({ forMs }) => (forMs === undefined ? slow() : 1_800_000),
     routes: { leave: body({ forMs: z.number().positive().optional() }) },
   },
   forceLeave: {
     role: 'operator',
-    timeoutMs: slow,
     routes: { forceLeave: body({ node: name, prune: z.boolean() }) },
   },
   keys: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { keys: body({ operation: z.enum(['list', 'install', 'use', 'remove']), key: name }) },
   },
 
@@ -303,28 +286,26 @@ export const requests = {
     role: 'administrator',
     routes: { invite: mapped(empty.schema, () => ({ addresses: [] })) },
   },
-  joinPool: { role: 'administrator', timeoutMs: slow, routes: { joinPool: body({ code: name }) } },
+  joinPool: { role: 'administrator', routes: { joinPool: body({ code: name }) } },
   expel: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { expel: body({ site: name, removeCopies: z.boolean() }) },
   },
   secure: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { secure: body({ finish: z.boolean() }) },
   },
 
   getCluster: { role: 'viewer', routes: { cluster: empty } },
-  transferLeader: { role: 'operator', timeoutMs: slow, routes: { transferLeader: empty } },
-  removeReplica: { role: 'administrator', timeoutMs: slow },
-  getReplicaSetup: { role: 'viewer', timeoutMs: slow, routes: { replicaSetup: empty } },
+  transferLeader: { role: 'operator', routes: { transferLeader: empty } },
+  removeReplica: { role: 'administrator' },
+  getReplicaSetup: { role: 'viewer', routes: { replicaSetup: empty } },
   inviteReplicas: {
     role: 'administrator',
     routes: { inviteReplicas: mapped(empty.schema, () => ({ addresses: [] })) },
   },
-  switchToCluster: { role: 'administrator', timeoutMs: slow, routes: { switchToCluster: empty } },
-  cancelReplicas: { role: 'administrator', timeoutMs: slow, routes: { cancelReplicas: empty } },
+  switchToCluster: { role: 'administrator', routes: { switchToCluster: empty } },
+  cancelReplicas: { role: 'administrator', routes: { cancelReplicas: empty } },
 
   listActivity: {
     role: 'viewer',
@@ -364,17 +345,14 @@ export const requests = {
   getConfig: { role: 'viewer', routes: { config: empty } },
   validateConfig: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { validateConfig: body({ changes }) },
   },
   applyConfig: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { applyConfig: body({ expectedVersion: name, changes }) },
   },
   rollBackConfig: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { rollBackConfig: body({ expectedVersion: name }) },
   },
 
@@ -390,13 +368,11 @@ export const requests = {
   shutdown: { role: 'administrator' },
   restart: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: { restart: { ...empty, toResponse: () => null } },
   },
   accept: { role: 'administrator' },
   probeAddress: {
     role: 'administrator',
-    timeoutMs: slow,
     routes: {
       probeRegistry: probe('registry'),
       probeJoin: probe('join'),

@@ -14,7 +14,7 @@ import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/dae
 import type { BenchContext } from './bench.ts';
 import { distribution, type Distribution } from './statistics.ts';
 
-const program = fileURLToPath(new URL('../../dist/daemon/index.js', import.meta.url));
+export const program = fileURLToPath(new URL('../../dist/daemon/index.js', import.meta.url));
 
 /**
  * Interval of the requests that check whether a daemon answers while something else is measured.

@@ -39,6 +39,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./idle/run.ts')).runIdleBench(context),
     hasQuick: true,
   },
+  cli: {
+    run: async (context) => (await import('./cli/run.ts')).runCliBench(context),
+    hasQuick: true,
+  },
   paging: {
     run: async (context) => (await import('./paging/run.ts')).runPagingBench(context),
     hasQuick: true,

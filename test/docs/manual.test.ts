@@ -7,11 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { application } from '../../build/package/headless/image.ts';
-import { commands } from '../../daemon/cli/commands.ts';
+import { loadCommands } from '../../daemon/cli/commands.ts';
 import type { CommandSpec } from '../../daemon/cli/command.ts';
 import { configOptions } from '../../daemon/cli/config-options.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
+
+const commands = await loadCommands();
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const pages = globSync('**/*.md', {

@@ -18,7 +18,7 @@ export function completionScript(
 }
 
 /** Returns the command. `all` returns the commands to complete, including this one. */
-export function completionCommand(all: () => readonly CommandSpec[]): CommandSpec {
+export function completionCommand(all: () => Promise<readonly CommandSpec[]>): CommandSpec {
   return {
     name: 'completion',
     arguments: '<shell>',
@@ -31,7 +31,7 @@ export function completionCommand(all: () => readonly CommandSpec[]): CommandSpe
     local: true,
     argumentChoices: Object.keys(shells),
     async run(session, [shell = '']) {
-      session.io.out(completionScript(shell as Shell, all(), session.t));
+      session.io.out(completionScript(shell as Shell, await all(), session.t));
       return exitCodes.ok;
     },
   };

@@ -20,7 +20,9 @@ async function run(host: Host, line: string, locale: Locale = 'en') {
     interrupt: new AbortController().signal,
   };
   const parts = { io, t: createTranslator(locale), locale, version: '1' };
-  const code = await runProgram([serviceCommand(() => host)], line.split(' '), parts);
+  const spec = serviceCommand(() => host);
+  const entry = { ...spec, usage: '', load: () => Promise.resolve(spec) };
+  const code = await runProgram([entry], line.split(' '), parts);
   return { code, out };
 }
 

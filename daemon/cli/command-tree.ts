@@ -1,0 +1,27 @@
+// Finds commands, names and flags in commander's tree.
+
+import type { Command } from 'commander';
+
+/** Returns the innermost command on the command line. */
+export function commandIn(root: Command, argv: readonly string[]): Command {
+  let command = root;
+  for (const word of argv) {
+    const next = command.commands.find((candidate) => candidate.name() === word);
+    if (next === undefined) break;
+    command = next;
+  }
+  return command;
+}
+
+export function pathOf(command: Command): string {
+  const parent = command.parent === null ? '' : `${pathOf(command.parent)} `;
+  return `${parent}${command.name()}`;
+}
+
+export function namesOf(command: Command): readonly string[] {
+  return command.commands.map((candidate) => candidate.name());
+}
+
+export function flagsOf(command: Command): readonly string[] {
+  return command.options.flatMap(({ long }) => (long === undefined ? [] : [long]));
+}

@@ -1,0 +1,107 @@
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { describe, expect, it } from 'vitest';
+import { createTranslator } from '../../proto/translate.ts';
+import { systemClock } from '../support/clock.ts';
+import { commands } from './commands.ts';
+import { runProgram } from './program.ts';
+
+describe('the list of commands', () => {
+  it('says of each command what the command itself says', async () => {
+    for (const { load, ...listed } of commands) {
+      const spec = await load();
+      const usage = `${spec.run === undefined ? '' : '[options]'} ${spec.arguments ?? ''}`.trim();
+      expect(listed).toEqual({ name: spec.name, about: spec.about, usage });
+    }
+  });
+
+  it.each([
+    ['--help', []],
+    ['--lang en status --help', ['status']],
+    ['help keys', ['keys']],
+  ])('loads only what “%s” names', async (line, expected) => {
+    const loaded: string[] = [];
+    const entries = commands.map((entry) => ({
+      ...entry,
+      load() {
+        loaded.push(entry.name);
+        return entry.load();
+      },
+    }));
+    const io = {
+      out: () => undefined,
+      error: () => undefined,
+      environment: {},
+      isTerminal: false,
+      columns: 80,
+      rows: 24,
+      clock: systemClock,
+      interrupt: new AbortController().signal,
+    };
+    const parts = { io, t: createTranslator('en'), locale: 'en', version: '1' } as const;
+    expect(await runProgram(entries, line.split(' '), parts)).toBe(0);
+    expect(loaded).toEqual(expected);
+  });
+});
+
+/** Returns the packages and the files that these files load at once. `import()` is not followed. */
+async function loadedBy(entryPoints: string[]): Promise<{ packages: string[]; files: string[] }> {
+  const { metafile } = await build({
+    absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
+    entryPoints,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    packages: 'external',
+    outdir: 'unwritten',
+    write: false,
+    metafile: true,
+    plugins: [
+      {
+        name: 'static-imports',
+        setup: (bundler) =>
+          bundler.onResolve({ filter: /^\./ }, ({ kind }) =>
+            kind === 'dynamic-import' ? { external: true } : undefined,
+          ),
+      },
+    ],
+  });
+  const packages = Object.values(metafile.inputs)
+    .flatMap(({ imports }) => imports)
+    .filter(({ external, kind }) => external === true && kind === 'import-statement')
+    .map(({ path }) => path)
+    .filter((path) => !/^(?:node:|\.)/.test(path));
+  return { packages: [...new Set(packages)].sort(), files: Object.keys(metafile.inputs) };
+}
+
+// `npm run bench -- cli` measures what an addition costs.
+describe('a quick start', () => {
+  const start = ['daemon/index.ts', 'daemon/cli/run-cli.ts'];
+  const heavy = /zh-CN|^daemon\/(?:app|ha|mesh|monitor|registry|store|sync)\//;
+
+  it('of --help needs no command, no control client and one language', async () => {
+    const { packages, files } = await loadedBy(start);
+    expect(packages).toEqual(['commander', 'intl-messageformat', 'string-width']);
+    expect(files.filter((file) => heavy.test(file) || /\/(?:commands|gen)\//.test(file))).toEqual(
+      [],
+    );
+  });
+
+  it('of status adds only what finds and asks a daemon', async () => {
+    const { packages, files } = await loadedBy([
+      ...start,
+      'daemon/cli/commands/status.ts',
+      'daemon/cli/connect.ts',
+    ]);
+    expect(packages).toEqual([
+      '@bufbuild/protobuf/wire',
+      '@grpc/grpc-js',
+      'better-sqlite3',
+      'commander',
+      'intl-messageformat',
+      'string-width',
+      'write-file-atomic',
+    ]);
+    expect(files.filter((file) => heavy.test(file))).toEqual([]);
+  });
+});

@@ -1,0 +1,27 @@
+// Connects a command to its daemon, over the socket or over the page.
+
+import { thisAccount } from '../../proto/control/caller.ts';
+import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import type { Environment } from '../../proto/service/paths.ts';
+import { withoutQuotes } from '../../proto/typed-text.ts';
+import { locateDaemon, type DaemonOptions } from './locate.ts';
+
+/** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */
+export async function connect(
+  url: string,
+  options: DaemonOptions,
+  environment: Environment,
+  version: string,
+): Promise<ControlClient> {
+  // An env file may have left its quotes.
+  const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
+  const caller = token === '' ? thisAccount(environment) : { token };
+  if (url === '') {
+    return connectControl(await locateDaemon(options, environment, version), { version, caller });
+  }
+  if (token === '') throw new SyncerError('access.no-token', { address: url });
+  // Loaded here, so that the other commands start without it.
+  const { httpTransport: pageCarrier } = await import('./http-transport.ts');
+  return connectOver(async () => pageCarrier(url), { version, caller });
+}

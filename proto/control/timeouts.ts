@@ -1,0 +1,46 @@
+// How long a client waits for the answer to a request. Apart from requests.ts, so that a client starts without its schemas.
+
+import type { ControlMethod, RequestOf } from './requests.ts';
+import { defaultTimeoutMs } from './transport.ts';
+
+/** For requests that wait for other machines, read files, or go through all instances. */
+const slow = (): number => 60_000;
+/** These steps wait for a second daemon, and for all copies to be written or removed. */
+const moveTimeoutMs = (): number => 600_000;
+
+/** The requests that need more than the default. */
+const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Method>) => number } = {
+  getImpact: slow,
+  plan: slow,
+  previewRules: slow,
+  applyRules: slow,
+  closeSite: slow,
+  getMove: slow,
+  startMove: moveTimeoutMs,
+  finishMove: moveTimeoutMs,
+  cancelMove: moveTimeoutMs,
+  query: (request) => request.timeoutMs + slow(),
+  leave: ({ forMs }) => (forMs === undefined ? slow() : 1_800_000),
+  forceLeave: slow,
+  keys: slow,
+  joinPool: slow,
+  expel: slow,
+  secure: slow,
+  transferLeader: slow,
+  removeReplica: slow,
+  getReplicaSetup: slow,
+  switchToCluster: slow,
+  cancelReplicas: slow,
+  validateConfig: slow,
+  applyConfig: slow,
+  rollBackConfig: slow,
+  restart: slow,
+  probeAddress: slow,
+};
+
+export function timeoutMsOf<Method extends ControlMethod>(
+  method: Method,
+  request: RequestOf<Method>,
+): number {
+  return timeouts[method]?.(request) ?? defaultTimeoutMs;
+}
