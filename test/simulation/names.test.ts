@@ -12,7 +12,11 @@ import { interfaceOf } from '../../daemon/sync/rules/dubbo-names.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 /** A service with one instance, at `10.0.0.<at>`. */
-type Offer = Partial<Service> & { readonly at: number };
+type Offer = Partial<Service> & {
+  readonly at: number;
+  /** The endpoints of another instance, which comes first. */
+  readonly after?: readonly string[];
+};
 
 /** Consumers ask for the name alone, or for the interface. */
 const byName: Partial<RegistryDriver> = {
@@ -59,12 +63,16 @@ async function started(driver: Partial<RegistryDriver> = byName) {
       const position = { epoch: 'e', revision: ++revision };
       sink.link('connected', '');
       sink.snapshotBegin(position);
-      for (const { at, ...more } of offers) {
+      for (const { at, after, ...more } of offers) {
         const serviceId = `s${at}`;
         const instance = { ...decodeInstance(instanceRecord(at).payload), serviceId };
         const own = { ...service, app: 'default', name: 'pay', ...more, serviceId };
         const key = `i/${serviceId}/${instance.instanceId}`;
         sink.upsert([record(`s/${serviceId}`, encodeService(own), 1)], 0);
+        if (after !== undefined) {
+          const first = encodeInstance({ ...instance, instanceId: 'first', endpoints: after });
+          sink.upsert([record(`i/${serviceId}/first`, first, 2)], 0);
+        }
         sink.upsert([record(key, encodeInstance(instance), 2)], 0);
         if (isSlow) await clock.advanceAsync(3_000);
       }
@@ -140,6 +148,26 @@ describe('services with one name here', () => {
     expect(found()).toEqual({ pay: [1], [name]: [2] });
     expect(engine().status().merges).toEqual([]);
     expect([...engine().differences(undefined)]).toEqual([]);
+  });
+
+  it.for([[[]], [['no address']]])(
+    'are a merge if the first instance has the endpoints %j',
+    async ([after = []]) => {
+      const { offer, engine } = await started();
+      await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2, after }]);
+      expect(engine().status().merges).toMatchObject([{ one: 'default/pay', other: 'test/pay' }]);
+    },
+  );
+
+  it('are copied although the driver fails to name them', async () => {
+    const { offer, found } = await started({
+      consumerView: () => {
+        throw new Error('broken');
+      },
+    });
+    await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2 }]);
+    await offer('nacos', [{ name: 'stock', at: 3 }]);
+    expect(found()).toEqual({ pay: [1, 2], stock: [3] });
   });
 
   it('keep what their present rule does when they are separated, and avoid a name that is taken', async () => {

@@ -1,5 +1,5 @@
 // Finds services that no consumer at home gets together, and that have one name here. Only services with similar names
-// are compared, by one instance each.
+// are compared, each by its first instance that consumers can get.
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Merge } from '../../model/merge.ts';
@@ -130,27 +130,29 @@ export class Merges {
     const { view, cluster } = this.#state;
     const { kind, ignoresCase = false } = this.#driver;
     const members: Member[] = [];
-    const add = (instance: Instance, known: Omit<Member, 'name' | 'family'>): void => {
+    const add = (instance: Instance, known: Omit<Member, 'name' | 'family'>): boolean => {
       const name = this.#nameFor(instance, known.here);
       if (name !== undefined) members.push({ ...known, name, family: withoutVersion(keyText) });
+      return name !== undefined;
     };
     const local = view.byKey(keyText);
-    const [native] = local?.natives.values() ?? [];
-    if (local !== undefined && native !== undefined) {
+    if (local !== undefined) {
       const { service } = local;
       const home = { cluster, kind, ignoresCase };
-      add(native, { home, service, here: service, contribution: undefined });
+      const known = { home, service, here: service, contribution: undefined };
+      for (const native of local.natives.values()) if (add(native, known)) break;
     }
     let last: Contribution | undefined;
     for (const wanted of desired.instances) {
       const { contribution } = wanted;
       if (contribution === last || contribution.aliasOf !== undefined) continue;
-      last = contribution;
+      // There may be thousands that only consume.
+      if (wanted.endpoints.length === 0) continue;
       const { peer, exported: service, service: here } = contribution;
       const names = peer.health.registryNames;
       const home = { cluster: peer.cluster, kind: names?.kind, ignoresCase: names?.ignoresCase };
       const copy = this.#state.desired.build(wanted, 0, local?.service.serviceId ?? '');
-      add(copy, { home, service, here, contribution });
+      if (add(copy, { home, service, here, contribution })) last = contribution;
     }
     return members;
   }
@@ -159,8 +161,13 @@ export class Merges {
   #nameFor(instance: Instance, service: Service): string | undefined {
     const { consumerView, kind } = this.#driver;
     if (consumerView === undefined) return lookupName(service, namingOf(kind));
-    const { name, target } = consumerView(instance, service);
-    return target === undefined ? undefined : name;
+    try {
+      const { name, target } = consumerView(instance, service);
+      return target === undefined ? undefined : name;
+    } catch {
+      // A driver's fault must not stop the planning. measure/consumer-views.ts reports it.
+      return undefined;
+    }
   }
 }
 
