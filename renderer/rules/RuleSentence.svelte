@@ -8,7 +8,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { additionsTo } from './additions.ts';
   import type { Note } from './notes.ts';
-  import { policyWords, sentenceOf, slotsOf, type Slot } from './sentence.ts';
+  import { choices, choiceWords, sentenceOf, slotsOf, type Slot } from './sentence.ts';
   import SlotChip from './SlotChip.svelte';
   import { typedText, without, withText, type Path, type TypedRule } from './slots.ts';
 
@@ -53,10 +53,6 @@
       : undefined;
   }
 
-  const policies: Readonly<Record<string, readonly string[] | undefined>> = {
-    absence: ['keep', 'grace 10m', 'quarantine', 'quarantine 1h', 'drop'],
-    unreachable: ['show', 'leave-out', 'mark'],
-  };
   /** The present value comes first, so that Enter changes nothing. */
   function optionsOf({ field, path }: Slot): readonly { value: string; hint?: string }[] {
     // A new name is usually one that the other side has.
@@ -64,12 +60,14 @@
     const key = field === 'site' ? 'cluster' : field;
     const known = names.find((each) => each.field === key && each.direction === side)?.names;
     const taken = slotsOf(parts).filter((each) => each.path[0] === path[0] && each.field === field);
-    const free = (policies[field] ?? known ?? []).filter((name) =>
+    const free = (choices[field] ?? known ?? []).filter((name) =>
       taken.every(({ text }) => text !== name),
     );
     return [...new Set([typedText(rule, path), ...free])]
       .filter((value) => value !== '')
-      .map((value) => (field in policies ? { value, hint: policyWords(value, t) } : { value }));
+      .map((value) =>
+        field in choices ? { value, hint: choiceWords(field, value, t) } : { value },
+      );
   }
 
   const editingOf = (slot: Slot) =>

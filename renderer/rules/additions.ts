@@ -94,6 +94,7 @@ export function additionsTo(
           ...add(t('ui.rules.add.reserve'), ['reserve'], 1),
           ...add(t('ui.rules.add.absence'), ['absence'], 'keep'),
           ...add(t('ui.rules.add.unreachable'), ['unreachable'], 'show'),
+          ...add(t('ui.rules.add.merge'), ['merge'], true),
         ]),
     ...nameFields.flatMap((field) =>
       add(

@@ -61,6 +61,11 @@ const forms: readonly (readonly [Direction, string, string])[] = [
   ],
   [
     'import',
+    'action: include, merge: true',
+    'Take everything and if another service has the same name merge without a warning',
+  ],
+  [
+    'import',
     'match: { site: wuxi }, action: allow, colour: red',
     'action allow site wuxi colour red',
   ],
@@ -98,6 +103,7 @@ it('takes tags, ports and numbers as they are typed', () => {
   const ports = ['endpoints', 0, 'ports'];
   expect(typedText(withText(rule, ports, '80:8080，443=8443'), ports)).toBe('80=8080, 443=8443');
   expect(withText(rule, ['reserve'], '3').reserve).toBe(3);
+  expect(withText(rule, ['merge'], 'false').merge).toBe(false);
   expect(withText(rule, ['match', 'version'], '1.10').match).toMatchObject({ version: '1.10' });
 });
 

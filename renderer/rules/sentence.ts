@@ -30,6 +30,7 @@ const knownKeys = [
   'reserve',
   'absence',
   'unreachable',
+  'merge',
 ];
 
 /** Whether the rule is about single instances. Such a rule can only include or exclude. */
@@ -119,11 +120,9 @@ export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate):
     ]),
     ...setting('absence'),
     ...setting('unreachable'),
-    ...(rule.merge === true ? say('merge') : []),
+    ...('merge' in rule ? say('same-name', { value: [slot(['merge'], 'merge')] }) : []),
   ];
-  const others = Object.keys(rule).filter(
-    (key) => !knownKeys.includes(key) && (key !== 'merge' || rule.merge !== true),
-  );
+  const others = Object.keys(rule).filter((key) => !knownKeys.includes(key));
   return [
     ...opening,
     ...(isExcluding && effects.length > 0 ? say('for-included') : []),
@@ -144,11 +143,23 @@ function wordsFor(rule: TypedRule, path: Path, field: string, t: Translate): str
     return '""';
   if (field === 'ports') return text.replaceAll('=', ' → ');
   if (isPair(path)) return text.replace('=', ' = ');
-  return field === 'absence' || field === 'unreachable' ? policyWords(text, t) : text;
+  return field in choices ? choiceWords(field, text, t) : text;
+}
+
+/** The usual values of the fields that are chosen from a list. */
+export const choices: Readonly<Record<string, readonly string[] | undefined>> = {
+  absence: ['keep', 'grace 10m', 'quarantine', 'quarantine 1h', 'drop'],
+  unreachable: ['show', 'leave-out', 'mark'],
+  merge: ['true', 'false'],
+};
+
+/** Returns a value of one of those fields in words. */
+export function choiceWords(field: string, text: string, t: Translate): string {
+  return field === 'merge' ? t('ui.rules.merge', { value: text }) : policyWords(text, t);
 }
 
 /** Returns an absence policy, or one for unreachable copies, in words. */
-export function policyWords(text: string, t: Translate): string {
+function policyWords(text: string, t: Translate): string {
   const [, kind = '', duration = 'none'] = /^([a-z-]+)(?:\s+(.+))?$/.exec(text) ?? [];
   return t('ui.rules.policy', { kind: kind.replace('-', '_'), duration, text });
 }

@@ -76,6 +76,9 @@ export function withText(rule: TypedRule, path: Path, text: string): TypedRule {
       Object.fromEntries(pairs.map(([from = '', to = '']) => [from, numberOr(to)])),
     );
   }
+  if (path[0] === 'merge' && /^(true|false)$/.test(text)) {
+    return withValue(rule, path, text === 'true');
+  }
   return withValue(rule, path, path[0] === 'reserve' ? numberOr(text) : text);
 }
 
