@@ -27,6 +27,8 @@ export interface ConsumerView {
   readonly name: string;
   /** Set if this is not the name that people would expect from the service's own: `s-3d-render` for `3d-render`. */
   readonly isRenamed?: boolean | undefined;
+  /** Further names under which consumers find it, from Eureka's virtual address. */
+  readonly otherNames?: readonly string[] | undefined;
   /** `undefined` if consumers get no address. */
   readonly target: Target | undefined;
   readonly defects?: readonly Defect[] | undefined;

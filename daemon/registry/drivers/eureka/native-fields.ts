@@ -3,6 +3,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
+import { virtualAddressKey } from '../../codec/virtual-addresses.ts';
 import { addressProperty } from './endpoints.ts';
 import { parseServiceId } from './service-id.ts';
 import type { EurekaInstance } from './wire.ts';
@@ -18,7 +19,7 @@ type NativeField =
   | 'asg';
 
 const nativeFields: readonly (readonly [property: string, field: NativeField])[] = [
-  ['eureka-vip', 'vip'],
+  [virtualAddressKey, 'vip'],
   ['eureka-secure-vip', 'secureVip'],
   ['eureka-home-page', 'homePageUrl'],
   ['eureka-status-page', 'statusPageUrl'],

@@ -4,6 +4,7 @@
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
+import { isServiceName } from '../../codec/virtual-addresses.ts';
 
 /** A service, as its id describes it. */
 export interface Identity {
@@ -45,8 +46,7 @@ export function identityOf(app: string, metadata: StringMap, vip = ''): Identity
 function nameIn(vip: string, app: string): string | undefined {
   const [first = ''] = vip.split(',', 1);
   const name = first.trim();
-  const isName = /^[\p{L}\p{N}]([\p{L}\p{N}._-]*[\p{L}\p{N}])?$/u.test(name);
-  return isName && name !== app && name !== unnamed ? name : undefined;
+  return isServiceName(name) && name !== app && name !== unnamed ? name : undefined;
 }
 
 /** Spring Cloud writes this for an application without a name. */
