@@ -76,6 +76,8 @@ export function createContents(roots: Roots): {
   mayBeDenied(path: string): boolean;
   /** Whether a node is one of Dubbo's rules, or a folder that has no instances but rules. */
   isOfRules(path: string): boolean;
+  /** Whether rules are unknown if this node is denied. The name of a URL rule is all of that rule. */
+  hidesRules(path: string): boolean;
   /** Whether Dubbo gives this node another meaning than that of an application or an instance. */
   isReserved(path: string): boolean;
   /** Whether the folder of a service, or the node of an instance, would contain this instance. */
@@ -119,15 +121,20 @@ export function createContents(roots: Roots): {
   return {
     interestIn,
     isOfRules,
+    hidesRules(path) {
+      const [first, second = '', url] = below(roots.dubbo, path) ?? [];
+      return first === 'config' || (ruleFolders.has(second) && url === undefined);
+    },
     isReserved: (path) => isReservedIn(below(roots.dubbo, path) ?? []),
     mayBeDenied: (path) => below(roots.own, path) === undefined,
     wouldHold(path, { serviceId, instanceId }) {
       if (isOfRules(path)) return false;
       const name = nameIn(serviceId);
-      const [interfaceName] = below(roots.dubbo, path) ?? [];
-      // The group and the version of a provider can follow.
+      const [interfaceName, second = 'providers'] = below(roots.dubbo, path) ?? [];
       if (interfaceName !== undefined) {
-        if (`${encodeURIComponent(name)}-`.startsWith(`${interfaceName}-`)) return true;
+        // The group and the version of a provider can follow.
+        const isOfService = `${encodeURIComponent(name)}-`.startsWith(`${interfaceName}-`);
+        if (isOfService && second === 'providers') return true;
         if (roots.dubbo !== roots.services) return false;
       }
       const parts = below(roots.services, path) ?? below(roots.chassis, path)?.slice(2) ?? [];
@@ -188,11 +195,13 @@ function isReservedIn([first = '', second = '']: readonly string[]): boolean {
 function interestInDubbo(parts: readonly string[]): Interest | undefined {
   const [first, second = '', third = ''] = parts;
   if (first === 'mapping') return ([undefined, 'folder', 'data'] as const)[parts.length];
-  if (first === 'metadata' || second === 'consumers' || parts.length > 3) return undefined;
+  if (first === 'metadata' || parts.length > 3) return undefined;
   if (first === 'config') {
     if (parts.length === 3) return second === 'dubbo' && isYamlRuleName(third) ? 'data' : undefined;
     return parts.length === 1 || second === 'dubbo' ? 'folder' : undefined;
   }
+  // The folder shows that consumers use this root.
+  if (second === 'consumers') return parts.length === 2 ? 'name' : undefined;
   if (parts.length === 2) return 'folder';
   // Rules have no data either. But the tree lists folders of names again and again, and most have no rules.
   return second === 'providers' ? 'name' : 'data';

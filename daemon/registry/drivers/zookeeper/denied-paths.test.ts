@@ -72,6 +72,15 @@ describe('a node of another user', () => {
     expect(errorAfter(`${orderApi}-vip/10.0.0.5:1:dubbo:vip`)).toContain(`/dubbo/${orderApi}:`);
   });
 
+  it('is not waited for if it is only beside the providers', async () => {
+    const notes = `/dubbo/${orderApi}/notes`;
+    server.put(notes, '');
+    server.denied.add(notes);
+    await syncer.reconcile();
+    markLostSince(syncer.context, [`${orderApi}/gone`]);
+    expect(lostPermission(syncer.context)).toBeUndefined();
+  });
+
   it('is found by its name if that is enough, although a server does not report its changes', async () => {
     server.put(`${providers}/${url(1)}`, '');
     expect(await ids()).toHaveLength(1);

@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Reason } from '../../../model/reason.ts';
 import type { Instance, Service } from '../../../model/service.ts';
 import type { Roots } from './content.ts';
+import { lostPermission, markLostSince } from './denied-paths.ts';
 import { FakeServer } from './fake-server.fixture.ts';
 import { zookeeperSettings } from './options.ts';
 import type { LayoutName } from './projection.ts';
@@ -30,8 +31,10 @@ async function siteWith(
   nodes: Readonly<Record<string, string>>,
   layouts: readonly LayoutName[] = [],
   roots: Partial<Roots> = {},
+  denied: readonly string[] = [],
 ) {
   const server = new FakeServer();
+  for (const path of denied) server.denied.add(path);
   for (const [path, data] of Object.entries(nodes)) server.put(path, data);
   const syncer = syncerAt(server, layouts, roots);
   const changed: string[] = [];
@@ -101,6 +104,68 @@ describe('a registry group of Dubbo', () => {
     await settle();
     expect([...(syncer.facts().warnings ?? []), ...defects()]).toEqual([]);
   });
+
+  const ofOthers = { [`/test/${orderApi}/configurators`]: '', '/services': '' };
+  it.each([
+    ['consumers of dubbo-go use the root', []],
+    ['the root may be used', ['/dubbo']],
+    ['an interface may be used', [`/dubbo/${orderApi}`]],
+  ])('is not named if %s', async (_what, denied) => {
+    const nodes = { ...ofOthers, [`/dubbo/${orderApi}/consumers/go`]: '' };
+    const { syncer, defects } = await siteWith(nodes, [], {}, denied);
+    expect([...(syncer.facts().warnings ?? []), ...defects()]).toEqual([]);
+  });
+
+  it('is not named at a site without copies for Dubbo', async () => {
+    const { syncer } = await siteWith(ofOthers, ['spring-cloud']);
+    expect(syncer.facts().warnings).toEqual([]);
+  });
+
+  it('does not have the applications without a group', async () => {
+    const nodes = { '/services/shop-orders/10.0.0.5:1': dubboInstance(1) };
+    const { syncer } = await siteWith(nodes, [], { dubbo: '/prod' });
+    expect(syncer.blindSpots?.().unexported).toEqual([]);
+  });
+});
+
+describe("Dubbo's rules that the syncer may not read", () => {
+  const folders = [
+    `/dubbo/${orderApi}/configurators`,
+    `/dubbo/${orderApi}/routers`,
+    '/dubbo/config',
+  ];
+  const nodes = Object.fromEntries(
+    [`${providers}/${url(1)}`, ...folders].map((path) => [path, '']),
+  );
+
+  it.each(['from the start', 'later'])('only lead to a warning if denied %s', async (when) => {
+    const { server, syncer, settle } = await siteWith(
+      nodes,
+      [],
+      {},
+      when === 'later' ? [] : folders,
+    );
+    for (const path of folders) server.denied.add(path);
+    server.connected();
+    await settle();
+    expect(syncer.facts().warnings?.map(textOf)).toEqual([
+      expect.stringMatching(/^dubbo-rules-denied .*"number":3.*OrderApi\/routers/),
+    ]);
+    expect(syncer.facts().findings).toMatchObject({ 'not-readable': '0' });
+    expect(syncer.instances()).toMatchObject([{ status: 'UP' }]);
+    expect(await syncer.put(dubboService, provider)).toMatchObject({ ok: true });
+    // A provider that left while the syncer was stopped cannot be in one of them.
+    markLostSince(syncer.context, [`${orderApi}/gone`]);
+    expect(lostPermission(syncer.context)).toBeUndefined();
+  });
+
+  it('apply without a warning if their names can be read', async () => {
+    const text = `override://10.0.0.5:1/${orderApi}?disabled=true&version=1.0.0`;
+    const rule = `/dubbo/${orderApi}/configurators/${encodeURIComponent(text)}`;
+    const { syncer } = await siteWith({ ...nodes, [rule]: '' }, [], {}, [rule]);
+    expect(syncer.instances()).toMatchObject([{ status: 'OUTOFSERVICE' }]);
+    expect(syncer.facts().warnings).toEqual([]);
+  });
 });
 
 describe('a copy of a Dubbo provider', () => {
@@ -123,6 +188,21 @@ describe('a copy of a Dubbo provider', () => {
     expect(defects()).toEqual([
       expect.stringMatching(/^unusable view-dubbo-level .*shop-orders.*old/),
     ]);
+  });
+
+  it('is reported as changed if an answer was given during a change that is undone', async () => {
+    const { server, syncer, changed, settle, defects } = await siteWith(
+      atBothLevels('/dubbo', '/services'),
+    );
+    await syncer.put(dubboService, provider);
+    expect(defects()).toEqual([]);
+    const starting = `${providers}/${url(2)}`;
+    server.put(starting, '');
+    await syncer.tree.refresh();
+    expect(defects()).toHaveLength(1);
+    server.remove(starting);
+    await settle();
+    expect(changed).toEqual([orderApi]);
   });
 
   it('is unusable if the application level is in an unknown folder', async () => {
@@ -164,6 +244,16 @@ describe('a provider of Dubbo', () => {
     expect(unexported()).toEqual([]);
   });
 
+  it.each([[[]], [['/dubbo']], [[providers]]])(
+    'without a mapping is named by application, unless one of %j is denied',
+    async (denied) => {
+      const nodes = { '/services/shop-orders/10.0.0.5:1': dubboInstance(1), [providers]: '' };
+      const { syncer } = await siteWith(nodes, [], {}, denied);
+      const names = syncer.blindSpots?.().unexported?.map(({ name }) => name);
+      expect(names).toEqual(denied.length === 0 ? ['shop-orders'] : []);
+    },
+  );
+
   it('has the version and group of <dubbo:provider>', async () => {
     const name = url(1, '&default.group=vip').replace('%26version', '%26default.version');
     const { syncer } = await siteWith({ [`${providers}/${name}`]: '' });
@@ -189,6 +279,22 @@ describe('a copy for HTTP', () => {
       name,
       target: { host: '10.9.0.1', port: 8_443, protocol: 'https' },
     });
+  });
+
+  it('names contracts that are too long, but only where java-chassis reads them', async () => {
+    const withBytes = (bytes: number): Service => ({
+      ...plain,
+      schemas: [{ id: 'api', summary: '', text: 'x'.repeat(bytes) }],
+    });
+    const [fitting, tooLong] = [withBytes(512 * 1_024), withBytes(512 * 1_024 + 1)];
+    const { defects } = await siteWith({}, ['java-chassis']);
+    expect(defects(restInstance, fitting)).toEqual([]);
+    expect(defects(restInstance, tooLong)).toEqual([
+      expect.stringMatching(/^changed view-chassis-contracts/),
+    ]);
+    for (const nodes of [{}, { '/services/stock/6a156682': springInstance }]) {
+      expect((await siteWith(nodes)).defects(restInstance, tooLong)).toEqual([]);
+    }
   });
 
   it('is unusable without a layout, and in the folder of a Dubbo application', async () => {

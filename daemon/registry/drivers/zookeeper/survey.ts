@@ -22,7 +22,10 @@ const maxNamed = 5;
 interface Asked {
   readonly copy: Instance;
   readonly service: Service;
-  readonly fingerprint: string;
+  /** `undefined` if the answers have depended on different things. */
+  fingerprint: string | undefined;
+  /** `nativeChanges` at the last answer. */
+  answeredAt: number;
 }
 
 export class Survey {
@@ -51,15 +54,24 @@ export class Survey {
 
   consumerView(copy: Instance, service: Service): ConsumerView {
     const serviceId = serviceIdOf(service);
-    if (!this.#asked.has(serviceId)) {
-      this.#asked.set(serviceId, { copy, service, fingerprint: this.#fingerprint(copy, service) });
+    const answeredAt = this.#context.index.nativeChanges;
+    const asked = this.#asked.get(serviceId);
+    if (asked === undefined) {
+      const fingerprint = this.#fingerprint(copy, service);
+      this.#asked.set(serviceId, { copy, service, fingerprint, answeredAt });
+    } else if (asked.answeredAt !== answeredAt) {
+      // The change may be undone before the next survey, while the engine keeps this answer.
+      asked.answeredAt = answeredAt;
+      if (asked.fingerprint !== this.#fingerprint(asked.copy, asked.service)) {
+        asked.fingerprint = undefined;
+      }
     }
     return consumerViewOf(copy, service, this.#site);
   }
 
   warnings(): readonly Reason[] {
     const { tree, contents } = this.#context;
-    const denied = [...tree.denied.keys()].filter((path) => contents.isOfRules(path));
+    const denied = [...tree.denied.keys()].filter((path) => contents.hidesRules(path));
     const listing = (code: 'dubbo-rules-stay' | 'dubbo-rules-denied', nodes: readonly string[]) =>
       nodes.length === 0
         ? undefined
@@ -75,8 +87,9 @@ export class Survey {
   async update(read: Read): Promise<void> {
     const context = this.#context;
     if (read.isDue(otherFolders)) {
+      const matters = context.projector.layouts().includes('dubbo') && !isRootUsed(context);
       const found = await read.run(otherFolders, async () =>
-        isRootUsed(context) ? [] : findOtherGroups(context),
+        matters ? findOtherGroups(context) : [],
       );
       if (found.join() !== this.#otherGroups.join()) this.#surveyedAt = -1;
       this.#otherGroups = found;

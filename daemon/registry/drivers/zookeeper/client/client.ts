@@ -286,7 +286,7 @@ export class ZooKeeperClient {
     const was = this.#isReady;
     if (error instanceof SaslRefused) this.#needsSasl = false;
     const isDemanded = error instanceof ZooKeeperError && error.code === errors.loginRequired;
-    if (isDemanded && !this.#needsSasl && this.#options.sasl?.always === false) {
+    if (isDemanded && !this.#isClosed && !this.#needsSasl && this.#options.sasl?.always === false) {
       // The attempt has not failed yet, but the server has closed this connection.
       this.#needsSasl = true;
       this.#connect();

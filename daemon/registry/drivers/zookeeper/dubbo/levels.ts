@@ -41,11 +41,15 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
     [...tree.children(join(root, app))].flatMap(({ value }) =>
       value.is === 'dubbo-application' ? [value.application] : [],
     );
-  /** Then `/services` has the applications without a group, which are not this site's. */
-  const isOtherGroup = (root: string, instance: DubboApplication): boolean =>
-    root === '/services' && roots.dubbo !== '/dubbo' && instance.followsGroup;
+  /** Whether this site has a group, and the folder is that of applications without one. */
+  const isWithoutGroup = (root: string): boolean =>
+    root === '/services' && roots.dubbo !== '/dubbo';
   const providingAt = (place: Place): readonly DubboApplication[] =>
-    instancesAt(place).filter((each) => each.provides && !isOtherGroup(place.root, each));
+    instancesAt(place).filter(
+      ({ provides, followsGroup }) => provides && !(followsGroup && isWithoutGroup(place.root)),
+    );
+  const hidesProviders = (interfaceFolder: string): boolean =>
+    tree.denied.has(interfaceFolder) || tree.denied.has(join(interfaceFolder, 'providers'));
   /** A mapping is never removed, so an application with other URLs no longer has the interface. */
   const isOnlyAt = (place: Place): boolean =>
     providingAt(place).some(
@@ -124,15 +128,20 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
 
     unexported() {
       if (!index.counts.native.has('dubbo-application')) return [];
-      const apps = new Set(
-        applicationRoots.flatMap((root) =>
-          [...tree.children(root)].flatMap(({ name: app }) =>
-            isOnlyAt({ root, app }) ? [app] : [],
-          ),
-        ),
+      const places = applicationRoots.flatMap((root) =>
+        [...tree.children(root)].map(({ name: app }) => ({ root, app })).filter(isOnlyAt),
       );
-      if (apps.size === 0) return [];
-      const unnamed = new Set(apps);
+      if (places.length === 0) return [];
+      const apps = new Set(places.map(({ app }) => app));
+      // Without a mapping, an application may be of another group, or have its providers in a denied folder.
+      const isAllRead =
+        !tree.denied.has(roots.dubbo) &&
+        ![...tree.children(roots.dubbo)].some(
+          ({ path, name }) => name !== 'config' && hidesProviders(path),
+        );
+      const unnamed = new Set(
+        places.flatMap(({ root, app }) => (isAllRead && !isWithoutGroup(root) ? [app] : [])),
+      );
       const entry = (name: string, application: string): UnexportedService => ({
         name,
         reason: because('unexported-application-level', { application }),
@@ -141,8 +150,7 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
         const providers = mappedTo(name).filter((app) => apps.has(app));
         for (const app of providers) unnamed.delete(app);
         // Its providers may be there all the same.
-        const folder = providersFolder(roots.dubbo, name);
-        const isDenied = tree.denied.has(folder) || tree.denied.has(parentOf(folder));
+        const isDenied = hidesProviders(parentOf(providersFolder(roots.dubbo, name)));
         return providers.length === 0 || isDenied ? [] : [entry(name, providers.join(', '))];
       });
       // Their mapping is in another metadata center.

@@ -9,11 +9,18 @@ const limits = { folders: 20, children: 5_000, interfaces: 3 };
 
 type Reader = Pick<Context, 'client' | 'tree' | 'index' | 'roots'>;
 
-/** Whether a provider or a consumer has used `dubboRoot`. Only consumers create `routers`. */
+/**
+ * Whether a provider or a consumer has used `dubboRoot`, or may have, in a folder that the syncer may not read. Consumers
+ * in Java create `routers`, and those in other languages only `consumers`.
+ */
 export function isRootUsed({ tree, index, roots }: Reader): boolean {
-  if (index.counts.native.has('dubbo')) return true;
+  if (index.counts.native.has('dubbo') || tree.denied.has(roots.dubbo)) return true;
   return [...tree.children(roots.dubbo)].some(
-    ({ name, children }) => children.has('routers') || (name === 'mapping' && children.size > 0),
+    ({ path, name, children }) =>
+      children.has('routers') ||
+      children.has('consumers') ||
+      (name === 'mapping' && children.size > 0) ||
+      tree.denied.has(path),
   );
 }
 

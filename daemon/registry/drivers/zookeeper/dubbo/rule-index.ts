@@ -56,7 +56,7 @@ export class RuleIndex {
     }
     const parameters = { ...url.parameters };
     for (const rule of rules) override(parameters, url, rule);
-    const routes = rules.filter(({ routed }) => routed.some((pattern) => matches(pattern, url)));
+    const routes = rules.filter((rule) => routesCallsTo(url, rule));
     if (routes.length > 0) parameters[dubboRoutesKey] = namesOf(routes);
     const interfaceName = native.instance.properties.interface ?? '';
     const { instance } = readProvider({ ...url, parameters }, interfaceName) ?? native;
@@ -129,6 +129,12 @@ function applies(
     providers.every((patterns) => patterns.some((pattern) => matches(pattern, url))) &&
     Object.entries(conditions).every(([key, value]) => value === '*' || parameters[key] === value)
   );
+}
+
+function routesCallsTo(url: DubboUrl, { routed, needsDubbo3 }: DubboRule): boolean {
+  // The release of the consumers is unknown, and most likely that of the provider.
+  if (needsDubbo3 === true && url.parameters.release?.startsWith('3.') !== true) return false;
+  return routed.some((pattern) => matches(pattern, url));
 }
 
 function matches(pattern: string, { host, port }: DubboUrl): boolean {

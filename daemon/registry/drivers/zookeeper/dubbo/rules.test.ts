@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { compareView } from '../../../codec/compare-view.ts';
+import { dubboRoutesKey } from '../../../codec/dubbo.ts';
 import { consumerViewOf } from '../consumer-view.ts';
 import { FakeServer } from '../fake-server.fixture.ts';
 import { orderApi, plain, providers, syncerAt, url } from '../site.fixture.ts';
@@ -57,6 +58,9 @@ describe('a rule of Dubbo', () => {
     ['in YAML that is turned off', [], config('side: consumer, type: disabled, enabled: false')],
     ['in YAML that providers apply', [], config('side: provider')],
     ['in bad YAML', [], yamlRule('configs: [')],
+    ['in a list of URLs', [1], yamlRule(`['${first}/${orderApi}?disabled=true']`)],
+    ['in a list of objects', [], yamlRule('[{ toString: 1 }]')],
+    ['in a list with half a character', [], yamlRule('["\\ud800"]')],
   ])('%s disables the ports %j', async (_what, ports, rule) => {
     const { instances } = await siteWith(rule);
     const expected = [1, 2].map((port) => (ports.includes(port) ? 'OUTOFSERVICE' : 'UP'));
@@ -102,6 +106,14 @@ describe('a rule of Dubbo', () => {
   it.each([
     ['a route', [1, 2], route('=> host != 10.0.0.5')],
     ['a route for one consumer', [], route('host = 10.0.0.9 => host != 10.0.0.5')],
+    [
+      'parameters for the calls of an application',
+      [],
+      yamlRule(
+        'configs: [{ side: consumer, parameters: { timeout: 9 } }]',
+        'shop-orders.configurators',
+      ),
+    ],
     ['a mock', [1], urlRule(first, 'mock=force:return+null')],
     [
       'a condition',
@@ -123,5 +135,20 @@ describe('a rule of Dubbo', () => {
       [1, 2].map((port) => (ports.includes(port) ? ['reason.view-dubbo-routes'] : [])),
     );
     expect(instances()[0]?.properties).not.toHaveProperty('mock');
+  });
+
+  it('with conditions for an application routes calls to its providers only since Dubbo 3', async () => {
+    const { server, syncer, instances } = await siteWith(
+      yamlRule("conditions: ['method = find => port = 1']", 'shop-orders.condition-router'),
+    );
+    server.put(`${providers}/${url(3, '&release=2.7.23')}`, '');
+    await syncer.reconcile();
+    const routed = instances().map(({ properties }) => dubboRoutesKey in properties);
+    expect(routed).toEqual([true, true, false]);
+  });
+
+  it('is none if its protocol is empty', async () => {
+    const { syncer } = await siteWith(urlRule('empty://0.0.0.0', '', 'routers'));
+    expect(syncer.index.rules.staying()).toEqual([]);
   });
 });

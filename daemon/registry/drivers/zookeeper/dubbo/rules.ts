@@ -4,7 +4,7 @@
 import { parse } from 'yaml';
 import * as z from 'zod';
 import type { StringMap } from '../../../../model/service.ts';
-import { parseAnyUrl, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
+import { parseAnyUrl, parseUrlText, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
 
 const anyHost = '0.0.0.0';
 
@@ -33,6 +33,8 @@ export interface DubboRule {
   readonly routed: readonly string[];
   /** Whether other sites do not get all that it does. */
   readonly staysHere: boolean;
+  /** Set for the conditions of an application. In Dubbo 2 they route only its own calls, and later also calls to it. */
+  readonly needsDubbo3?: boolean;
 }
 
 type Effect = Pick<DubboRule, 'overrides' | 'routed' | 'staysHere'>;
@@ -49,8 +51,13 @@ const ownKeys = new Set([
 
 /** Returns the rule in the name of a node, or `undefined` if consumers ignore it. */
 export function readUrlRule(path: string, name: string): DubboRule | undefined {
-  const url = parseAnyUrl(name);
-  if (url === undefined || isFalse(url.parameters.enabled)) return undefined;
+  return ruleOf(path, parseAnyUrl(name));
+}
+
+function ruleOf(path: string, url: DubboUrl | undefined): DubboRule | undefined {
+  if (url === undefined || url.protocol === 'empty' || isFalse(url.parameters.enabled)) {
+    return undefined;
+  }
   const { rule = '', priority } = url.parameters;
   const isOverride = url.protocol === 'override' || url.protocol === 'absent';
   const isForSome = url.host !== anyHost || namesConsumers(decoded(rule));
@@ -133,25 +140,21 @@ export function readYamlRule(path: string, name: string, data: string): DubboRul
     overrides: effects.flatMap(({ overrides }) => overrides),
     routed: effects.flatMap(({ routed }) => routed),
     staysHere: effects.some(({ staysHere }) => staysHere),
+    needsDubbo3: kind === 'condition-router' && !subject.includes(':'),
   };
 }
 
 function effectsOf(subject: string, kind: string | undefined, data: string): readonly Effect[] {
   const value = parseYaml(data);
-  // An application's own rule is applied by that application: to its own calls, or to the URLs that it registers.
-  if (kind === 'configurators' && !subject.includes(':')) return [];
-  if (kind === 'configurators' && Array.isArray(value)) {
-    return value.flatMap((url) => readUrlRule('', encodeURIComponent(String(url))) ?? []);
+  if (kind === 'configurators') {
+    const effects = effectsOfConfigurators(value);
+    if (subject.includes(':')) return effects;
+    // An application applies its own rule itself: to the URLs that it registers, or to its own calls.
+    const isForCalls = effects.some((each) => each.staysHere || each.overrides.length > 0);
+    return isForCalls ? [forSomeConsumers] : [];
   }
   const { data: rule } = yamlRule.safeParse(value);
-  if (rule === undefined) return [];
-  if (kind === 'configurators') {
-    const priorityOf = ({ parameters }: z.output<typeof item>) => Number(parameters.priority) || 0;
-    return (rule.configs ?? [])
-      .toSorted((one, other) => priorityOf(one) - priorityOf(other))
-      .map((each) => effectOfItem(each, rule));
-  }
-  if (isFalse(rule.enabled)) return [];
+  if (rule === undefined || isFalse(rule.enabled)) return [];
   if (kind === 'tag-router') {
     return (rule.tags ?? []).map(({ addresses, match }) =>
       routing(match == null ? (addresses ?? []).map(patternOf) : ['*']),
@@ -161,6 +164,17 @@ function effectsOf(subject: string, kind: string | undefined, data: string): rea
   return (rule.conditions ?? []).map((condition) =>
     typeof condition === 'string' && namesConsumers(condition) ? forSomeConsumers : routing(['*']),
   );
+}
+
+function effectsOfConfigurators(value: unknown): readonly Effect[] {
+  const { data: urls } = z.array(z.string()).safeParse(value);
+  if (urls !== undefined) return urls.flatMap((url) => ruleOf('', parseUrlText(url)) ?? []);
+  const { data: rule } = yamlRule.safeParse(value);
+  if (rule === undefined) return [];
+  const priorityOf = ({ parameters }: z.output<typeof item>) => Number(parameters.priority) || 0;
+  return (rule.configs ?? [])
+    .toSorted((one, other) => priorityOf(one) - priorityOf(other))
+    .map((each) => effectOfItem(each, rule));
 }
 
 function effectOfItem(config: z.output<typeof item>, rule: YamlRule): Effect {

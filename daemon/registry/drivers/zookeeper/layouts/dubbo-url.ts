@@ -33,12 +33,15 @@ export function parseUrl(name: string): DubboUrl | undefined {
 
 /** Also parses the URLs of rules, whose port is 0 if they have none. */
 export function parseAnyUrl(name: string): DubboUrl | undefined {
-  let url: string;
   try {
-    url = decodeURIComponent(name.replaceAll('+', ' '));
+    return parseUrlText(decodeURIComponent(name.replaceAll('+', ' ')));
   } catch {
     return undefined;
   }
+}
+
+/** Parses a URL that is not encoded as the name of a node. */
+export function parseUrlText(url: string): DubboUrl | undefined {
   // Dubbo writes IPv6 addresses without brackets.
   const match =
     /^([a-z][a-z0-9+.-]*):\/\/(?:([^@/?:]*)[^@/?]*@)?([^/?]+?)(?::(\d{1,5}))?\/([^?]*)(?:\?(.*))?$/is.exec(
