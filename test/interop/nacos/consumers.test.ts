@@ -86,6 +86,24 @@ describe.skipIf(missing !== '')(`the official client at a Nacos${missing}`, () =
     await untilFound('db-main', own.port);
   });
 
+  it('keeps a service whose settings a change of its type would lose, and a warning names it', async () => {
+    const { port, at, put } = await copyIn('tuned');
+    const before = await start();
+    await put(before);
+    await before.stop();
+    const url = `${server.url}/v3/admin/ns/service?serviceName=tuned`;
+    const body = new URLSearchParams({ protectThreshold: '0.5', ephemeral: 'true' });
+    expect((await fetch(url, { method: 'PUT', body })).status).toBe(200);
+    // This is what protects an application that registers during a conversion.
+    expect(await (await fetch(url, { method: 'DELETE' })).text()).toContain('not empty');
+
+    const { driver } = await start({ copyType: 'per-service', persistentServices: ['tuned'] });
+    expect(value(await driver.renew([at], never))).toEqual({ missing: [] });
+    expect(driver.facts().warnings?.map(({ key }) => key)).toContain('reason.nacos-configured');
+    expect(await (await fetch(url)).json()).toMatchObject({ data: { protectThreshold: 0.5 } });
+    await untilFound('tuned', port);
+  });
+
   it('registers as persistent in a new listed service, and as ephemeral in others', async () => {
     const observed = await start({ copyType: 'per-service', persistentServices: ['ledger'] });
     for (const name of ['ledger', 'web']) {

@@ -58,6 +58,8 @@ export interface NacosApi {
   hasOverlay(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
   /** Removes the metadata of an operator's overlay at this address. */
   clearOverlay(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
+  /** Returns whether somebody has given the service or its clusters settings, which its deletion would lose. */
+  isConfigured(location: ServiceLocation, signal: AbortSignal): Promise<Result<boolean>>;
   /** Deletes an empty service, and with it its type. */
   deleteService(location: ServiceLocation, signal: AbortSignal): Promise<Result<void>>;
   /** Returns the interfaces that Dubbo has mapped to an application. This needs access to configurations. */
@@ -231,6 +233,8 @@ export function createApi(
       ask((dialect) => dialect.clearOverlay(edited, namespaceOf(edited.project)), { signal }),
 
     // These use the dialect in use, because their 404 says nothing about the version of the server.
+    isConfigured: (location, signal) =>
+      send(reads.current.isConfigured(location, namespaceOf(location.project)), { signal }),
     deleteService: (location, signal) =>
       send(reads.current.deleteService(location, namespaceOf(location.project)), { signal }),
     async interfacesOf(project, application) {

@@ -155,6 +155,17 @@ describe('a Dubbo provider', () => {
     expect(levels.unexported()).toMatchObject([{ name: api }]);
     expect(levels.bypassedBy(there, there.ip)).toEqual(['local']);
   });
+
+  it('is no difference at application level if another Nacos has the same application', () => {
+    const metadata = { ...application.metadata, 'sy-from': '' };
+    const copied = { ...application, ip: there.ip, metadata };
+    const intended = (...listed: NacosInstance[]) =>
+      viewBeside(copy, ofDubbo, ...listed)
+        .levels.unexported()
+        .map(({ isIntended }) => isIntended);
+    expect(intended(application)).toEqual([undefined]);
+    expect(intended(application, copied)).toEqual([true]);
+  });
 });
 
 describe('a copy', () => {
@@ -162,6 +173,10 @@ describe('a copy', () => {
   const there = written(copy, plain);
   const parked = written(copy, plain, true);
   const native = { ...there, metadata: {} };
+  const twin = (more: StringMap): NacosInstance => {
+    const other = written(copyOf(2, { endpoints: copy.endpoints }), plain);
+    return { ...other, metadata: { ...other.metadata, ...more } };
+  };
 
   it('is named with its namespace and group', () => {
     const projects = ['default', 'dev'];
@@ -182,7 +197,9 @@ describe('a copy', () => {
     [[there], []],
     [[{ ...there, enabled: false }], ['unusable nacos-disabled']],
     [[{ ...there, weight: 0 }], ['unusable nacos-disabled']],
-    [[parked, native], ['changed nacos-shared']],
+    [[parked, native], []],
+    [[parked, twin({})], []],
+    [[parked, twin({ 'sy-v': '2.0.0' })], ['changed nacos-shared']],
     [[parked, { ...native, enabled: false }], ['unusable nacos-displaced']],
     [[{ ...there, ephemeral: false, healthy: false }], ['unusable nacos-unhealthy']],
     [[{ ...native, ip: '10.1.0.1', ephemeral: false }], ['unusable nacos-persistent']],
@@ -190,15 +207,26 @@ describe('a copy', () => {
     expect(viewBeside(copy, plain, ...listed).defects).toEqual(defects);
   });
 
+  it('has no defect while another sync tool provides its address', () => {
+    const states = new ServiceStates();
+    states.update('orders', [parked]);
+    expect(states.get('orders')?.copies.get(copy.instanceId)).toBe('displaced');
+    states.update('orders', [parked], [twin({ 'sy-v': '2.0.0' })]);
+    expect(states.get('orders')).toBeUndefined();
+  });
+
   it.each([
-    [{}, 'ephemeral', ['reason.nacos-ephemeral-copies']],
-    [{ copyType: 'per-service' }, undefined, ['reason.nacos-persistent-unlisted']],
-    [{ copyType: 'persistent' }, 'persistent', []],
-    [{ persistentServices: ['ord*'] }, 'persistent', []],
-    [{ persistentServices: ['PROD@@orders'] }, 'ephemeral', []],
-  ])('has the type that the options name: %j', (options, type, warnings) => {
+    [{}, 'ephemeral', ['ephemeral-copies'], ['ephemeral-copies']],
+    [{ copyType: 'per-service' }, undefined, ['persistent-unlisted'], []],
+    [{ copyType: 'persistent' }, 'persistent', [], ['ephemeral-listed']],
+    [{ persistentServices: ['ord*'] }, 'persistent', [], ['ephemeral-listed']],
+    [{ persistentServices: ['PROD@@orders'] }, 'ephemeral', ['persistent-unlisted'], []],
+  ])('has the type that the options name: %j', (options, type, ifPersistent, ifEphemeral) => {
     expect(wantedType(settingsWith(options), there)).toBe(type);
-    const keys = persistenceWarnings(settingsWith(options), true, []).map(({ key }) => key);
-    expect(keys).toEqual(warnings);
+    const beside = (isPersistent: boolean) =>
+      persistenceWarnings(settingsWith(options), () => [{ location: there, isPersistent }], []).map(
+        ({ key }) => key.replace('reason.nacos-', ''),
+      );
+    expect([beside(true), beside(false)]).toEqual([ifPersistent, ifEphemeral]);
   });
 });

@@ -5,6 +5,7 @@ import { sleep, type Clock } from '../../../support/clock.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import type { NacosApi } from './api.ts';
 import { isCopy } from './codec.ts';
+import type { Unconverted } from './persistence.ts';
 import type { Registrar } from './registrar.ts';
 import { locationKey, type ServiceLocation } from './wire.ts';
 
@@ -13,9 +14,11 @@ const deleteRetryMs = 50;
 const deleteAttempts = 20;
 /** Consumers may miss the copies during each attempt. */
 const retryMs = 3_600_000;
+/** A service with settings is checked at every renewal, and forgotten if none comes for this long. */
+const rememberMs = 600_000;
 
 export interface ConverterOptions {
-  readonly api: Pick<NacosApi, 'deleteService'>;
+  readonly api: Pick<NacosApi, 'isConfigured' | 'deleteService'>;
   readonly registrar: Pick<Registrar, 'list' | 'reregister'>;
   readonly background: BuiltInEnvironment['background'];
   readonly clock: Clock;
@@ -23,39 +26,52 @@ export interface ConverterOptions {
 
 export class Converter {
   readonly #options: ConverterOptions;
-  readonly #failed = new Map<string, { location: ServiceLocation; untilMs: number }>();
+  readonly #unconverted = new Map<string, Unconverted & { readonly untilMs: number }>();
 
   constructor(options: ConverterOptions) {
     this.#options = options;
   }
 
-  /** The services whose last conversion has failed. */
-  get unconverted(): readonly ServiceLocation[] {
+  get unconverted(): readonly Unconverted[] {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const [key, { untilMs }] of this.#failed) if (untilMs <= nowMs) this.#failed.delete(key);
-    return Array.from(this.#failed.values(), ({ location }) => location);
+    for (const [key, { untilMs }] of this.#unconverted) {
+      if (untilMs <= nowMs) this.#unconverted.delete(key);
+    }
+    return [...this.#unconverted.values()];
   }
 
-  /** Does nothing if the service has an application, or if this process may not write. */
+  /** Does nothing if the service has an application or an operator's settings, or if this process may not write. */
   async convert(
     location: ServiceLocation,
     ephemeral: boolean,
     renewal: AbortSignal,
   ): Promise<void> {
-    const { registrar, background, clock } = this.#options;
+    const { api, registrar, background, clock } = this.#options;
     const key = locationKey(location);
-    if ((this.#failed.get(key)?.untilMs ?? 0) > clock.monotonicMs()) return;
+    const last = this.#unconverted.get(key);
+    if (last?.cause === 'refused' && last.untilMs > clock.monotonicMs()) return;
+    const giveUp = (cause: Unconverted['cause']): void => {
+      const untilMs = clock.monotonicMs() + (cause === 'refused' ? retryMs : rememberMs);
+      this.#unconverted.set(key, { location, cause, untilMs });
+    };
+
+    const configured = await api.isConfigured(location, renewal);
+    if (!configured.ok) {
+      if (configured.error.kind === 'refused') giveUp('refused');
+      return;
+    }
+    if (configured.value) {
+      giveUp('configured');
+      return;
+    }
+    this.#unconverted.delete(key);
     const listed = await registrar.list(location, renewal);
     const copies = listed.ok ? listed.value : [];
     if (copies.length === 0) return;
     if (!copies.every((each) => isCopy(each) && each.ephemeral !== ephemeral)) return;
     await background.run(async ({ signal }) => {
-      const isDone = await registrar.reregister(
-        copies,
-        () => this.#delete(location, signal),
-        signal,
-      );
-      if (!isDone) this.#failed.set(key, { location, untilMs: clock.monotonicMs() + retryMs });
+      const deleteService = () => this.#delete(location, signal);
+      if (!(await registrar.reregister(copies, deleteService, signal))) giveUp('refused');
     }, renewal);
   }
 

@@ -89,15 +89,21 @@ export class DubboLevels {
     return [...new Set(found.flatMap(({ applications }) => [...applications]))].sort();
   }
 
-  /** Returns the interfaces of `instanceOnly`. An application whose interfaces are unknown stands for them. */
+  /**
+   * Returns the interfaces of `instanceOnly`. An application whose interfaces are unknown stands for them. If its service
+   * holds copies, it also runs at another Nacos. Consumers there have its mappings and call our instances, so nothing is
+   * missing.
+   */
   unexported(): readonly UnexportedService[] {
     return this.#instanceOnly.flatMap(({ group: key }) => {
       const { group, name: application } = locationOf(key);
       const interfaces = this.#mappings.get(key) ?? [];
       const reason = because('nacos-instance-only', { application });
+      const isIntended = this.#applications.get(key)?.copiedHosts.size !== 0;
       return (interfaces.length === 0 ? [application] : interfaces).map((name) => ({
         name: group === defaultGroup ? name : `${group}/${name}`,
         reason,
+        ...(isIntended && { isIntended }),
       }));
     });
   }

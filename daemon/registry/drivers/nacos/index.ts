@@ -76,7 +76,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         clock,
         observations,
         warnings: () =>
-          persistenceWarnings(settings, states.hasPersistentNatives, converter.unconverted),
+          persistenceWarnings(settings, () => observations.nativeServices(), converter.unconverted),
         address: () => client.address,
         subscribe: (events) =>
           createSubscriptions({

@@ -7,8 +7,9 @@ import type { NacosApi } from './api.ts';
 import { DubboLevels } from './dubbo-levels.ts';
 import { DubboMappings } from './dubbo-mappings.ts';
 import type { Listing } from './entries.ts';
+import type { NativeService } from './persistence.ts';
 import { ServiceStates } from './service-states.ts';
-import type { NacosInstance } from './wire.ts';
+import { locationOf, type NacosInstance } from './wire.ts';
 
 export interface ObservationOptions {
   readonly api: Pick<NacosApi, 'interfacesOf'>;
@@ -29,10 +30,25 @@ export class Observations {
     this.#mappings = new DubboMappings(options.api, options.clock);
   }
 
-  /** Takes the complete list of a service. */
-  listed(group: Group, instances: readonly NacosInstance[]): void {
-    if (this.states.update(group, instances)) this.#changed.add(group);
+  /** Takes the complete list of a service, with the copies of other sync tools apart. */
+  listed(
+    group: Group,
+    instances: readonly NacosInstance[],
+    ofTools: readonly NacosInstance[],
+  ): void {
+    if (this.states.update(group, instances, ofTools)) this.#changed.add(group);
     this.levels.update(group, instances);
+  }
+
+  nativeServices(): readonly NativeService[] {
+    const groups = new Set<Group>();
+    for (const { group, origin } of this.#options.informer.cache.entries()) {
+      if (origin === undefined) groups.add(group);
+    }
+    return Array.from(groups, (group) => ({
+      location: locationOf(group),
+      isPersistent: this.states.get(group)?.persistent !== undefined,
+    }));
   }
 
   afterRead(): void {

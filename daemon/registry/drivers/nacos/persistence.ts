@@ -7,8 +7,22 @@ import type { NacosSettings } from './options.ts';
 import { defaultGroup } from './service-id.ts';
 import type { ServiceLocation } from './wire.ts';
 
-export type InstanceType = 'ephemeral' | 'persistent';
+type InstanceType = 'ephemeral' | 'persistent';
 export type PersistenceSettings = Pick<NacosSettings, 'copyType' | 'persistentServices'>;
+
+/** A service that keeps the wrong type: Nacos has refused its deletion, or that would lose an operator's settings. */
+export interface Unconverted {
+  readonly location: ServiceLocation;
+  readonly cause: 'refused' | 'configured';
+}
+
+/** A service in which applications are registered. */
+export interface NativeService {
+  readonly location: ServiceLocation;
+  readonly isPersistent: boolean;
+}
+
+const maxNamed = 10;
 
 /** Returns the type that a service of only copies must have, or `undefined` if it may keep the one that it has. */
 export function wantedType(
@@ -35,23 +49,29 @@ export function usesPersistence({ copyType, persistentServices }: PersistenceSet
 }
 
 /**
- * Returns the warnings about the type of copies. `hasPersistentNatives`: some applications here are persistent.
- * `unconverted`: services that Nacos did not let the syncer give their type.
+ * Returns the warnings about the type of copies. They name the services whose applications Nacos would reject if the
+ * copies were there first.
  */
 export function persistenceWarnings(
   settings: PersistenceSettings,
-  hasPersistentNatives: boolean,
-  unconverted: readonly ServiceLocation[],
+  nativeServices: () => readonly NativeService[],
+  unconverted: readonly Unconverted[],
 ): readonly Reason[] {
-  const warnings: Reason[] = [];
-  const { copyType, persistentServices } = settings;
-  if (!usesPersistence(settings)) warnings.push(because('nacos-ephemeral-copies'));
-  else if (copyType === 'per-service' && hasPersistentNatives && persistentServices.length === 0) {
-    warnings.push(because('nacos-persistent-unlisted'));
-  }
-  if (unconverted.length > 0) {
-    const services = unconverted.slice(0, 10).map(groupedName).join(', ');
-    warnings.push(because('nacos-unconverted', { count: unconverted.length, services }));
+  const mistyped = (usesPersistence(settings) ? nativeServices() : []).filter(
+    ({ location, isPersistent }) =>
+      isPersistent !== (wantedType(settings, location) === 'persistent'),
+  );
+  const byCode = [
+    ['nacos-persistent-unlisted', mistyped.filter(({ isPersistent }) => isPersistent)],
+    ['nacos-ephemeral-listed', mistyped.filter(({ isPersistent }) => !isPersistent)],
+    ['nacos-unconverted', unconverted.filter(({ cause }) => cause === 'refused')],
+    ['nacos-configured', unconverted.filter(({ cause }) => cause === 'configured')],
+  ] as const;
+  const warnings = usesPersistence(settings) ? [] : [because('nacos-ephemeral-copies')];
+  for (const [code, found] of byCode) {
+    const names = found.map(({ location }) => groupedName(location)).sort();
+    const services = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ', …' : '');
+    if (names.length > 0) warnings.push(because(code, { count: names.length, services }));
   }
   return warnings;
 }

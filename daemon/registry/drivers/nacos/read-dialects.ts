@@ -9,6 +9,7 @@ import {
   decodeCounts,
   decodeData,
   decodeInstances,
+  decodeIsConfigured,
   decodeNamespaces,
   type NacosInstance,
   type Namespace,
@@ -55,6 +56,8 @@ export interface ReadDialect {
    * Removes this metadata from the operator's overlay at the address. The weight and `enabled` stay.
    */
   clearOverlay(edited: NacosInstance, namespace: string): ApiRequest<void>;
+  /** Returns whether a service has other settings than a registration gives it. */
+  isConfigured(location: ServiceLocation, namespace: string): ApiRequest<boolean>;
   /** Deletes a service. A server refuses that while it has instances. */
   deleteService(location: ServiceLocation, namespace: string): ApiRequest<void>;
   /** Lists Dubbo's mappings that may contain this application. */
@@ -108,6 +111,10 @@ export const readsV3: ReadDialect = {
       groupName: edited.group,
     }),
     decode: (body) => void decodeData(body),
+  }),
+  isConfigured: ({ group, name }, namespaceId) => ({
+    call: read('/v3/admin/ns/service', { namespaceId, groupName: group, serviceName: name }),
+    decode: (body) => decodeIsConfigured(decodeData(body)),
   }),
   deleteService: ({ group, name }, namespaceId) => ({
     call: remove('/v3/admin/ns/service', { namespaceId, groupName: group, serviceName: name }),
@@ -176,6 +183,10 @@ export const readsV2: ReadDialect = {
       serviceName: `${edited.group}@@${edited.name}`,
     }),
     decode: () => undefined,
+  }),
+  isConfigured: ({ group, name }, namespaceId) => ({
+    call: read('/v1/ns/service', { namespaceId, serviceName: `${group}@@${name}` }),
+    decode: decodeIsConfigured,
   }),
   deleteService: ({ group, name }, namespaceId) => ({
     call: remove('/v1/ns/service', { namespaceId, serviceName: `${group}@@${name}` }),

@@ -188,7 +188,9 @@ async function renewAll(
   });
   for (const [key, { project, group, name, ephemeral }] of error === undefined ? mistyped : []) {
     const members = [...context.informer.cache.entries(key)];
-    if (members.some(({ origin }) => origin === undefined)) continue;
+    if (context.tools.groups.has(key) || members.some(({ origin }) => origin === undefined)) {
+      continue;
+    }
     await converter.convert({ project, group, name }, !ephemeral, signal);
   }
   return error === undefined ? { ok: true, value: missing } : { ok: false, error };

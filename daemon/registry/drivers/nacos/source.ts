@@ -286,18 +286,18 @@ export class NacosSource implements Source<Listing> {
     const { tools } = this.#options;
     const hadToolCopies = tools.groups.has(group);
     const own: NacosInstance[] = [];
-    const ofTools: Entry<Listing>[] = [];
+    const ofTools = new Map<NacosInstance, string>();
     for (const each of instances) {
       const tool = toolIn(each, tools);
       if (tool === undefined) own.push(each);
-      else ofTools.push(toolEntryOf(each, tool));
+      else ofTools.set(each, tool);
     }
     function* entries(): Generator<Entry<Listing>> {
-      yield* ofTools;
+      for (const [each, tool] of ofTools) yield toolEntryOf(each, tool);
       yield* entriesOf(own);
     }
     output.emit({ group, entries: entries(), complete: true });
-    this.#options.observations.listed(group, own);
+    this.#options.observations.listed(group, own, [...ofTools.keys()]);
     this.#haveToolGroupsChanged ||= hadToolCopies !== tools.groups.has(group);
     if (hadToolCopies) for (const copy of freedCopies(instances)) this.#options.onFreed(copy);
     this.#nativeAddresses.delete(group);

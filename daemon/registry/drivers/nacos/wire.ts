@@ -195,3 +195,23 @@ function mapOf(value: unknown): StringMap {
     entries.map(([key, each]) => [key, typeof each === 'string' ? each : JSON.stringify(each)]),
   );
 }
+
+/** Returns whether a service has other settings than a registration gives it. 2.x has `clusters` for `clusterMap`. */
+export function decodeIsConfigured(data: unknown): boolean {
+  const service = objectOf(data, 'service');
+  const at = (from: unknown, key: string): unknown => objectOf(from ?? {}, 'setting')[key];
+  const hasMetadata = (from: unknown): boolean =>
+    Object.keys(at(from, 'metadata') ?? {}).length > 0;
+  const clusters = Object.values(service.clusterMap ?? service.clusters ?? {});
+  return (
+    service.protectThreshold !== 0 ||
+    (at(service.selector, 'type') ?? 'none') !== 'none' ||
+    hasMetadata(service) ||
+    clusters.some(
+      (cluster) =>
+        hasMetadata(cluster) ||
+        (at(at(cluster, 'healthChecker'), 'type') ?? 'TCP') !== 'TCP' ||
+        at(cluster, 'useInstancePortForCheck') === false,
+    )
+  );
+}
