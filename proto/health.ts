@@ -96,6 +96,8 @@ export const healthTable = {
   'renamed-copies': 'info',
   'unexported-services': 'warning',
   'unexported-there': 'warning',
+  'inside-only-services': 'info',
+  'inside-only-there': 'info',
   'store-trouble': 'error',
   'state-lost': 'warning',
   'certificate-ending': 'warning',

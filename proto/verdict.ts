@@ -90,8 +90,10 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
     case 'impaired-there':
     case 'renamed-copies':
     case 'unexported-there':
+    case 'inside-only-there':
       return { do: 'site', site: subject };
     case 'unexported-services':
+    case 'inside-only-services':
       return { do: 'site', site: '' };
     case 'private-copies':
       return subject === '' ? undefined : { do: 'site', site: subject };

@@ -42,6 +42,8 @@ export interface UnexportedService {
   readonly reason: Reason;
   /** Left out on purpose, by a setting or an annotation. Only `why` at this site names it, and it is no difference. */
   readonly isIntended?: boolean | undefined;
+  /** It has no outside address, and nobody has asked for its export. Every site names it, but none warns of it. */
+  readonly isInsideOnly?: boolean | undefined;
 }
 
 /** How what a consumer gets for a copy differs from what a consumer at its origin gets. */
@@ -65,13 +67,33 @@ export function affectsCalls({ kind }: Pick<ViewDifference, 'kind'>): boolean {
   return kind !== 'renamed';
 }
 
+/** Whether people would guess a name in DNS, because only signs have become hyphens: `order-api.shop` for `order_api`. */
+export function isGuessable({ name }: Pick<ComparedView, 'name'>, ownName: string): boolean {
+  const own = ownName.toLowerCase();
+  const label = own.replaceAll(/[_. ]/g, '-');
+  return label !== own && `${name}.`.startsWith(`${label}.`);
+}
+
 /** The services that a site cannot export, although no rule withholds them. */
 export interface UnexportedList {
+  /** Without those of `insideOnly`. */
   readonly count: number;
-  /** At most `maxUnexported` of them. */
+  readonly insideOnly: number;
+  /** At most `maxUnexported` of them. Those that are inside only come last. */
   readonly services: readonly UnexportedService[];
   /** Only in a heartbeat: `services` is left out, because it is that of the heartbeat before. */
   readonly isRepeated?: boolean | undefined;
 }
 
 export const maxUnexported = 200;
+
+export function unexportedListOf(services: readonly UnexportedService[]): UnexportedList {
+  const insideOnly = services.filter(({ isInsideOnly }) => isInsideOnly === true).length;
+  const named = services.slice(0, maxUnexported);
+  return { count: services.length - insideOnly, insideOnly, services: named };
+}
+
+/** Returns how many services a list counts, but does not name. */
+export function countUnnamed({ count, insideOnly, services }: UnexportedList): number {
+  return count + insideOnly - services.length;
+}

@@ -32,6 +32,7 @@ const tones: Readonly<Record<string, Tone>> = {
   merged: 'warn',
   unexported: 'warn',
   renamed: 'off',
+  'inside-only': 'off',
   excluded: 'off',
   conflict: 'off',
   // Links and members.

@@ -72,7 +72,7 @@
               <tr>
                 <td><StateBadge tone={toneOf(row.kind)} word={stateLabel(row.kind)} /></td>
                 <td>
-                  {#if row.kind === 'unexported'}
+                  {#if row.kind === 'unexported' || row.kind === 'inside-only'}
                     <Name text={row.service?.name ?? ''} />
                   {:else}
                     <a

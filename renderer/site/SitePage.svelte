@@ -34,6 +34,7 @@
   const { t } = language;
   const { daemon } = getHost();
   const refreshMs = 15_000;
+  const unexportedCodes = ['unexported-services', 'inside-only-services'];
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
   const own = $derived(current?.identity?.cluster ?? '');
@@ -52,7 +53,7 @@
     passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
       // The card with the rule says the same as `private-copies`.
       isOwn
-        ? code.startsWith('registry-') || code === 'unexported-services'
+        ? code.startsWith('registry-') || unexportedCodes.includes(code)
         : subject === name && code !== 'private-copies',
     ),
   );
@@ -146,7 +147,7 @@
     </div>
     <Differences cluster={name} />
   {/if}
-  {#if troubles.some(({ code }) => code === 'unexported-services')}
+  {#if troubles.some(({ code }) => unexportedCodes.includes(code))}
     <Differences cluster={name} isOwn />
   {/if}
   {#if isKnown && isOwn}<ReplicasCard />{/if}

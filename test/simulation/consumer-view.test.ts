@@ -5,7 +5,7 @@ import { fixtureBackend } from '../../daemon/api/control/backend.fixture.ts';
 import { compareSites } from '../../daemon/api/control/difference-list.ts';
 import { viewState } from '../../daemon/api/control/state-view.ts';
 import { why } from '../../daemon/api/control/why.ts';
-import type { ConsumerView } from '../../daemon/model/consumer-view.ts';
+import { unexportedListOf, type ConsumerView } from '../../daemon/model/consumer-view.ts';
 import { because, verbatim } from '../../daemon/model/reason.ts';
 import { encodeService } from '../../daemon/model/record-codec.ts';
 import { instanceRecordKey, type ExportHealth } from '../../daemon/model/records.ts';
@@ -15,6 +15,7 @@ import { readInstanceStamp, stampKeys } from '../../daemon/model/stamp.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
 import type { RegistryDriver, RegistryObserver } from '../../daemon/registry/driver.ts';
 import { randomInt, seededRandom } from '../../daemon/support/random.ts';
+import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { renderText } from '../../proto/health.ts';
 import { siteStates } from '../../proto/site-state.ts';
@@ -62,6 +63,7 @@ async function site(count: number, extras: Partial<RegistryDriver> = {}, connect
     const words = [answer.sentence!, ...whyNotes(answer)];
     return {
       diff: [diff.sites[0]?.state, ...new Set(diff.differences.map(({ kind }) => kind))],
+      unexported: diff.unexported,
       why: [answer.code, answer.reachable],
       words: words.map((each) => renderText(each, english, clock.nowMs())).join(' '),
       site: siteStates(state).find(({ name }) => name === 'b')?.kind,
@@ -137,6 +139,8 @@ it('compares each record once, in portions, and is not in sync before the last',
   await pass(4_000);
   expect(driver.calls).toBe(0);
   expect(engine.status().peers[0]).toMatchObject({ copies: 500, unchecked: 100 });
+  engine.presence();
+  expect(driver.calls).toBe(400);
   await pass(100);
   expect(engine.status().peers[0]).toMatchObject({ unchecked: 0 });
   engine.peer('b').upsert([instanceRecord(7)], clock.nowMs());
@@ -175,8 +179,74 @@ it('names a service that cannot be exported, at its own site and at another', as
     words: 'b has shop/legacy, but cannot export it: it is an ExternalName.',
     site: 'differs',
   });
-  await pass(1_000, { ...healthy, unexported: { count: 300, services: unexported } });
+  await pass(1_000, {
+    ...healthy,
+    unexported: { count: 300, insideOnly: 0, services: unexported },
+  });
   expect((await shown('ledger')).why).toEqual(['maybe-unexported', false]);
+});
+
+it('notes a service without an outside address at both ends, and stays in sync', async () => {
+  const unexported = [{ name: 'shop/cache', reason: verbatim('no address'), isInsideOnly: true }];
+  const own = await site(1, { blindSpots: () => ({ unexported, unreachable: ['shop/cache'] }) });
+  await own.pass(3_000);
+  const noted = { diff: ['equal', 'inside-only'], site: 'in-sync', unexported: undefined };
+  expect(await own.shown('cache')).toMatchObject({
+    ...noted,
+    why: ['inside-only', false],
+    conditions: expect.arrayContaining(['inside-only-services']),
+  });
+
+  const { pass, shown } = await site(1);
+  await pass(3_000, own.engine.exportSource.health);
+  const there = await shown('cache');
+  expect(there).toMatchObject({ ...noted, why: ['unexported-there', false] });
+  expect(there.conditions).toContain('inside-only-there');
+  expect(there.conditions).not.toContain('unexported-there');
+});
+
+it('tells other sites, also through a relay, only the names that are meant for them', async () => {
+  const unexported = ['open', 'ledger', 'vault'].map((name) => ({ name, reason: verbatim('no') }));
+  const { engine, clock, pass } = await site(0, { blindSpots: () => ({ unexported }) });
+  const rules = [
+    { match: { service: 'vault' }, action: 'exclude' },
+    { match: { service: 'ledger' }, action: 'include', to: ['relay'] },
+  ] as const;
+  engine.setRules({ ...defaultRules, export: rules }, defaultGuardLimits);
+  await pass(6_000);
+  const relayed = new RelayedExports(clock);
+  const sink = relayed.keep(engine.peer('b'));
+  const passedOn = (health: ExportHealth) => {
+    const measured = { clockOffsetMs: 0, roundTripMs: 1, receivedAtMs: clock.nowMs() };
+    sink.heartbeat({ position, health, provenEqual: true, ...measured });
+    return relayed.of('b')?.health.unexported?.services.map(({ name }) => name);
+  };
+  expect(passedOn(engine.exportSource.offerFor!('relay').health)).toEqual(['open']);
+  const forRelay = unexportedListOf(unexported.slice(0, 2));
+  expect(passedOn({ ...healthy, limited: true, unexported: forRelay })).toBeUndefined();
+});
+
+it('lists a name that people would guess, and is equal', async () => {
+  const { engine, pass, shown, see } = await site(1);
+  const rule = { match: {}, action: 'include', rename: { service: 'Order_Api' } } as const;
+  engine.setRules({ ...defaultRules, import: [rule] }, defaultGuardLimits);
+  await see({ name: 'order-api.shop', isRenamed: true });
+  await pass(10_000);
+  expect((await shown()).diff).toEqual(['equal', 'renamed']);
+});
+
+it('says whether the address of a copy was tried that its site no longer offers', async () => {
+  for (const [triedMs, words] of [
+    [1_000, 'it only tries copies that their site offers'],
+    [30_000, 'it accepted the connection'],
+  ] as const) {
+    const { engine, pass, shown, snapshot } = await site(1, {}, async () => 'open');
+    await pass(triedMs);
+    snapshot(engine, 0);
+    await pass(100);
+    expect([...engine.instances({})].map(({ state }) => state)).toEqual(['kept']);
+    expect((await shown()).words).toContain(words);
+  }
 });
 
 const parts = ['', 'a', 'b', 'a|b', 'b|a', '|', 'a/b', '¦!', 'A', '订单', 'a\nb'];

@@ -1,7 +1,7 @@
 // Compares what consumers find here and at the other sites: a state per site, and the differences.
 
 import { originCause } from '../../monitor/health/peer-conditions.ts';
-import type { UnexportedService } from '../../model/consumer-view.ts';
+import { isGuessable, type UnexportedService } from '../../model/consumer-view.ts';
 import { because, causeOf, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import type {
@@ -25,17 +25,17 @@ import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts
 import { viewKey } from './row-view.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
-/** Differences that a person can do most about come first. A service that its site cannot export is `unexported`. */
+/** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
 const kinds = [
   ...(['paused', 'withdrawn', 'held', 'refused', 'unusable', 'merged', 'changed'] as const),
   ...(['dead-copy', 'unreachable', 'waiting', 'unreadable', 'unexported', 'renamed'] as const),
-  ...(['conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo'] as const),
+  ...(['conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo', 'inside-only'] as const),
 ];
-type Kind = DifferenceKind | 'unexported';
+type Kind = (typeof kinds)[number];
 const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
 
 /** These are listed, but consumers miss nothing or, while the origin is silent, nobody can tell. */
-const uncounted: readonly Kind[] = ['other-tool', 'twin', 'echo', 'expired'];
+const uncounted: readonly DifferenceKind[] = ['other-tool', 'twin', 'echo', 'expired'];
 
 type Listed = Omit<Difference, 'kind' | 'row'> & {
   readonly kind: Kind;
@@ -71,23 +71,29 @@ export function compareSites(
   }
   const counts = new Map<string, number>();
   const unreachable = new Map<string, Unreachable>();
-  const own = isOwnAsked && !except.includes('unexported') ? unexported : [];
+  const isWanted = ({ kind }: Listed): boolean => !except.includes(kind);
+  const own = (isOwnAsked ? unexported : [])
+    .map((service) => unexportedRow(status.cluster, service))
+    .filter(isWanted);
+  const ownCount = own.filter(({ kind }) => kind === 'unexported').length;
   /** Those that their site counts, but does not name. */
   let unnamed = 0;
   const wanted = function* (): Iterable<Listed> {
-    yield* own.map((service) => unexportedRow(status.cluster, service));
-    for (const peer of except.includes('unexported') ? [] : peers) {
+    yield* own;
+    for (const peer of peers) {
       // What a silent site last said may be outdated.
       if (peer.link !== 'connected' || peer.unexported === undefined) continue;
-      const { count, services } = peer.unexported;
-      counts.set(peer.cluster, count);
-      unnamed += count - services.length;
-      yield* services.map((service) => unexportedRow(peer.cluster, service));
+      const { count, insideOnly, services } = peer.unexported;
+      const rows = services.map((service) => unexportedRow(peer.cluster, service)).filter(isWanted);
+      const counted = except.includes('unexported') ? 0 : count;
+      counts.set(peer.cluster, counted);
+      unnamed += counted + (except.includes('inside-only') ? 0 : insideOnly) - rows.length;
+      yield* rows;
     }
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
-      if (except.includes(found.kind)) continue;
+      if (!isWanted(found)) continue;
       const { originCluster } = found.row;
-      if (!uncounted.includes(found.kind)) {
+      if (isCounted(found)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       }
       if (found.kind === 'unreachable') {
@@ -118,7 +124,7 @@ export function compareSites(
     ),
     differences: rows.map(viewDifference),
     total: total + unnamed,
-    ...(own.length > 0 && { unexported: own.length }),
+    ...(ownCount > 0 && { unexported: ownCount }),
     proposals: peers.flatMap((peer) => {
       const probed = proposeRewrites(peer, unreachable.get(peer.cluster) ?? new Unreachable());
       const networks = privateNetworks.get(peer.cluster);
@@ -129,12 +135,21 @@ export function compareSites(
   };
 }
 
+/** Whether a difference makes its site `different`. */
+function isCounted({ kind, row }: Difference): boolean {
+  if (kind !== 'renamed') return !uncounted.includes(kind);
+  return row.view === undefined || !isGuessable(row.view, row.key.name);
+}
+
 /** Since when the service is left out is not known. */
-function unexportedRow(originCluster: string, { name, reason }: UnexportedService): Listed {
+function unexportedRow(
+  originCluster: string,
+  { name, reason, isInsideOnly = false }: UnexportedService,
+): Listed {
   const key = { domain: '', project: '', environment: '', app: '', name, version: '' };
   const instance = { instanceId: '', endpoints: [] };
   const row = { key, instance, originCluster, originServiceId: '', originInstanceId: '' };
-  return { kind: 'unexported', row, reason, sinceMs: 0 };
+  return { kind: isInsideOnly ? 'inside-only' : 'unexported', row, reason, sinceMs: 0 };
 }
 
 function compareSite(

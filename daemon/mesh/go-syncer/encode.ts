@@ -78,7 +78,10 @@ export function answerOf(records: readonly ExportRecord[], format: Format, origi
       add(head, { services: [parent.entry] });
     }
     const { entry } = parent;
-    const content = [origin.cluster, record.hash, serviceKeyText(service), format.plugin];
+    // Not `serviceKeyText`, which escapes bars. If an id changes, Go syncers replace the copy.
+    const { domain, project, environment, app, name, version } = service;
+    const key = [domain, project, environment, app, name, version].join('|');
+    const content = [origin.cluster, record.hash, key, format.plugin];
     const copy = buildCopy(instance, {
       cluster: origin.cluster,
       endpoints: [],

@@ -3,7 +3,8 @@ import { because, verbatim } from '../../model/reason.ts';
 import type { ExportHealth } from '../../model/records.ts';
 import { unexportedMessage, unexportedOf, withoutRepeated, withRepeated } from './unexported.ts';
 
-const list = { count: 3, services: [{ name: 'shop/legacy', reason: verbatim('no address') }] };
+const service = { name: 'shop/cache', reason: verbatim('no address'), isInsideOnly: true };
+const list = { count: 3, insideOnly: 2, services: [service] };
 const health: ExportHealth = { state: 'healthy', reason: '', unexported: list };
 
 it('sends the names only when they have changed', () => {
@@ -12,7 +13,7 @@ it('sends the names only when they have changed', () => {
   expect(second.unexported?.services).toEqual([]);
   const arrived = unexportedOf(unexportedMessage(second.unexported!));
   expect(withRepeated({ ...second, unexported: arrived }, health)).toEqual(health);
-  const changed = { ...health, unexported: { count: 1, services: [...list.services] } };
+  const changed = { ...health, unexported: { ...list, services: [...list.services] } };
   expect(withoutRepeated(changed, health)).toBe(changed);
 });
 
@@ -21,9 +22,9 @@ it.each([
   ['that is too long', verbatim('x'.repeat(600))],
   ['with control characters', verbatim('\u001b[2J')],
 ])('replaces a reason %s', (_what, reason) => {
-  const sent = unexportedMessage({ count: 1, services: [{ name: 'legacy', reason }] });
+  const sent = unexportedMessage({ ...list, services: [{ name: 'legacy', reason }] });
   expect(unexportedOf(sent).services).toEqual([
-    { name: 'legacy', reason: because('unexported-other') },
+    { name: 'legacy', reason: because('unexported-other'), isInsideOnly: false },
   ]);
   expect(unexportedOf(unexportedMessage(list))).toEqual(list);
 });

@@ -5,7 +5,7 @@ import { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Unexported } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { renderText } from '../../../proto/health.ts';
 import { createTranslator } from '../../../proto/translate.ts';
-import { maxUnexported, type UnexportedList } from '../../model/consumer-view.ts';
+import { maxUnexported, unexportedListOf, type UnexportedList } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { ExportHealth } from '../../model/records.ts';
 
@@ -13,27 +13,38 @@ const maxNameLength = 256;
 const maxReasonBytes = 512;
 const translate = createTranslator('en');
 
-export function unexportedMessage({ count, services, isRepeated }: UnexportedList): Unexported {
+export function unexportedMessage(list: UnexportedList): Unexported {
+  const { count, insideOnly, services, isRepeated } = list;
   return {
     count,
+    insideOnly,
     isRepeated: isRepeated === true,
-    services: services.map(({ name, reason }) => {
+    services: services.map(({ name, reason, isInsideOnly = false }) => {
       const bytes = Text.encode(reason).finish();
       return {
         name: name.slice(0, maxNameLength),
         reason: Buffer.from(bytes.length > maxReasonBytes ? [] : bytes),
+        isInsideOnly,
       };
     }),
   };
 }
 
-export function unexportedOf({ count, services, isRepeated }: Unexported): UnexportedList {
-  const named = services.slice(0, maxUnexported).map(({ name, reason }) => ({
+export function unexportedOf({
+  count,
+  insideOnly,
+  services,
+  isRepeated,
+}: Unexported): UnexportedList {
+  const named = services.slice(0, maxUnexported).map(({ name, reason, isInsideOnly }) => ({
     name: name.slice(0, maxNameLength).replaceAll(/\p{Cc}/gu, ' '),
     reason: reasonOf(reason),
+    isInsideOnly,
   }));
+  const least = unexportedListOf(named);
   return {
-    count: Math.max(count, named.length),
+    count: Math.max(count, least.count),
+    insideOnly: Math.max(insideOnly, least.insideOnly),
     services: named,
     ...(isRepeated && { isRepeated }),
   };
@@ -47,7 +58,7 @@ export function withoutRepeated(
   const { unexported } = health;
   if (unexported === undefined || unexported.services !== before?.unexported?.services)
     return health;
-  return { ...health, unexported: { count: unexported.count, services: [], isRepeated: true } };
+  return { ...health, unexported: { ...unexported, services: [], isRepeated: true } };
 }
 
 /** The reverse of `withoutRepeated`. */
@@ -55,7 +66,8 @@ export function withRepeated(health: ExportHealth, before: ExportHealth | undefi
   const { unexported } = health;
   if (unexported?.isRepeated !== true) return health;
   const services = before?.unexported?.services ?? [];
-  return { ...health, unexported: { count: unexported.count, services } };
+  const { count, insideOnly } = unexported;
+  return { ...health, unexported: { count, insideOnly, services } };
 }
 
 /** A later version may send a reason for which this one has no words. */

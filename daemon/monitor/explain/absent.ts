@@ -1,7 +1,7 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
 import { textOf } from '../../../proto/health.ts';
-import type { UnexportedService } from '../../model/consumer-view.ts';
+import { countUnnamed, type UnexportedService } from '../../model/consumer-view.ts';
 import { nearest } from '../../support/nearest.ts';
 import { mayHaveLostData } from '../../sync/local/condition.ts';
 import { isLocalHost } from '../../sync/rules/address-scope.ts';
@@ -17,11 +17,10 @@ export function leftOutHere({ question: { name }, registry }: WhyFacts): Answer 
   if (name === '') return undefined;
   const own = registry.unexported?.find((each) => isCalled(name, each));
   if (own !== undefined) {
-    return answer(
-      'unexported',
-      { service: own.name, reason: own.reason },
-      own.isIntended === true ? 'show-site' : 'show-differences',
-    );
+    const verb = own.isIntended === true ? 'show-site' : 'show-differences';
+    const found = answer('unexported', { service: own.name, reason: own.reason }, verb);
+    // Scripts know this case by its own code.
+    return registry.unreachable.includes(own.name) ? { ...found, code: 'inside-only' } : found;
   }
   const service = registry.unreachable.find((each) => `/${each}`.endsWith(`/${name}`));
   if (service !== undefined) return answer('inside-only', { service }, 'show-site');
@@ -182,8 +181,9 @@ export function notFound(facts: WhyFacts): Answer {
 /** Whether a site cannot export services whose names are not known here: it has too many, or may not read them. */
 function hasUnnamed({ unexported }: Site): boolean {
   if (unexported === undefined) return false;
-  const { count, services } = unexported;
-  return count > services.length || services.some(({ name }) => name.startsWith('/'));
+  return (
+    countUnnamed(unexported) > 0 || unexported.services.some(({ name }) => name.startsWith('/'))
+  );
 }
 
 /** The link is being opened, or the export has not arrived completely. */

@@ -9,7 +9,7 @@ import { endpointOf } from './present.ts';
 
 const maxDifferences = 5;
 /** What tells most comes first. */
-const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader'];
+const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader', 'not-offered'];
 
 /** Returns the name that consumers ask for, and the first differences of these instances. */
 export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {

@@ -66,7 +66,7 @@ export function isCatchingUp(peer: PeerStatus): boolean {
 
 /** Whether consumers here cannot call something as consumers at that site do. */
 function isImpaired({ impaired = 0, unexported, link }: PeerStatus): boolean {
-  return impaired > 0 || (link === 'connected' && unexported !== undefined);
+  return impaired > 0 || (link === 'connected' && (unexported?.count ?? 0) > 0);
 }
 
 /** Whether a recent heartbeat reports a healthy registry, and nothing from the peer has been waiting here for long. */

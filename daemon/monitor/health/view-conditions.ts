@@ -1,6 +1,6 @@
 // Conditions of services that consumers cannot call as at their origin, although every write has succeeded.
 
-import type { UnexportedService } from '../../model/consumer-view.ts';
+import { unexportedListOf, type UnexportedList } from '../../model/consumer-view.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 import type { ReportedLink } from './sync-conditions.ts';
@@ -18,7 +18,7 @@ export function viewConditions(
   return [
     ...peers.flatMap(ofPeer),
     ...there,
-    ...unexportedCondition('unexported-services', '', unexported.length, unexported[0]),
+    ...unexportedConditions('services', '', unexportedListOf(unexported)),
   ];
 }
 
@@ -35,17 +35,24 @@ function ofPeer(peer: PeerStatus): readonly Condition[] {
     found.push(condition('renamed-copies', { subject, values }));
   }
   if (peer.link !== 'connected' || unexported === undefined) return found;
-  const { count, services } = unexported;
-  return [...found, ...unexportedCondition('unexported-there', subject, count, services[0])];
+  return [...found, ...unexportedConditions('there', subject, unexported)];
 }
 
-function unexportedCondition(
-  code: 'unexported-services' | 'unexported-there',
+function unexportedConditions(
+  where: 'services' | 'there',
   subject: string,
-  count: number,
-  first: UnexportedService | undefined,
+  { count, insideOnly, services }: UnexportedList,
 ): readonly Condition[] {
-  if (first === undefined) return [];
-  const values = { count, service: first.name, reason: first.reason };
-  return [condition(code, { subject, values })];
+  const found: Condition[] = [];
+  const [first] = services;
+  if (count > 0 && first !== undefined) {
+    const values = { count, service: first.name, reason: first.reason };
+    found.push(condition(`unexported-${where}`, { subject, values }));
+  }
+  const example = services.find(({ isInsideOnly }) => isInsideOnly === true);
+  if (example !== undefined) {
+    const values = { count: insideOnly, service: example.name };
+    found.push(condition(`inside-only-${where}`, { subject, values }));
+  }
+  return found;
 }

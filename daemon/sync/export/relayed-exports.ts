@@ -2,7 +2,7 @@
 // that a site can change between two relays without a snapshot.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ExportSource, ImportSink } from '../../model/records.ts';
+import type { ExportHealth, ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { ExportLog } from './export-log.ts';
 import { FollowerLog } from './follower-log.ts';
@@ -10,6 +10,11 @@ import { nullStore } from './offers.ts';
 
 /** The health of an export that we no longer follow, so that nobody takes our copy of it for the present one. */
 const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
+
+/** A limited export names services that are meant for this site alone. */
+function forOthers(health: ExportHealth): ExportHealth {
+  return health.limited === true ? { ...health, unexported: undefined } : health;
+}
 
 export class RelayedExports {
   readonly #clock: Clock;
@@ -49,7 +54,7 @@ export class RelayedExports {
       snapshotEnd(position, health) {
         sink.snapshotEnd(position, health);
         log.updateHealth({ limited: health.limited });
-        mirror.snapshotEnd(position, health);
+        mirror.snapshotEnd(position, forOthers(health));
       },
       remove(removals, receivedAtMs) {
         sink.remove(removals, receivedAtMs);
@@ -61,8 +66,8 @@ export class RelayedExports {
       },
       heartbeat(beat) {
         sink.heartbeat(beat);
-        const { links, limited, registryVersion, registryNames, held, move, unexported } =
-          beat.health;
+        const health = forOthers(beat.health);
+        const { links, limited, registryVersion, registryNames, held, move, unexported } = health;
         const isChanged = limited !== log.health.limited;
         log.updateHealth({
           links,
@@ -73,7 +78,7 @@ export class RelayedExports {
           move,
           unexported,
         });
-        mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
+        mirror.heartbeat({ ...beat, health: isRefused ? outdated : health });
         if (isChanged) log.notify();
       },
       link(state, reason) {

@@ -26,8 +26,8 @@ const told = (rules: readonly Rule[], site?: string): readonly string[] | undefi
     ?.services.map(({ name }) => name);
 
 it('names each service once, and none that is left out on purpose', () => {
-  expect(told([])).toEqual(['/services/vault', 'bank/ledger', 'shop/legacy']);
-  expect(under([]).services.at(-1)?.reason).toEqual(reason);
+  expect(told([])).toEqual(['/services/vault', 'shop/legacy', 'bank/ledger']);
+  expect(under([]).services[1]?.reason).toEqual(reason);
 });
 
 it('takes what a rule excludes for no difference', () => {
@@ -56,16 +56,27 @@ it('tells a name only to the sites that the service would be offered to', () => 
   expect(told(rules)).not.toContain('bank/ledger');
 });
 
+it('misses a service without an outside address only if a rule includes it by name', () => {
+  const countUnder = (service: string) =>
+    under([{ match: { service }, action: 'include' }], { unreachable: ['bank/ledger'] }).listFor(
+      'b',
+    )?.count;
+  expect([countUnder('*'), countUnder('ledger')]).toEqual([0, 1]);
+});
+
 it('names 200 services, and counts the rest', () => {
   const unreachable = Array.from({ length: 250 }, (_, index) => `shop/s${index}`);
   const list = under([], { unreachable }).listFor('b');
-  expect([list?.count, list?.services.length]).toEqual([250, 200]);
+  expect([list?.count, list?.insideOnly, list?.services.length]).toEqual([0, 250, 200]);
 });
 
 it('misses nothing that an import rule excludes', () => {
   const list = under([]).listFor('b');
   const excluding = (match: Rule['match']) =>
     compileRules({ ...defaultRules, import: [{ match, action: 'exclude' }] });
-  expect(wantedOf(list, excluding({ service: 'legacy' }), 'a')?.count).toBe(2);
+  expect(wantedOf(list, excluding({ service: 'legacy' }), 'a')).toMatchObject({
+    count: 1,
+    insideOnly: 1,
+  });
   expect(wantedOf(list, excluding({ cluster: 'a' }), 'a')).toBeUndefined();
 });

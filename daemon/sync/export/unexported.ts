@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import {
-  maxUnexported,
+  unexportedListOf,
   type UnexportedList,
   type UnexportedService,
 } from '../../model/consumer-view.ts';
@@ -38,17 +38,29 @@ export class Unexported {
     if (this.#from?.rules === rules && isDeepStrictEqual(this.#from.spots, spots)) return false;
     this.#from = { spots, rules };
     const limiting = rules.source.export.filter(isLimiting).map(mayApply);
+    // Whoever includes a service by its name asks for its export.
+    const included = new Set(
+      rules.source.export.flatMap(({ action, match }) =>
+        action === 'include' ? [match.service] : [],
+      ),
+    );
     const entries = namedSpots(spots).flatMap((service): Entry[] => {
       const keys = possibleKeys(service.name);
       const verdicts = keys.map((key) => rules.exportVerdict(key));
-      if (verdicts.some(({ included }) => !included)) return [];
+      if (verdicts.some((verdict) => !verdict.included)) return [];
       const isPrivate =
         verdicts.some(({ rename }) => rename !== undefined) ||
         keys.some((key) => limiting.some((applies) => applies(key)));
       const audiences = verdicts.flatMap(({ offeredTo }) => (offeredTo ? [offeredTo] : []));
-      return [{ service, isPrivate, audiences }];
+      const isInsideOnly =
+        service.isInsideOnly === true && !keys.some(({ name }) => included.has(name));
+      return [{ service: { ...service, isInsideOnly }, isPrivate, audiences }];
     });
-    entries.sort((left, right) => compareStrings(left.service.name, right.service.name));
+    entries.sort(
+      ({ service: left }, { service: right }) =>
+        Number(left.isInsideOnly) - Number(right.isInsideOnly) ||
+        compareStrings(left.name, right.name),
+    );
     if (isDeepStrictEqual(entries, this.#entries)) return false;
     this.#entries = entries;
     this.#lists.clear();
@@ -64,8 +76,7 @@ export class Unexported {
           audiences.every((each) => cluster !== undefined && isOfferedTo(cluster, each)),
         )
         .map(({ service }) => service);
-      const list = { count: services.length, services: services.slice(0, maxUnexported) };
-      this.#lists.set(cluster, list.count === 0 ? undefined : list);
+      this.#lists.set(cluster, services.length === 0 ? undefined : unexportedListOf(services));
     }
     return this.#lists.get(cluster);
   }
@@ -83,7 +94,9 @@ export function wantedOf(
   );
   // If the rules want none of those that are named, they probably want none of the rest either.
   if (services.length === 0) return undefined;
-  return { count: list.count - (list.services.length - services.length), services };
+  const [named, wanted] = [unexportedListOf(list.services), unexportedListOf(services)];
+  const insideOnly = list.insideOnly - named.insideOnly + wanted.insideOnly;
+  return { count: list.count - named.count + wanted.count, insideOnly, services };
 }
 
 /** Returns the blind spots that nobody intends, with their reasons. */
@@ -93,7 +106,9 @@ function namedSpots(spots: BlindSpots): readonly UnexportedService[] {
   const reason = because('unexported-unreachable');
   return [
     ...unexported.filter(({ isIntended }) => isIntended !== true),
-    ...unreachable.filter((name) => !named.has(name)).map((name) => ({ name, reason })),
+    ...unreachable
+      .filter((name) => !named.has(name))
+      .map((name) => ({ name, reason, isInsideOnly: true })),
     ...unreadable.map((name) => ({ name, reason: because('unexported-unreadable') })),
   ];
 }

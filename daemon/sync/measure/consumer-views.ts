@@ -61,7 +61,7 @@ interface ConsumerViewsOptions {
   readonly plans: Pick<Plans, 'all' | 'counts'>;
   readonly clock: Clock;
   /** Returns why consumers get this service together with another one, if they do. */
-  readonly mergeOf?: (contribution: Contribution) => Reason | undefined;
+  readonly mergeOf: (contribution: Contribution) => Reason | undefined;
   /** Plans a service again. */
   readonly mark: (keyText: string) => void;
   /** Runs when the last portion is done. */
@@ -115,7 +115,7 @@ export class ConsumerViews {
   of(wanted: DesiredInstance): ComparedView | undefined {
     const { contribution } = wanted;
     const view = this.#cached(wanted) ?? this.#compare(wanted);
-    const reason = this.#options.mergeOf?.(contribution);
+    const reason = this.#options.mergeOf(contribution);
     if (reason === undefined) return view;
     const { name = contribution.service.name, differences = [] } = view ?? {};
     const merged: ViewDifference = { kind: 'merged', reason };
@@ -124,9 +124,19 @@ export class ConsumerViews {
   }
 
   countsOf(cluster: string): Readonly<ViewCounts> {
+    return this.#currentSums().get(cluster) ?? noViewCounts;
+  }
+
+  /** Whether the written copies of a plan have been compared. After a large import, `of` for all copies takes seconds. */
+  hasCompared(plan: ServicePlan): boolean {
+    this.#currentSums();
+    return this.#byPlan.has(plan);
+  }
+
+  #currentSums(): CountsBySite {
     const { plans } = this.#options;
     if (this.#sums?.of !== plans.counts) this.#sums = { of: plans.counts, counts: this.#sum() };
-    return this.#sums.counts.get(cluster) ?? noViewCounts;
+    return this.#sums.counts;
   }
 
   #sum(): CountsBySite {
@@ -156,8 +166,7 @@ export class ConsumerViews {
   }
 
   #count(plan: ServicePlan): CountsBySite {
-    const { driver, mergeOf } = this.#options;
-    if (driver.consumerView === undefined && mergeOf === undefined) return noCounts;
+    const { driver } = this.#options;
     const counts = new Map<string, ViewCounts>();
     let left = plan.unchanged.length;
     for (const { wanted } of plan.unchanged) {

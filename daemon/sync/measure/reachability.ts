@@ -2,6 +2,7 @@
 // exports and that exist here, one at a time, and so rarely that no firewall takes it for a port scan.
 
 import { because, type Reason } from '../../model/reason.ts';
+import type { Instance } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { ProbeLane, Prober } from '../peers/prober.ts';
@@ -120,9 +121,22 @@ export class Reachability {
 
   /** Returns the last attempt to connect to a copy of this cluster, or why there was none. */
   probeOf(cluster: string, copy: ProbedCopy): Probe {
-    const { clock, prober, isLeader } = this.#options;
+    const { prober, isLeader } = this.#options;
+    const tried = this.#lastTry(copy, this.#failureOf(copy));
+    if (tried !== undefined) return tried;
+    if (!isLeader()) return { result: 'not-leader' };
+    return { result: prober.targetsOf(cluster, copy.endpoints).length > 0 ? 'not-yet' : 'never' };
+  }
+
+  /** The same for a copy that its site does not offer now, which is not tried any more. */
+  formerProbeOf({ instanceId: copyId, endpoints }: Instance): Probe {
+    const failure = this.#failures.get(copyId);
+    return this.#lastTry({ copyId, endpoints }, failure) ?? { result: 'not-offered' };
+  }
+
+  #lastTry(copy: Omit<ProbedCopy, 'source'>, failure: Failure | undefined): Probe | undefined {
+    const { clock } = this.#options;
     const wallMs = (atMs: number): number => clock.nowMs() - (clock.monotonicMs() - atMs);
-    const failure = this.#failureOf(copy);
     if (failure !== undefined) {
       return { result: failure.answer, address: failure.endpoint, atMs: wallMs(failure.lastMs) };
     }
@@ -131,8 +145,7 @@ export class Reachability {
     if (answered !== undefined && copy.endpoints.includes(answered.target.endpoint)) {
       return { result: 'open', address: addressOf(answered.target), atMs: wallMs(answered.atMs) };
     }
-    if (!isLeader()) return { result: 'not-leader' };
-    return { result: prober.targetsOf(cluster, copy.endpoints).length > 0 ? 'not-yet' : 'never' };
+    return undefined;
   }
 
   /** Returns how many copies from a site answered recently. */

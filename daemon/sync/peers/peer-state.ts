@@ -322,7 +322,7 @@ export class PeerState implements ImportSink {
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
     if (!isDeepStrictEqual(move, health.move)) return true;
-    if (unexported?.count !== health.unexported?.count) return true;
+    if ((unexported?.count ?? 0) !== (health.unexported?.count ?? 0)) return true;
     if (!isDeepStrictEqual(registryNames, health.registryNames)) return true;
     return health.state !== state || (code !== undefined && code !== this.healthCode);
   }

@@ -96,8 +96,9 @@ export interface InstanceRow {
 
 /** The last attempt to connect to a copy. */
 export interface Probe {
-  /** `never`: its address may not be tried. `not-leader`: another replica tries it. */
-  readonly result: 'open' | 'refused' | 'silent' | 'not-yet' | 'never' | 'not-leader';
+  /** `never`: its address may not be tried. `not-leader`: another replica tries it. `not-offered`: its site does not offer it now. */
+  readonly result:
+    'open' | 'refused' | 'silent' | 'not-yet' | 'never' | 'not-leader' | 'not-offered';
   readonly address?: string;
   /** Milliseconds since 1970. */
   readonly atMs?: number;

@@ -18,6 +18,7 @@ interface Cached {
   readonly local: LocalService | undefined;
   readonly revision: number;
   readonly rules: CompiledRules;
+  readonly isCompared: boolean;
   readonly presence: ServicePresence;
 }
 
@@ -33,10 +34,16 @@ export function presenceOf(sources: Sources): Presence {
     const plan = isPlanned ? plans.of(of.keyText)?.plan : undefined;
     const revision = local?.revision ?? 0;
     let cached = cache.get(plan ?? of);
-    if (cached?.revision !== revision || cached.local !== local || cached.rules !== rules) {
-      const origins = countOrigins(sources, local, plan);
+    const isCompared = plan === undefined || sources.consumerViews.hasCompared(plan);
+    if (
+      cached?.revision !== revision ||
+      cached.local !== local ||
+      cached.rules !== rules ||
+      cached.isCompared !== isCompared
+    ) {
+      const origins = countOrigins(sources, local, plan, isCompared);
       const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
-      cache.set(plan ?? of, (cached = { local, revision, rules, presence }));
+      cache.set(plan ?? of, (cached = { local, revision, rules, isCompared, presence }));
     }
     services.push(cached.presence);
   };
@@ -79,6 +86,7 @@ function countOrigins(
   { state, whyUnreachable, consumerViews }: Sources,
   local: LocalService | undefined,
   plan: ServicePlan | undefined,
+  isCompared: boolean,
 ): readonly OriginCounts[] {
   const origins = new Map<string, Counts>();
   const of = (site: string): Counts => {
@@ -114,7 +122,7 @@ function countOrigins(
     const counts = register(wanted, status);
     if (!isUpHere || status !== 'UP' || wanted.source.unproven) continue;
     counts.outdated -= 1;
-    const worst = consumerViews.of(wanted)?.differences[0];
+    const worst = isCompared ? consumerViews.of(wanted)?.differences[0] : undefined;
     if (worst !== undefined && affectsCalls(worst)) counts.impaired = (counts.impaired ?? 0) + 1;
     if (worst?.kind === 'unusable' || wanted.isHostLocal || whyUnreachable(wanted) !== undefined) {
       counts.unreachable += 1;

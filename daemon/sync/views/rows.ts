@@ -29,8 +29,8 @@ export interface RowSources {
   readonly leases: LeaseKeeper;
   readonly clock: Clock;
   readonly search: RowSearch;
-  readonly consumerViews: Pick<ConsumerViews, 'of'>;
-  readonly reachability: Pick<Reachability, 'probeOf'>;
+  readonly consumerViews: Pick<ConsumerViews, 'of' | 'hasCompared'>;
+  readonly reachability: Pick<Reachability, 'probeOf' | 'formerProbeOf'>;
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Unreachable | undefined;
   /** Returns when we first saw the present content of a native instance. */
@@ -268,6 +268,7 @@ export function unwantedRow(
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
     stateReason: isKept ? because('person-keeps') : (held?.reason ?? cause.reason),
+    probe: sources.reachability.formerProbeOf(copy.instance),
     leaseUntilMs: leaseUntilMs(sources, copy),
     expiresAtMs: undefined,
     sinceMs: held?.heldSinceMs ?? sources.clock.nowMs(),

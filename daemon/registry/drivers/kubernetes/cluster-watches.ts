@@ -61,6 +61,7 @@ export class ClusterWatches {
     );
     this.view = new View({
       interpret: settings.interpret,
+      selection: settings.selection,
       leftOut: (service) =>
         leftOut(service, settings.selection, () => exports().has(objectKey(service.metadata))),
       addressContext: {

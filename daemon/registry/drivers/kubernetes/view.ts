@@ -22,17 +22,15 @@ import {
   type ServiceObject,
   type SliceObject,
 } from './wire.ts';
-import {
-  outsideInstances,
-  whyNoAddress,
-  type AddressContext,
-} from './exporting/outside-address.ts';
+import { withoutAddress, type Selection } from './exporting/left-out.ts';
+import { outsideInstances, type AddressContext } from './exporting/outside-address.ts';
 import { hasPort } from './exporting/port-order.ts';
 import { isOurs } from './ownership.ts';
 import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 
 interface ViewOptions {
   readonly addressContext: AddressContext;
+  readonly selection: Selection;
   interpret(service: ServiceObject): ServiceObject;
   /** Returns `undefined` if the Service of an application is offered to other sites. */
   leftOut(service: ServiceObject): UnexportedService | undefined;
@@ -240,7 +238,8 @@ function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedG
       service.spec.type === 'ExternalName' || plain.some(({ endpoints }) => endpoints.length > 0);
     const name = objectKey(service.metadata);
     unreachable = own.length === 0 && isCalled;
-    if (unreachable) unexported = { name, reason: whyNoAddress(service, options.addressContext) };
+    if (unreachable)
+      unexported = withoutAddress(service, options.selection, options.addressContext);
     const { port } = service.metadata.annotations;
     if (port !== undefined && !hasPort(service, port)) {
       warning = because('kubernetes-unknown-port', { service: name, port });

@@ -2,7 +2,7 @@
 
 import type { UnexportedService } from '../../../../model/consumer-view.ts';
 import { because, type Reason } from '../../../../model/reason.ts';
-import { annotatedAddresses } from './outside-address.ts';
+import { annotatedAddresses, whyNoAddress, type AddressContext } from './outside-address.ts';
 import { isSystemService } from '../service-id.ts';
 import type { KubernetesOptions } from '../settings.ts';
 import { objectKey, type ServiceObject } from '../wire.ts';
@@ -15,6 +15,16 @@ const foreignLabels = [
   'multicluster.kubernetes.io/service-name',
   'multicluster.kubernetes.io/service-imported',
 ];
+
+/** The types of Services that should have an address in each mode. */
+const typesWithAddress: Readonly<Record<AddressContext['mode'], readonly string[]>> = {
+  auto: ['NodePort', 'LoadBalancer'],
+  node: ['NodePort', 'LoadBalancer'],
+  'load-balancer': ['LoadBalancer'],
+  ingress: [],
+  pod: ['ClusterIP', 'NodePort', 'LoadBalancer'],
+  'auto-or-pod': ['ClusterIP', 'NodePort', 'LoadBalancer'],
+};
 
 export interface Selection extends Pick<KubernetesOptions, 'export' | 'namespaces'> {
   readonly labels: readonly (readonly [name: string, value: string])[];
@@ -31,6 +41,22 @@ export function leftOut(
   if (reason !== undefined) return { name, reason, isIntended: true };
   const isAlias = service.spec.type === 'ExternalName' && annotatedAddresses(service) === undefined;
   return isAlias ? { name, reason: because('kubernetes-external-name') } : undefined;
+}
+
+/** Returns the entry of a selected Service without an address. Most Services of a cluster are not meant to have one. */
+export function withoutAddress(
+  service: ServiceObject,
+  selection: Selection,
+  context: AddressContext,
+): UnexportedService {
+  const { metadata, spec } = service;
+  const reason = whyNoAddress(service, context);
+  const isAskedFor =
+    (metadata.annotations.export ?? metadata.annotations.address) !== undefined ||
+    selection.export !== 'all' ||
+    selection.labels.length > 0;
+  const isAddressDue = typesWithAddress[context.mode].includes(spec.type);
+  return { name: objectKey(metadata), reason, isInsideOnly: !isAskedFor && !isAddressDue };
 }
 
 function whyNotSelected(

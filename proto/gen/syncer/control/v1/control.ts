@@ -717,7 +717,10 @@ export interface WhyAnswer {
 
 /** Whether this syncer has tried to connect to the address, and with what result. */
 export interface Probe {
-  /** Tried: `open`, `refused`, `silent`. Not tried: `not-yet`, `never` (see `reach.try`), `not-leader`, `native`. */
+  /**
+   * Tried: `open`, `refused`, `silent`. Not tried: `not-yet`, `never` (see `reach.try`), `not-leader`,
+   * `not-offered`, `native`.
+   */
   result: string;
   address: string;
   atMs?: number | undefined;
@@ -866,7 +869,7 @@ export interface Difference {
   /**
    * `waiting`, `paused`, `refused`, `held`, `dead-copy`, `excluded`, `conflict`, `unreadable`, `unreachable`,
    * `withdrawn`, `unexported`, those of a `ViewDifference`, and those that make no site `different`: `other-tool`, `twin`,
-   * `echo`, `expired`.
+   * `echo`, `expired`, `inside-only`, and `renamed` if only signs have become hyphens.
    */
   kind: string;
   cluster: string;

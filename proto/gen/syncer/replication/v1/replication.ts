@@ -312,17 +312,21 @@ export interface RegistryNames {
  * from the importer are neither named nor counted.
  */
 export interface Unexported {
+  /** Without those of `inside_only`. */
   count: number;
   /** At most 200. */
   services: UnexportedService[];
   /** `services` is left out, because it is that of the heartbeat before. */
   isRepeated: boolean;
+  /** Services without an outside address, for whose export nobody has asked. They are no reason for a warning. */
+  insideOnly: number;
 }
 
 export interface UnexportedService {
   name: string;
   /** A `syncer.control.v1.Text` that says why. */
   reason: Buffer;
+  isInsideOnly: boolean;
 }
 
 export interface Move {
@@ -3197,7 +3201,7 @@ export const RegistryNames: MessageFns<RegistryNames> = {
 };
 
 function createBaseUnexported(): Unexported {
-  return { count: 0, services: [], isRepeated: false };
+  return { count: 0, services: [], isRepeated: false, insideOnly: 0 };
 }
 
 export const Unexported: MessageFns<Unexported> = {
@@ -3210,6 +3214,9 @@ export const Unexported: MessageFns<Unexported> = {
     }
     if (message.isRepeated !== false) {
       writer.uint32(24).bool(message.isRepeated);
+    }
+    if (message.insideOnly !== 0) {
+      writer.uint32(32).uint32(message.insideOnly);
     }
     return writer;
   },
@@ -3251,6 +3258,14 @@ export const Unexported: MessageFns<Unexported> = {
             message.isRepeated = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.insideOnly = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3271,12 +3286,13 @@ export const Unexported: MessageFns<Unexported> = {
     message.count = object.count ?? 0;
     message.services = object.services?.map((e) => UnexportedService.fromPartial(e)) || [];
     message.isRepeated = object.isRepeated ?? false;
+    message.insideOnly = object.insideOnly ?? 0;
     return message;
   },
 };
 
 function createBaseUnexportedService(): UnexportedService {
-  return { name: '', reason: Buffer.alloc(0) };
+  return { name: '', reason: Buffer.alloc(0), isInsideOnly: false };
 }
 
 export const UnexportedService: MessageFns<UnexportedService> = {
@@ -3286,6 +3302,9 @@ export const UnexportedService: MessageFns<UnexportedService> = {
     }
     if (message.reason.length !== 0) {
       writer.uint32(18).bytes(message.reason);
+    }
+    if (message.isInsideOnly !== false) {
+      writer.uint32(24).bool(message.isInsideOnly);
     }
     return writer;
   },
@@ -3319,6 +3338,14 @@ export const UnexportedService: MessageFns<UnexportedService> = {
             message.reason = Buffer.from(reader.bytes());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isInsideOnly = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3338,6 +3365,7 @@ export const UnexportedService: MessageFns<UnexportedService> = {
     const message = createBaseUnexportedService();
     message.name = object.name ?? '';
     message.reason = object.reason ?? Buffer.alloc(0);
+    message.isInsideOnly = object.isInsideOnly ?? false;
     return message;
   },
 };
