@@ -33,11 +33,12 @@ const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
 /** Not a condition of the daemon, because the synchronisation works. */
 const nothingUp = 'nothing-up';
 
+/** These describe how a site is meant to run. They are no incidents. */
+const usualCodes = ['no-peers', 'pool-local', 'inside-only-services', 'inside-only-there'];
+
 /** Returns what the overview lists as open. The empty place in its topology already says that this site is alone. */
 export function openConditions({ summary, figures }: State): readonly Condition[] {
-  const listed = (summary?.conditions ?? []).filter(
-    ({ code }) => code !== 'no-peers' && code !== 'pool-local',
-  );
+  const listed = (summary?.conditions ?? []).filter(({ code }) => !usualCodes.includes(code));
   const count = figures?.servicesDown ?? 0;
   if (count === 0) return listed;
   const text = textOf('ui.overview.services-down', { count });

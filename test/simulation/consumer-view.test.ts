@@ -226,6 +226,17 @@ it('tells other sites, also through a relay, only the names that are meant for t
   expect(passedOn({ ...healthy, limited: true, unexported: forRelay })).toBeUndefined();
 });
 
+it.each(['a,b', 'order service', 'a;b?', 'orders:80', 'a/b c'])(
+  'answers why for the name %s',
+  async (name) => {
+    const { engine, clock, pass, shown } = await site(1);
+    const renamed = record(`s/${service.serviceId}`, encodeService({ ...service, name }), 50);
+    engine.peer('b').upsert([renamed], clock.nowMs());
+    await pass(10_000);
+    expect((await shown(name)).why).toEqual(['here', true]);
+  },
+);
+
 it('lists a name that people would guess, and is equal', async () => {
   const { engine, pass, shown, see } = await site(1);
   const rule = { match: {}, action: 'include', rename: { service: 'Order_Api' } } as const;

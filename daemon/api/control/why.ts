@@ -42,7 +42,7 @@ const lookupTimeoutMs = 2_000;
 
 export async function why(sources: WhySources, subject: string): Promise<WhyAnswer> {
   const { engine, audit } = sources;
-  const question = readQuestion(subject);
+  const question = questionOf(engine, subject);
   const present = presentFacts(engine, (ignoresCase) =>
     matchingInstances(engine, question, ignoresCase),
   );
@@ -88,6 +88,19 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     view: viewOf(listed),
     probe: probeOf(listed),
   };
+}
+
+/** The exact name of a service is not taken apart, whatever characters it has. */
+function questionOf(engine: WhySources['engine'], subject: string): Question {
+  const question = readQuestion(subject);
+  const name = subject.trim();
+  if (name === question.name) return question;
+  for (const service of engine.knownServices()) {
+    if (isNamed(name, service, false)) {
+      return { text: name, name, version: '', environment: '', address: undefined };
+    }
+  }
+  return question;
 }
 
 function sitesOf({ sites, clock }: WhySources): readonly Site[] {
