@@ -8,7 +8,7 @@ import { stampKeys } from '../../../model/stamp.ts';
 import { consumerViewOf, type Surroundings } from './consumer-view.ts';
 import { leftOut, type Selection } from './exporting/left-out.ts';
 import { serviceProperty } from './shape/service-property.ts';
-import { serviceShape, sliceShape } from './wire.ts';
+import { manager, owner, serviceShape, sliceShape } from './wire.ts';
 
 const options = { headless: false, reserve: true };
 
@@ -32,6 +32,12 @@ const native = (spec: object = {}) =>
     metadata: { name: 'orders', namespace: 'apps' },
     spec: { selector: { app: 'orders' }, ports: [{ port: 80 }], ...spec },
   });
+const ours = (clusterIP: string) => ({
+  service: serviceShape.parse({
+    metadata: { name: 'orders', labels: { [manager]: owner } },
+    spec: { clusterIP },
+  }),
+});
 const resolvedTo = (...addresses: string[]) => ({
   slice: () =>
     sliceShape.parse({
@@ -66,6 +72,7 @@ it.for<[string, Partial<Instance>, Partial<Surroundings>]>([
   ['unusable reason.view-no-failover-version', {}, { service: native(), version: 'v1.25.9-eks' }],
   ['unusable reason.view-no-failover-headless', {}, { service: native({ clusterIP: 'None' }) }],
   ['unusable reason.view-node-local', {}, { service: native({ internalTrafficPolicy: 'Local' }) }],
+  ['changed reason.view-not-headless', described(':8080:0 headless hostname=a'), ours('10.96.0.5')],
   ['changed reason.view-ingress-host', described('web:80:0 ingress'), {}],
   ['changed reason.view-ports-missing', described('web:80:0 rpc:90:'), {}],
   [
@@ -85,6 +92,9 @@ it.for<[Partial<Instance>, Partial<Surroundings>]>([
   [{ endpoints: ['rest://[fd00::1]:80'], ...described(':80:0 addresses=fd00::1,10.0.0.1') }, {}],
   [at('udp://10.0.0.5:53'), {}],
   [{ endpoints: ['ip://10.0.0.5'], ...described('headless') }, {}],
+  [described(':8080:0 headless hostname=a'), ours('None')],
+  [described(':8080:0 headless'), ours('10.96.0.5')],
+  [described('web:80:0'), { ...ours('10.96.0.5'), options: { headless: true, reserve: true } }],
   [at(), {}],
   [{}, { service: native(), version: 'v1.26.0' }],
   [{}, { service: native(), version: 'unknown' }],

@@ -120,15 +120,21 @@ function changesOf(
   const missing = (declaration?.ports ?? []).filter(({ name, port }) =>
     ports.every((each) => each.port !== port || (each.source === 'service' && each.name !== name)),
   );
-  const isHeadless =
-    service === undefined || isOurs(service) ? options.headless : service.spec.clusterIP === 'None';
-  const isTranslated = declaration?.isHeadless !== true && main?.port !== main?.target.port;
+  const isHeadless = service === undefined ? options.headless : service.spec.clusterIP === 'None';
+  const wasHeadless = declaration?.isHeadless === true;
+  const isTranslated = main?.port !== main?.target.port;
+  // A cluster IP serves the callers of a headless Service too, unless they ask for single pods or know other ports.
+  const needsHeadless =
+    wasHeadless && (declaration.hostname !== undefined || main === undefined || isTranslated);
   return [
     ...(declaration?.isBehindIngress === true ? [because('view-ingress-host', { host })] : []),
     ...(missing.length > 0
       ? [because('view-ports-missing', { ports: missing.map(labelOf).join(', ') })]
       : []),
-    ...(isHeadless && isTranslated && main !== undefined
+    ...(needsHeadless && !isHeadless && service !== undefined && isOurs(service)
+      ? [because('view-not-headless', { service: objectKey(service.metadata) })]
+      : []),
+    ...(isHeadless && !wasHeadless && isTranslated && main !== undefined
       ? [because('view-headless-port', { here: `${main.target.port}`, there: `${main.port}` })]
       : []),
   ];

@@ -239,12 +239,10 @@ function loginOf({ name, user, file }: Merged['users'][number], server: URL): Ku
       : `${user.username}:${user.password ?? ''}`;
   const basic = account === '' ? undefined : Buffer.from(account).toString('base64');
   const given = { cert, key: cert && material(user, 'client-key', folder), token, basic };
-  if (token !== undefined || basic !== undefined) return given;
-  const config = user['auth-provider']?.config;
+  const config = (token ?? basic) === undefined ? user['auth-provider']?.config : undefined;
   return {
     ...given,
-    // kubectl runs a helper only for a user that has no other login.
-    exec: cert === undefined && user.exec !== undefined ? { ...user.exec, folder } : undefined,
+    exec: user.exec && { ...user.exec, folder },
     oidc: config && { file, name, issuer: config['idp-issuer-url'], clientId: config['client-id'] },
   };
 }

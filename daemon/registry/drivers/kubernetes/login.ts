@@ -2,6 +2,7 @@
 // certificates and tokens, and the credentials from exec helpers and identity providers.
 
 import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { systemClock } from '../../../support/clock.ts';
 import { trustSystemCas } from '../../../support/system-ca.ts';
 import type { Tls } from './dispatcher.ts';
@@ -47,6 +48,10 @@ export function createLogins(first: KubeContext, nowMs: () => number): Logins {
   let current: { readonly login: Login; readonly madeMs: number } | undefined;
   let making: Promise<Login> | undefined;
   let refused: Login | undefined;
+  /** The token, password or certificate beside a helper, once the server has refused it. */
+  let stale: Login | undefined;
+  /** Where the current login is from, unless it is in the kubeconfig. */
+  let renewal: Renewal | undefined;
 
   const readAgain = (isRefused: boolean): void => {
     try {
@@ -65,12 +70,25 @@ export function createLogins(first: KubeContext, nowMs: () => number): Logins {
         : oidc && oidcTokens(oidc, nowMs);
       issuer = issue && { id, issue, renewal: new Renewal(nowMs) };
     }
+    renewal = issuer?.renewal;
     return issuer?.renewal.get(issuer.issue);
   };
-  const configured = async (): Promise<Login> => loginOf(context, await issued(context.user));
+  /** Like kubectl, this prefers the login beside a helper. Unlike kubectl, it runs the helper if that login fails. */
+  const configured = async (last: Login | undefined): Promise<Login> => {
+    const own = loginBesideHelper(context);
+    if (own !== undefined && !isDeepStrictEqual(own, last) && !isDeepStrictEqual(own, stale)) {
+      renewal = undefined;
+      return own;
+    }
+    // If the helper fails too, the next call tries both again.
+    stale = undefined;
+    const login = loginOf(context, await issued(context.user));
+    stale = own;
+    return login;
+  };
   /** Over plain HTTP, kubectl sends no login. So one that does not work is left out. */
   const optional = async (last: Login | undefined): Promise<Login> => {
-    const login = await configured().catch(() => undefined);
+    const login = await configured(last).catch(() => undefined);
     const isUseful =
       login !== undefined && login.headers.authorization !== last?.headers.authorization;
     return isUseful ? login : { headers: {}, impersonation: context.user.impersonation, tls: {} };
@@ -81,7 +99,7 @@ export function createLogins(first: KubeContext, nowMs: () => number): Logins {
     current = undefined;
     readAgain(last !== undefined);
     const isOptional = context.origin !== undefined && context.server.startsWith('http:');
-    const login = await (isOptional ? optional(last) : configured());
+    const login = await (isOptional ? optional(last) : configured(last));
     current = { login, madeMs: nowMs() };
     return login;
   };
@@ -89,8 +107,7 @@ export function createLogins(first: KubeContext, nowMs: () => number): Logins {
   return {
     async now() {
       const ageMs = nowMs() - (current?.madeMs ?? 0);
-      const isFresh =
-        ageMs >= 0 && ageMs < maxAgeMs && nowMs() < (issuer?.renewal.dueMs ?? Infinity);
+      const isFresh = ageMs >= 0 && ageMs < maxAgeMs && nowMs() < (renewal?.dueMs ?? Infinity);
       if (current !== undefined && isFresh) return current.login;
       making ??= inTime(
         make().finally(() => {
@@ -103,13 +120,24 @@ export function createLogins(first: KubeContext, nowMs: () => number): Logins {
       if (login !== current?.login) return;
       current = undefined;
       refused = login;
-      issuer?.renewal.refused();
+      renewal?.refused();
     },
     accepted(login) {
-      if (login === current?.login) issuer?.renewal.accepted();
+      if (login === current?.login) renewal?.accepted();
     },
     close: () => closing.abort(),
   };
+}
+
+function loginBesideHelper(context: KubeContext): Login | undefined {
+  const { exec, token, basic, cert } = context.user;
+  if (exec === undefined || (token ?? basic ?? cert) === undefined) return undefined;
+  try {
+    return loginOf(context, undefined);
+  } catch {
+    // One of its files is gone, which the helper may not need.
+    return undefined;
+  }
 }
 
 function loginOf(context: KubeContext, issued: Credential | undefined): Login {

@@ -1,6 +1,7 @@
 // From the Service of an application to what other registries and other clusters make of it.
 
 import { describe, expect, it } from 'vitest';
+import { stampKeys } from '../../../model/stamp.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { outsideInstances } from './exporting/outside-address.ts';
 import { hostAndPortsOf, offerOf, portsProperty, type Copy } from './shape/ports.ts';
@@ -59,8 +60,8 @@ const named = (...names: string[]): Port[] =>
   names.map((name, index) => ({ name, port: 7001 + 10 * index }));
 const shapeFor = (copies: readonly Copy[], context: Partial<ShapeContext> = {}) =>
   shapeOf(copies, { headless: false, families: ['IPv4'], ...context });
-const ours = (spec: object) =>
-  serviceShape.parse({ metadata: { name: 'web', labels: { [manager]: owner } }, spec });
+const ours = (spec: object, labels: object = {}) =>
+  serviceShape.parse({ metadata: { name: 'web', labels: { ...labels, [manager]: owner } }, spec });
 const portsIn = (copies: readonly Copy[], context?: Partial<ShapeContext>) =>
   shapeFor(copies, context).spec.ports.map(({ name, port }) => `${name}:${port}`);
 const foreign = (...endpoints: string[]): Copy => ({ endpoints, properties: {} });
@@ -113,6 +114,15 @@ describe('the port that consumers get', () => {
     ]);
   });
 
+  it('leaves ServiceComb an HTTP port if it has another protocol', () => {
+    const annotations = { port: 'highway' };
+    expect(exported(named('metrics', 'http', 'highway'), { annotations })[0]?.endpoints).toEqual([
+      'highway://203.0.113.9:7021?primary=true',
+      'http://203.0.113.9:7001',
+      'rest://203.0.113.9:7011',
+    ]);
+  });
+
   it('has the protocol of an annotated URL, and the port of the Service if that has none', () => {
     const at = (address: string) =>
       exported(named('http', 'grpc'), { annotations: { address } })[0]?.endpoints;
@@ -152,6 +162,38 @@ describe('our Service', () => {
     ]);
     expect(shapeFor(exported(named('http'), { spec })).spec.clusterIP).toBeUndefined();
     expect(needsReplacing(ours({ clusterIP: '10.96.0.5' }), shapeFor(pods))).toBe(true);
+  });
+
+  it('gives up its cluster IP only if the one Service that it follows becomes headless', () => {
+    const from = (site: string, text: string): Copy => ({
+      endpoints: ['rest://10.0.0.5:80'],
+      properties: { [stampKeys.originCluster]: site, [serviceProperty]: text },
+    });
+    const [usual, headless] = [from('south', ':80:0'), from('south', ':80:0 headless')];
+    const other = from('west', ':80:0 headless');
+    const withIp = (labels?: object) => ours({ clusterIP: '10.96.0.5' }, labels);
+    const isReplaced = (before: readonly Copy[], after: readonly Copy[]): boolean => {
+      const current = withIp(shapeFor(before, { current: withIp() }).labels);
+      return needsReplacing(current, shapeFor(after, { current }));
+    };
+    expect(isReplaced([usual], [headless])).toBe(true);
+    expect(isReplaced([usual, headless], [headless])).toBe(true);
+    expect(isReplaced([usual, other], [other])).toBe(false);
+    expect(isReplaced([usual], [other])).toBe(false);
+    // As after an upgrade.
+    expect(isReplaced([foreign('rest://10.0.0.5:80')], [headless])).toBe(false);
+    expect(isReplaced([headless], [headless])).toBe(false);
+    expect(shapeFor([usual], { current: withIp(), headless: true }).spec.clusterIP).toBeUndefined();
+  });
+
+  it('leads to a copy while the port that an older syncer has named gets its own name', () => {
+    const current = ours({ ports: [{ name: 'http', port: 8080 }] });
+    const [copy = foreign()] = exported([{ name: 'web', port: 8080 }]);
+    const next = ours(shapeFor([copy], { current }).spec);
+    expect(slicePortsOf(current, copy).map(({ name }) => name)).toEqual(['http', 'web']);
+    expect(slicePortsOf(next, copy).map(({ name }) => name)).toEqual(['web']);
+    expect(portsIn(exported([{ port: 8080 }]), { current })).toEqual(['http:8080']);
+    expect(portsIn(exported([{ port: 8080 }]))).toEqual([':8080']);
   });
 
   it('has every number that the callers of some site know, whatever the order of the copies', () => {

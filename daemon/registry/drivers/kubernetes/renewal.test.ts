@@ -63,12 +63,15 @@ it('uses a credential until its end if its renewal fails', async () => {
 
 const lab = { server: 'https://lab:6443', 'certificate-authority-data': btoa('lab') };
 /** Each context has a cluster and a user of its name. The first one is the current one. */
-function write(contexts: Record<string, readonly [cluster: object, token: string]>): void {
+function write(
+  contexts: Record<string, readonly [cluster: object, token: string]>,
+  exec?: object,
+): void {
   const all = Object.entries(contexts);
   const config = {
     'current-context': all[0]?.[0],
     clusters: all.map(([name, [cluster]]) => ({ name, cluster })),
-    users: all.map(([name, [, token]]) => ({ name, user: { token } })),
+    users: all.map(([name, [, token]]) => ({ name, user: { token, exec } })),
     contexts: all.map(([name]) => ({ name, context: { cluster: name, user: name } })),
   };
   writeFileSync(file, JSON.stringify(config));
@@ -98,6 +101,37 @@ it.each([
   // Other calls that were refused with the first login do not discard the second one.
   logins.refused(first);
   expect(await logins.now()).toBe(second);
+});
+
+/** Returns a function that gives the token of the next login, and has the server refuse that. */
+function refusing(): () => Promise<string | undefined> {
+  const logins = createLogins(readKubeconfig([file], undefined), () => 0);
+  return async () => {
+    const login = await logins.now();
+    logins.refused(login);
+    return login.headers.authorization;
+  };
+}
+
+it('runs a helper only while the token beside it is refused', { tags: 'posix' }, async () => {
+  const exec = { command: 'echo', args: ['{"status":{"token":"made"}}'] };
+  write({ a: [lab, 'old'] }, exec);
+  const next = refusing();
+  expect([await next(), await next(), await next()]).toEqual([
+    'Bearer old',
+    'Bearer made',
+    'Bearer made',
+  ]);
+  write({ a: [lab, 'new'] }, exec);
+  expect(await next()).toBe('Bearer new');
+});
+
+it('tries the token again if the helper beside it fails', { tags: 'posix' }, async () => {
+  write({ a: [lab, 'good'] }, { command: 'false' });
+  const next = refusing();
+  expect(await next()).toBe('Bearer good');
+  await expect(next()).rejects.toThrow(/helper 'false'/);
+  expect(await next()).toBe('Bearer good');
 });
 
 const block = (tokens: string): string =>

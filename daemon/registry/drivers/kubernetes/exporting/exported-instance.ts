@@ -4,8 +4,15 @@ import type { DataCenterInfo, Instance } from '../../../../model/service.ts';
 import { bracketed } from '../../../../support/address.ts';
 import { portlessScheme, withFirstAsPrimary } from '../../../codec/endpoints.ts';
 import { withConsulPort } from './consul-annotations.ts';
-import { chosenPort, endpointOf, isForMonitoring, portsByUse, protocolOf } from './port-order.ts';
-import type { Protocol } from './port-order.ts';
+import {
+  chosenPort,
+  endpointOf,
+  isForMonitoring,
+  portsByUse,
+  protocolOf,
+  restPorts,
+  type Protocol,
+} from './port-order.ts';
 import { defaultPorts, hostAndPortsOf, portsProperty } from '../shape/ports.ts';
 import {
   serviceProperty,
@@ -42,17 +49,20 @@ export function instanceAt(
 ): Found {
   const { host, secondHost, pod } = address;
   const known = service.spec.ports;
-  const order = portsByUse({
-    ...service,
-    spec: { ...service.spec, ports: exposed.map(({ own }) => own) },
-  });
+  const order = portsByUse(
+    service,
+    exposed.map(({ own }) => own),
+  );
   const sorted = withConsulPort(
     service,
     order.flatMap((own) => exposed.find((each) => each.own === own) ?? []),
   );
-  const hasTwin = sorted[0]?.name === 'https';
-  const each = sorted.map(({ name, port, own }, index) =>
-    endpointOf(protocolOf(service, own), host, port, index === 0 || (hasTwin && name === 'http')),
+  const rest = restPorts(
+    service,
+    sorted.map(({ own }) => own),
+  );
+  const each = sorted.map(({ port, own }) =>
+    endpointOf(protocolOf(service, own), host, port, rest.includes(own)),
   );
   const endpoints = [...new Set(each)];
   const ports = sorted.flatMap(({ own }, index) =>

@@ -42,7 +42,7 @@ export function behindIngresses(
     }
   }
   const led = service.spec.ports.filter((port) => gates.some(({ own }) => own === port));
-  const [best] = portsByUse({ ...service, spec: { ...service.spec, ports: led } });
+  const [best] = portsByUse(service, led);
   const wanted = chosenPort(service) ?? best;
   const byHost = new Map(gates.filter(({ own }) => own === wanted).map((gate) => [gate.id, gate]));
   return instancesAtGates(service, [...byHost.values()]);

@@ -51,8 +51,12 @@ export function chosenPort({ metadata, spec, consul }: ServiceObject): ServicePo
  * Returns the ports, with the one that consumers use first. Like Spring Cloud Kubernetes, it prefers the chosen one, then
  * `https`, then `http`. Of the others, it prefers HTTP, and takes a port for monitoring only if there is no other.
  */
-export function portsByUse(service: ServiceObject): readonly ServicePort[] {
-  const chosen = chosenPort(service);
+export function portsByUse(
+  service: ServiceObject,
+  ports: readonly ServicePort[] = service.spec.ports,
+): readonly ServicePort[] {
+  if (ports.length < 2) return ports;
+  const chosen = chosenPort({ ...service, spec: { ...service.spec, ports: [...ports] } });
   const rankOf = (port: ServicePort): number => {
     const { scheme, secure } = protocolOf(service, port);
     const isApplication = !isForMonitoring(port);
@@ -67,13 +71,28 @@ export function portsByUse(service: ServiceObject): readonly ServicePort[] {
       true,
     ].indexOf(true);
   };
-  const { ports } = service.spec;
   const [main] = ports.toSorted((left, right) => rankOf(left) - rankOf(right));
   if (main === undefined) return [];
   // The others keep their order, from which older syncers derive their names. These syncers assume TCP.
   const rest = ports.filter((port) => port !== main);
   const isTcp = ({ protocol }: ServicePort): boolean => protocol === 'TCP';
   return [main, ...rest.filter(isTcp), ...rest.filter((port) => !isTcp(port))];
+}
+
+/**
+ * Returns the ports that consumers of ServiceComb call over HTTP: the best one, and `http` beside `https`. They choose by
+ * protocol, so they need one also if the first of `ports` has another.
+ */
+export function restPorts(
+  service: ServiceObject,
+  ports: readonly ServicePort[],
+): readonly ServicePort[] {
+  const all = ports.filter(
+    (port, index) =>
+      protocolOf(service, port).scheme === 'http' && (index === 0 || !isForMonitoring(port)),
+  );
+  const [best] = portsByUse(service, all);
+  return all.filter((port) => port === best || (best?.name === 'https' && port.name === 'http'));
 }
 
 /** Returns whether the Service has a port with this name or number. */
@@ -109,9 +128,9 @@ export function endpointOf(
   { scheme, secure }: Protocol,
   host: string,
   port: number,
-  isMain = true,
+  isRest = true,
 ): string {
   const address = hostPort(host, port);
-  if (scheme === 'http' && !isMain) return `${secure ? 'https' : 'http'}://${address}`;
+  if (scheme === 'http' && !isRest) return `${secure ? 'https' : 'http'}://${address}`;
   return `${scheme === 'http' ? 'rest' : scheme}://${address}${secure ? '?sslEnabled=true' : ''}`;
 }

@@ -1,6 +1,7 @@
 // Decides what a Service of ours looks like for its copies, and which address and ports the slice of a copy has. Pure.
 
 import { isIP } from 'node:net';
+import { stampKeys } from '../../../../model/stamp.ts';
 import { isOurs } from '../ownership.ts';
 import {
   offerOf,
@@ -10,7 +11,8 @@ import {
   type Offer,
   type OfferedPort,
 } from './ports.ts';
-import type { ServiceObject, ServicePort, SliceObject } from '../wire.ts';
+import { asServiceName } from '../service-id.ts';
+import { prefix, type ServiceObject, type ServicePort, type SliceObject } from '../wire.ts';
 
 interface ShapedPort extends NamedPort {
   readonly targetPort: number;
@@ -26,12 +28,11 @@ export interface Shape {
     readonly sessionAffinity: 'ClientIP' | 'None';
     readonly ports: readonly ShapedPort[];
   };
-  /** Spring Cloud Kubernetes chooses a port, and TLS, by these. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
 export interface ShapeContext {
-  /** The option of that name. */
+  /** The option of that name. It takes the cluster IP from no existing Service. */
   readonly headless: boolean;
   /** The address families of the cluster, its default first. `undefined` if they are unknown. */
   readonly families: readonly string[] | undefined;
@@ -42,12 +43,26 @@ export interface ShapeContext {
 /** A Service with a cluster IP must have a port. This one is used if no copy can be called. */
 const placeholderPort = { name: 'http', port: 80, protocol: 'TCP', appProtocol: 'http' };
 
+/**
+ * Names the site whose own Service is the only reason for the cluster IP. Pods cache that address, so it is given up only
+ * if that Service becomes headless: not at an upgrade, and not each time that the copies of a second site leave.
+ */
+const clusterIpLabel = `${prefix}cluster-ip-for`;
+
 export function shapeOf(copies: readonly Copy[], context: ShapeContext): Shape {
   const offers = copies.map(offerOf);
   const allDeclare = (flag: 'isHeadless' | 'isSticky'): boolean =>
     offers.length > 0 && offers.every(({ declaration }) => declaration?.[flag] === true);
-  const isHeadless = context.headless || allDeclare('isHeadless');
-  const needed = portsOf(offers, context.current?.spec.ports ?? []);
+  const { current } = context;
+  const origin = offers.every(({ declaration }) => declaration) ? onlyOrigin(copies) : undefined;
+  const isHeadlessThere = allDeclare('isHeadless');
+  const isHeadless =
+    current === undefined || current.spec.clusterIP === 'None'
+      ? context.headless || isHeadlessThere
+      : isHeadlessThere &&
+        origin !== undefined &&
+        current.metadata.labels[clusterIpLabel] === origin;
+  const needed = portsOf(offers, current?.spec.ports ?? []);
   const ports = needed.length === 0 && !isHeadless ? [placeholderPort] : needed;
   const ipFamilies = isHeadless ? undefined : familiesFor(offers, context);
   const [main] = needed;
@@ -69,10 +84,19 @@ export function shapeOf(copies: readonly Copy[], context: ShapeContext): Shape {
       })),
     },
     labels: {
+      ...(!isHeadless && !isHeadlessThere && origin !== undefined && { [clusterIpLabel]: origin }),
+      // Spring Cloud Kubernetes chooses a port, and TLS, by these.
       ...(isDeclared && needed.length > 1 && { 'primary-port-name': main.name }),
       ...(isDeclared && main.target.secure && main.name !== 'https' && { secured: 'true' }),
     },
   };
+}
+
+function onlyOrigin(copies: readonly Copy[]): string | undefined {
+  const [site, ...others] = new Set(
+    copies.map(({ properties }) => properties[stampKeys.originCluster]),
+  );
+  return site === undefined || others.length > 0 ? undefined : asServiceName(site);
 }
 
 /** Returns whether a Service cannot get this shape, because Kubernetes allows no change of its cluster IP or first family. */
@@ -112,9 +136,11 @@ export function slicePortsOf(service: ServiceObject, copy: Copy): readonly Named
   );
   return offer.ports.flatMap((own) => {
     const names = ports.filter((_, index) => served[index] === own).map(({ name }) => name);
-    // Our Service is about to get this port.
-    const isNew = isManaged && own.name !== '' && ports.every(({ name }) => name !== own.name);
-    return (names.length === 0 && isNew ? [own.name] : names).map((name) => ({
+    // Our Service may be about to get this name. With both names, calls arrive before and after that.
+    const isNew = isManaged && ports.every(({ name }) => name !== own.name);
+    // The `Endpoints` repeat these ports, and there only a single port may have no name.
+    const canAdd = isNew && own.name !== '' && !names.includes('');
+    return (canAdd ? [...names, own.name] : names).map((name) => ({
       name,
       port: own.target.port,
       protocol: own.protocol,
@@ -196,9 +222,10 @@ function portsOf(offers: readonly Offer[], current: readonly ServicePort[]): Off
       joined.push({ ...each, port });
     }
   }
-  // Only a single port may have no name.
+  // Only a single port may have no name. It keeps one that older syncers have given it, because a change interrupts calls.
   return joined.map((each) => {
-    if (each.name !== '' || joined.length === 1) return each;
+    const keepsKind = current.length === 1 && current[0]?.name === each.kind;
+    if (each.name !== '' || (joined.length === 1 && !keepsKind)) return each;
     return { ...each, name: hasName(each.kind) ? `port-${each.port}` : each.kind };
   });
 }
