@@ -68,7 +68,9 @@ describe.skipIf(skipped !== '')(`differences at registries without protocols${sk
       ({ Service }) => Service,
     );
   const atEureka = async (name: string) => {
-    type Apps = { applications: { application: { instance: EurekaJson[] }[] } };
+    interface Apps {
+      applications: { application: { instance: EurekaJson[] }[] };
+    }
     const { application } = (await read<Apps>(`${eureka.url}/apps`)).applications;
     return eurekaTargets(
       application.flatMap(({ instance }) => instance),

@@ -68,7 +68,7 @@ describe.skipIf(skipped !== '')(
       do {
         slices = await copies();
         expect(slices).toContain('"servicecenter-syncer/service":"user_center"');
-      } while (!/"name":"user-center-default-/.test(slices));
+      } while (!slices.includes('"name":"user-center-default-'));
       await answers('user-center', 'user-center');
       await answers('user-center-default', 'user_center');
       await expect

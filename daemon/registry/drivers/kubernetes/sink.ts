@@ -147,7 +147,6 @@ export function createSink(options: SinkOptions): Sink<Registration> {
 /** The service of an application is its Service. Ours exist while they have copies, and their versions share a Service. */
 function createServices({
   client,
-  watches,
   settings,
   managed,
   placement,
