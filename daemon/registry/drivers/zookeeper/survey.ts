@@ -95,7 +95,10 @@ export class Survey {
       this.#otherGroups = found;
     }
     if (this.#surveyedAt === context.index.nativeChanges || !read.isDue(afterChanges)) return;
-    await read.run(afterChanges, () => Promise.resolve(this.#survey()));
+    await read.run(afterChanges, () => {
+      this.#survey();
+      return Promise.resolve();
+    });
   }
 
   #survey(): void {
