@@ -6,9 +6,9 @@ import { textOf } from './health.ts';
 /** Returns what the sentence does not say: other differences, the name to ask for, and whether the address was tried. */
 export function whyNotes({ sentence, view, probe, instances }: WhyAnswer): readonly Text[] {
   const said = JSON.stringify(sentence);
-  const notes = (view?.differences ?? []).flatMap(({ kind, reason }) => {
+  const notes = (view?.differences ?? []).flatMap(({ reason }) => {
     if (reason === undefined || said.includes(JSON.stringify(reason))) return [];
-    if (kind === 'renamed' && sentence?.key === 'why.other-name-here') return [];
+    if (reason.key === 'reason.view-renamed' && sentence?.key === 'why.other-name-here') return [];
     return [textOf('why.also', { reason })];
   });
   const { name = '', differences = [] } = view ?? {};

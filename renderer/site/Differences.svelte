@@ -2,7 +2,6 @@
 <script lang="ts">
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
-  import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
@@ -73,7 +72,7 @@
                 <td><StateBadge tone={toneOf(row.kind)} word={stateLabel(row.kind)} /></td>
                 <td>
                   {#if row.kind === 'unexported' || row.kind === 'inside-only'}
-                    <Name text={row.service?.name ?? ''} />
+                    {row.service?.name}
                   {:else}
                     <a
                       href={formatRoute({

@@ -237,6 +237,18 @@ it.each(['a,b', 'order service', 'a;b?', 'orders:80', 'a/b c'])(
   },
 );
 
+it('names the further names of a virtual address, which consumers here do not find', async () => {
+  const { engine, clock, pass, shown } = await site(0);
+  const properties = { 'eureka-vip': 'orders,billing' };
+  engine.peer('b').upsert([instanceRecord(0, { properties })], clock.nowMs());
+  await pass(3_000);
+  expect(await shown()).toMatchObject({
+    diff: ['different', 'renamed'],
+    words: expect.stringContaining('billing'),
+    site: 'in-sync',
+  });
+});
+
 it('lists a name that people would guess, and is equal', async () => {
   const { engine, pass, shown, see } = await site(1);
   const rule = { match: {}, action: 'include', rename: { service: 'Order_Api' } } as const;

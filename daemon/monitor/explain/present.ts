@@ -222,7 +222,9 @@ function answerFor(
 
 /** Has the code `here`, because calls arrive. */
 function underOtherName(service: string, instances: readonly InstanceRow[]): Answer | undefined {
-  const renamed = instances.find(({ view }) => view?.differences[0]?.kind === 'renamed');
+  const renamed = instances.find(({ view }) =>
+    view?.differences.some(({ reason }) => reason.key === 'reason.view-renamed'),
+  );
   if (renamed?.view === undefined) return undefined;
   const { name } = renamed.view;
   const values = { service, name, count: instances.length, address: endpointOf(renamed) };

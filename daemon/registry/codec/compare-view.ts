@@ -7,6 +7,7 @@ import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
 import { targetOf } from './consumer-view.ts';
 import { dubboRoutesKey } from './dubbo.ts';
+import { lostNames } from './virtual-addresses.ts';
 
 const none: readonly ViewDifference[] = [];
 const twinProtocols = new Map([
@@ -26,6 +27,8 @@ export function compareView(
   if (isCalled && rules !== undefined) {
     found = [...found, { kind: 'changed', reason: because('view-dubbo-routes', { rules }) }];
   }
+  const lost = lostNames(view, origin.properties);
+  if (lost.length > 0) found = [...found, ...lost];
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
 }
