@@ -1,16 +1,12 @@
 // The patterns of rules. Pure.
 
-export function hasWildcard(pattern: string): boolean {
-  return /[*?]/.test(pattern);
-}
-
 /**
  * Compiles a pattern in which `?` matches one character and `*` any number. The returned function gives what each `*`
  * matched, earlier ones as little as possible, or `undefined` if the text does not match. Unlike a regular
  * expression, it takes linear time per `*`: no pattern can make it backtrack without end.
  */
 export function compilePattern(pattern: string): (text: string) => readonly string[] | undefined {
-  if (!hasWildcard(pattern)) return (text) => (text === pattern ? [] : undefined);
+  if (!/[*?]/.test(pattern)) return (text) => (text === pattern ? [] : undefined);
   return (text) => {
     const stars: { readonly from: number; to: number }[] = [];
     let textIndex = 0;

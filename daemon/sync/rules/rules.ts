@@ -20,7 +20,6 @@ import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, offeredToOf } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
-import { isPatternForInterface, mayOfferMore } from './export-limit.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Renames a service; `cluster` is its origin, empty for our own. */
@@ -95,12 +94,12 @@ export function compileRules(rules: Rules): CompiledRules {
     sources: [],
     choose: undefined,
   };
-  const exported = exportVerdicts(exporting, otherwise);
+  const exported = verdicts(exporting, otherwise);
   const imported = verdicts(importing, otherwise);
   const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
   return {
     source: rules,
-    exportVerdict: exported,
+    exportVerdict: (service) => exported(service, ''),
     importVerdict: imported,
     policiesOf: (service, cluster) => [
       imported(service, cluster).absence,
@@ -168,29 +167,6 @@ function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
     let found = combined.get(key);
     if (found === undefined) combined.set(key, (found = combine(choosing, verdict)));
     return found;
-  };
-}
-
-/**
- * A pattern such as `*Api` may be older than the match by interface, and must not publish what it has withheld. So
- * patterns may offer a Dubbo service to fewer sites by its interface, but not to more.
- */
-function exportVerdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
-  const byAnyName = verdicts(rules, otherwise);
-  const byOwnName = verdicts(
-    rules.map((rule) => ({
-      ...rule,
-      matches: (service, cluster) =>
-        rule.matches(service, cluster) &&
-        !rule.verdict.sources.some((source) => isPatternForInterface(source, service)),
-    })),
-    otherwise,
-  );
-  return (service: Tagged): RuleVerdict => {
-    const verdict = byAnyName(service, '');
-    if (!verdict.included || !isDubbo(service)) return verdict;
-    const limit = byOwnName(service, '');
-    return mayOfferMore(verdict, limit) ? limit : verdict;
   };
 }
 

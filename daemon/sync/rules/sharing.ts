@@ -10,7 +10,6 @@ import type { RuleSubject } from '../../model/rule-inventory.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import { admits, offeredToOf } from './audience.ts';
 import type { Named } from './dubbo-names.ts';
-import { isPatternForInterface } from './export-limit.ts';
 import { compilePattern } from './patterns.ts';
 import { compileMatch, compileRules, matchedName, nameUnder, partOf, verdictOn } from './rules.ts';
 
@@ -81,24 +80,11 @@ export function sharingEdits(
       continue;
     }
     const named = present.find(({ service }) => service.name === target.service)?.service;
-    // A pattern that would export more by the interface does not decide (`exportVerdicts` in rules.ts).
-    const isOverruled = (rule: Rule): boolean =>
-      direction === 'export' &&
-      named !== undefined &&
-      (rule.match.property ?? rule.match.address) === undefined &&
-      isPatternForInterface(rule, named) &&
-      !deciding.has(rule);
-    const candidates = candidatesFor(list, target, named, (rule) => !isOverruled(rule));
     // From the last rule to the first, so that positions stay valid.
-    for (const { rule, index, earlier } of candidates.toReversed()) {
+    for (const { rule, index, earlier } of candidatesFor(list, target, named).toReversed()) {
       // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
       if (share && !deciding.has(rule)) continue;
-      const following = candidatesFor(
-        list,
-        target,
-        named,
-        (each, at) => at > index && !isOverruled(each),
-      );
+      const following = candidatesFor(list, target, named, index + 1);
       const changed =
         direction === 'export'
           ? exportRule(rule, site, share, earlier)
@@ -140,7 +126,7 @@ function candidatesFor(
   list: readonly Rule[],
   target: Target,
   named: Named | undefined,
-  counts: (rule: Rule, index: number) => boolean,
+  from = 0,
 ): readonly Candidate[] {
   const found: Candidate[] = [];
   const earlier: Rule[] = [];
@@ -151,7 +137,7 @@ function candidatesFor(
         ? matchedName(rule, named ?? { name }) !== undefined
         : compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
     );
-    if (!fits || !counts(rule, index)) continue;
+    if (index < from || !fits) continue;
     if ((match.property ?? match.address) !== undefined) {
       earlier.push(rule);
       continue;
