@@ -49,8 +49,6 @@ await build({
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
-  // Turns such literals into `new RegExp`. The engine parses a literal twice, which is slow for the emoji of string-width.
-  supported: { 'regexp-set-notation': false },
   external: Object.keys(manifest.dependencies),
   // Bundled CommonJS packages need `require` and `__dirname`.
   banner: {

@@ -81,7 +81,7 @@ describe('a quick start', () => {
 
   it('of --help needs no command, no control client and one language', async () => {
     const { packages, files } = await loadedBy(start);
-    expect(packages).toEqual(['commander', 'intl-messageformat', 'string-width']);
+    expect(packages).toEqual(['commander', 'fast-string-width', 'intl-messageformat']);
     expect(files.filter((file) => heavy.test(file) || /\/(?:commands|gen)\//.test(file))).toEqual(
       [],
     );
@@ -98,8 +98,8 @@ describe('a quick start', () => {
       '@grpc/grpc-js',
       'better-sqlite3',
       'commander',
+      'fast-string-width',
       'intl-messageformat',
-      'string-width',
       'write-file-atomic',
     ]);
     expect(files.filter((file) => heavy.test(file))).toEqual([]);

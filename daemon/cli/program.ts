@@ -1,7 +1,7 @@
 // Builds commander's commands from the specs, in the reader's language, and runs one.
 
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
-import stringWidth from 'string-width';
+import stringWidth from 'fast-string-width';
 import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
 import { nearest } from '../support/nearest.ts';

@@ -1,7 +1,7 @@
 // Tables that fit the terminal. Columns are as wide as their content. If they do not fit, spare columns
 // are left out, and then the widest ones are cut.
 
-import stringWidth from 'string-width';
+import stringWidth from 'fast-string-width';
 import { harmless } from '../../proto/harmless.ts';
 import type { Style, Tone } from './style.ts';
 import { pad, truncate, truncateMiddle } from './width.ts';

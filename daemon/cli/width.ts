@@ -1,15 +1,25 @@
 // Truncates, pads and wraps strings by their columns on a terminal: Chinese characters take two, combining marks none.
 
-import stringWidth from 'string-width';
+import stringWidth from 'fast-string-width';
 
-const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
+/** Created on first use, because that takes a tenth of a command's time. */
+let segmenter: Intl.Segmenter | undefined;
+/** Latin letters and punctuation, of which each character stands alone. */
+const latin = /^[ -\u024f\u2010-\u2027]*$/;
+
+/** Splits a text into what readers see as characters. */
+function graphemes(text: string): readonly string[] {
+  if (latin.test(text)) return text.split('');
+  segmenter ??= new Intl.Segmenter(undefined, { granularity: 'grapheme' });
+  return Array.from(segmenter.segment(text), ({ segment }) => segment);
+}
 
 /** Cuts a text to `columns`, with an ellipsis if something is missing. */
 export function truncate(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
   let kept = '';
   let width = 0;
-  for (const { segment } of segmenter.segment(text)) {
+  for (const segment of graphemes(text)) {
     const next = stringWidth(segment);
     if (width + next > columns - 1) break;
     kept += segment;
@@ -23,7 +33,7 @@ export function truncateMiddle(text: string, columns: number): string {
   if (stringWidth(text) <= columns || columns < 3) return truncate(text, columns);
   const start = truncate(text, Math.ceil(columns / 2));
   const room = columns - stringWidth(start);
-  const segments = Array.from(segmenter.segment(text), ({ segment }) => segment);
+  const segments = graphemes(text);
   let end = '';
   for (let at = segments.length - 1; at >= 0; at--) {
     const longer = (segments[at] ?? '') + end;
@@ -58,7 +68,7 @@ export function wrap(text: string, columns: number): readonly string[] {
 function pieces(text: string): readonly string[] {
   const found: string[] = [];
   let word = '';
-  for (const { segment } of segmenter.segment(text)) {
+  for (const segment of graphemes(text)) {
     const wide = stringWidth(segment) === 2;
     const last = found.at(-1);
     if (isClosing(segment) && word === '' && last !== undefined) {

@@ -57,7 +57,9 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
     const { services } = JSON.parse(
       (await runSyncer(dataDir, ['impact', there, '--json'])).out,
     ) as Impact;
-    return services.find(({ name }) => name === service)?.callers?.names;
+    // A service from a Nacos keeps its long name.
+    const isAsked = (name: string) => name === service || name.startsWith(`providers:${service}:`);
+    return services.find(({ name }) => isAsked(name))?.callers?.names;
   };
 
   beforeAll(async () => {
