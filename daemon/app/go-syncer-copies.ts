@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
-import { isOfferedId } from '../mesh/go-syncer/offered-ids.ts';
+import { withoutHash } from '../mesh/go-syncer/offered-ids.ts';
 import { isCanary } from '../model/canary.ts';
 import type { Instance, ServiceKey } from '../model/service.ts';
 import { isAlias, readInstanceStamp, type InstanceStamp } from '../model/stamp.ts';
@@ -124,6 +124,6 @@ function originAtEureka(
 
 function stampOf(mapping: GoSyncerMapping, originService: string): InstanceStamp {
   const { cluster: originCluster, originInstanceId: id } = mapping;
-  const originInstance = isOfferedId(id) ? id.slice(0, id.lastIndexOf('~')) : id;
+  const originInstance = withoutHash(id);
   return { originCluster, originService, originInstance, epoch: 0 };
 }

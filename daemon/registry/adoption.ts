@@ -69,7 +69,7 @@ class Adoption {
   /** Until when a copy may appear for the first time. Later, its id may belong to an application. */
   #openUntilMs = Infinity;
   #isFinished = false;
-  #lastFailure: string | undefined;
+  #hasWarned = false;
 
   constructor(driver: RegistryDriver, options: AdoptionOptions) {
     this.#driver = driver;
@@ -103,6 +103,7 @@ class Adoption {
   }
 
   #translate(change: RegistryChange): RegistryChange {
+    if (this.#isFinished && this.#copies.size === 0) return change;
     const nowMs = this.#options.clock.monotonicMs();
     this.#openUntilMs = Math.min(this.#openUntilMs, nowMs + listDelayMs);
     const isOpen = nowMs < this.#openUntilMs;
@@ -159,8 +160,8 @@ class Adoption {
       );
     await eachLimited(open(), concurrency, async (copy) => {
       const failure = await this.#settle(copy).catch(errorMessage);
-      if (failure === undefined || this.#lastFailure !== undefined) return;
-      this.#lastFailure = failure;
+      if (failure === undefined || this.#hasWarned) return;
+      this.#hasWarned = true;
       if (this.#stopping.signal.aborted) return;
       logger.warn({ error: failure }, 'a copy of the Go syncer could not be adopted yet');
     });

@@ -14,6 +14,13 @@ export function offeredId(instanceId: string, content: readonly (string | number
   return `${instanceId.slice(0, 40).replaceAll(/[^\w.-]/g, '_')}~${parts.join(':')}`;
 }
 
+const offeredHash = /~[\da-f]{4}:[\da-f]{4}:[\da-f]{4}$/;
+
 export function isOfferedId(id: string): boolean {
-  return /~[\da-f]{4}:[\da-f]{4}:[\da-f]{4}$/.test(id);
+  return offeredHash.test(id);
+}
+
+/** Returns `ID` for `ID~HASH`, and any other id as it is. */
+export function withoutHash(id: string): string {
+  return id.replace(offeredHash, '');
 }

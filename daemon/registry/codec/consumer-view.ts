@@ -39,12 +39,12 @@ export function missingKeys(wanted: StringMap, seen: StringMap): readonly string
   if (wanted === seen) return [];
   return Object.keys(wanted).filter(
     (key) =>
-      seen[key] !== wanted[key] && affectsCalls(key) && dubboRoleOf(key, wanted) !== 'unread',
+      seen[key] !== wanted[key] && isReadByConsumers(key) && dubboRoleOf(key, wanted) !== 'unread',
   );
 }
 
 /** Whether a consumer may read this metadata key to make a call. */
-export function affectsCalls(key: string): boolean {
+export function isReadByConsumers(key: string): boolean {
   return !inertKey.test(key);
 }
 

@@ -5,7 +5,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
-import { affectsCalls } from '../../codec/consumer-view.ts';
+import { isReadByConsumers } from '../../codec/consumer-view.ts';
 import { contentKeys as sharedKeys, identityKeys } from '../../codec/metadata-keys.ts';
 import { isMarkForPolarisSync } from '../../codec/other-tools.ts';
 
@@ -49,7 +49,7 @@ export function pairsOf(properties: StringMap, own: StringMap): Pairs {
 export function fitsEasily(properties: StringMap): boolean {
   const entries = Object.entries(properties);
   const isHarmless = ([key, value]: [string, string]): boolean =>
-    fitsPair(key, value) || (!affectsCalls(key) && value.length <= maxKeyLength);
+    fitsPair(key, value) || (!isReadByConsumers(key) && value.length <= maxKeyLength);
   return entries.length <= maxPairs / 2 && entries.every(isHarmless);
 }
 

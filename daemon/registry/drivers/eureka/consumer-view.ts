@@ -2,14 +2,21 @@
 
 import type { ConsumerView } from '../../../model/consumer-view.ts';
 import type { Instance, Service } from '../../../model/service.ts';
-import { affectsCalls, httpTargetAt, movedMetadata, viewOf } from '../../codec/consumer-view.ts';
+import {
+  isReadByConsumers,
+  httpTargetAt,
+  movedMetadata,
+  viewOf,
+} from '../../codec/consumer-view.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { furtherNames } from '../../codec/virtual-addresses.ts';
 import { isPlainKey, keptPrefix } from './metadata-keys.ts';
 import { nativeFieldsFrom } from './native-fields.ts';
 
 export function consumerView(copy: Instance, { name }: Service): ConsumerView {
-  const moved = Object.keys(copy.properties).filter((key) => !isPlainKey(key) && affectsCalls(key));
+  const moved = Object.keys(copy.properties).filter(
+    (key) => !isPlainKey(key) && isReadByConsumers(key),
+  );
   const otherNames = furtherNames(nativeFieldsFrom(copy.properties, name).vip);
   // Clients compare names in upper case, in which `ß` and `ss` are equal.
   const seen = {

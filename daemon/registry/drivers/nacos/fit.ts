@@ -2,7 +2,7 @@
 
 import type { Instance, StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
-import { affectsCalls } from '../../codec/consumer-view.ts';
+import { isReadByConsumers } from '../../codec/consumer-view.ts';
 import { dubboRoleOf, interfaceIn } from '../../codec/dubbo.ts';
 import { mainEndpointOf, endpointPartsOf } from '../../codec/endpoints.ts';
 import { dialOf } from './endpoints.ts';
@@ -74,7 +74,7 @@ export function fitted(instance: Instance, roomIn: (instance: Instance) => numbe
 
 /** Returns whether a consumer may read this key among these properties to make a call. */
 function isRead(key: string, properties: StringMap): boolean {
-  return affectsCalls(key) && dubboRoleOf(key, properties) !== 'unread';
+  return isReadByConsumers(key) && dubboRoleOf(key, properties) !== 'unread';
 }
 
 /** Returns the setting of the interface that this key repeats for a method: `timeout` for `find.timeout`. */
