@@ -5,7 +5,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/syncer-peers
 
-# cached NAME FUNCTION: prints the path of NAME in the cache. If it is not there, FUNCTION creates `out` in an empty
+# cached NAME FUNCTION…: prints the path of NAME in the cache. If it is not there, FUNCTION creates `out` in an empty
 # working directory first. Tests run in parallel, so the others wait for the first.
 cached() (
   set -e
@@ -17,7 +17,7 @@ cached() (
     work=$(mktemp -d "$target.XXXXXX")
     trap 'rm -rf "$work"' EXIT
     cd "$work"
-    "$2" >&2
+    "${@:2}" >&2
     mv out "$target"
   fi
   echo "$target"

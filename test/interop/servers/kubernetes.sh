@@ -9,12 +9,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 version=1.34.3
 
 download() {
-  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge "$package"
+  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge "$1"
 }
 # installed NAME PACKAGE PROGRAM: prints the path of a program from conda-forge.
 installed() {
   local folder
-  folder=$(package=$2 cached "kubernetes/$1" download) && echo "$folder/bin/$3"
+  folder=$(cached "kubernetes/$1" download "$2") && echo "$folder/bin/$3"
 }
 if [ "${1:-}" = --install ]; then
   case ${2:-} in
