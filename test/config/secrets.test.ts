@@ -67,7 +67,7 @@ describe('a mistake does not repeat the secret', () => {
   it.each([
     ['a tab', `\ttoken: ${secret}`, 4],
     ['an open quote', `    token: "${secret}\n- name: other`, 4],
-    ['a key that occurs twice', `    token: ${secret}\n    token: ${secret}`, 5],
+    ['a second colon', `    token: ${secret}: ${secret}`, 4],
   ])('in a kubeconfig with %s', async (_what, lines, line) => {
     const kubeconfig = fileWith(`users:\n- name: robot\n  user:\n${lines}\n`);
     const settings = JSON.stringify({ registry: { kind: 'kubernetes', options: { kubeconfig } } });
