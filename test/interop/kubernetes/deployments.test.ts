@@ -60,7 +60,11 @@ describe.skipIf(skipped !== '')(
     const provide = async (names: readonly string[], namespace = 'default'): Promise<void> => {
       for (const name of names) withdrawals.push(await site.provide(name, `${far}:9090`));
       for (const name of names)
-        await poll(() => site.get('endpoints', name, namespace), patience.timeout, patience.interval);
+        await poll(
+          () => site.get('endpoints', name, namespace),
+          patience.timeout,
+          patience.interval,
+        );
     };
     /** Returns what has our label, apart from the slices of copies. */
     const labelled = async (): Promise<readonly string[]> => {
