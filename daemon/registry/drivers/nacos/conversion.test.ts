@@ -1,7 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../support/clock.ts';
+import { fenced } from '../../background-writes.fixture.ts';
 import { encodeInstance } from './codec.ts';
-import { Converter, type ConverterOptions } from './conversion.ts';
+import { Converter } from './conversion.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
 import { decodeIsConfigured, type NacosInstance } from './wire.ts';
@@ -18,11 +19,10 @@ const untouched = {
 async function convert(settings: object, listed: readonly NacosInstance[] = [copy]) {
   const reregister = vi.fn(() => Promise.resolve(true));
   const value = decodeIsConfigured({ ...untouched, ...settings });
-  const run = (work: (permit: { signal: AbortSignal }) => unknown) => work({ signal: never });
   const converter = new Converter({
     api: { isConfigured: () => Promise.resolve({ ok: true, value }), deleteService: vi.fn() },
     registrar: { list: () => Promise.resolve({ ok: true, value: listed }), reregister },
-    background: { run } as ConverterOptions['background'],
+    background: fenced().background,
     clock: systemClock,
   });
   await converter.convert(copy, false, never);

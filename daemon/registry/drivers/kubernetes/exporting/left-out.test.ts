@@ -5,9 +5,15 @@ import type { AddressContext } from './outside-address.ts';
 
 const all: Selection = { export: 'all', namespaces: ['shop'], labels: [] };
 
+interface Given {
+  readonly annotations?: object;
+  readonly selection?: Selection;
+  readonly mode?: AddressContext['mode'];
+}
+
 function isInsideOnly(
   type: string,
-  { annotations = {}, selection = all, mode = 'auto' as AddressContext['mode'] } = {},
+  { annotations = {}, selection = all, mode = 'auto' }: Given = {},
 ): boolean | undefined {
   const metadata = { name: 'cache', namespace: 'shop', annotations };
   const service = serviceShape.parse({ metadata, spec: { type, ports: [{ port: 80 }] } });
