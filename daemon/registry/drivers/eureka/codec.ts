@@ -21,14 +21,7 @@ import {
 } from '../../codec/instance-fields.ts';
 import { markForNacosSync } from '../../codec/other-tools.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import {
-  endpointsOf,
-  nativeEndpointsOf,
-  noAddress,
-  addressOf,
-  sameAddress,
-  type Address,
-} from './endpoints.ts';
+import { endpointsOf, noAddress, addressOf, sameAddress, type Address } from './endpoints.ts';
 import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-keys.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
@@ -71,9 +64,7 @@ export function decodeInstance(from: EurekaInstance, identity = identityIn(from)
   const instance: Instance = {
     serviceId: serviceIdOf(identity),
     instanceId: from.id,
-    endpoints:
-      listIn(metadata[contentKeys.endpoints]) ??
-      (modelled ? endpointsOf(from) : nativeEndpointsOf(from)),
+    endpoints: listIn(metadata[contentKeys.endpoints]) ?? endpointsOf(from),
     hostName: metadata[contentKeys.hostName] ?? from.hostName,
     status: statusFrom(from.status, modelled ? metadata[contentKeys.status] : undefined),
     properties: modelled

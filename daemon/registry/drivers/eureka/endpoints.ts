@@ -35,11 +35,6 @@ export function endpointsOf({ port, securePort, ...names }: Address): readonly s
   ];
 }
 
-/** Returns the endpoints of an application's own instance. The secure one is first, because its consumers call that. */
-export function nativeEndpointsOf(address: Address): readonly string[] {
-  return endpointsOf(address).toReversed();
-}
-
 /**
  * Returns a property with the whole address if the endpoints do not contain all of it, so that a
  * copy gets the same address.
@@ -62,11 +57,7 @@ export function addressOf(
   const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[addressKey] ?? '');
   const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
   const kept = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
-  // Earlier versions export the plain endpoint first.
-  const isKept =
-    match !== null &&
-    hostName !== '' &&
-    [nativeEndpointsOf, endpointsOf].some((listOf) => sameEndpoints(listOf(kept), endpoints));
+  const isKept = match !== null && hostName !== '' && sameEndpoints(endpointsOf(kept), endpoints);
   return isKept ? kept : addressAt(dialsOf(endpoints));
 }
 
