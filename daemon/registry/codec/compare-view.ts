@@ -15,14 +15,18 @@ const twinProtocols = new Map([
   ['highway', ['http', 'https']],
 ]);
 
-/** Returns the differences, the worst first. `origin` is the exported instance, after the user's rules. */
+/**
+ * Returns the differences, the worst first. `origin` is the exported instance, after the user's rules, and `originKind` the
+ * kind of its registry, if that is known.
+ */
 export function compareView(
   view: ConsumerView,
   origin: Pick<Instance, 'endpoints' | 'status'> & Partial<Pick<Instance, 'properties'>>,
+  originKind?: string,
 ): readonly ViewDifference[] {
   // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
   const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
-  let found = isCalled ? callDifferences(view, origin.endpoints) : none;
+  let found = isCalled ? callDifferences(view, inOrderOfUse(origin.endpoints, originKind)) : none;
   const rules = origin.properties?.[dubboRoutesKey];
   if (isCalled && rules !== undefined) {
     found = [...found, { kind: 'changed', reason: because('view-dubbo-routes', { rules }) }];
@@ -31,6 +35,13 @@ export function compareView(
   if (lost.length > 0) found = [...found, ...lost];
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
+}
+
+/** Eureka exports the plain port first, as all versions have, but its consumers call the secure one. */
+function inOrderOfUse(endpoints: readonly string[], kind: string | undefined): readonly string[] {
+  if (kind !== 'eureka' || endpoints.length !== 2) return endpoints;
+  const [first, second] = endpoints.map((endpoint) => targetOf([endpoint])?.protocol);
+  return first === 'http' && second === 'https' ? endpoints.toReversed() : endpoints;
 }
 
 function callDifferences(

@@ -10,7 +10,6 @@ import {
   serviceKeyText,
   serviceTitle,
   type Instance,
-  type Service,
   type ServiceKey,
 } from '../../model/service.ts';
 import { compareView } from '../../registry/codec/compare-view.ts';
@@ -213,7 +212,7 @@ export class ConsumerViews {
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
     const content = { quarantined: false, epoch: 0, localServiceId, copyId };
     const copy = copyOf(contribution, originalOf(source), content);
-    const view = comparedView(consumerView, copy, contribution.service);
+    const view = comparedView(consumerView, copy, contribution);
     const generation = this.#generations.get(contribution) ?? { last: undefined };
     this.#generations.set(contribution, generation);
     if (generation.last === undefined || !isSame(generation.last.view, view)) {
@@ -228,11 +227,14 @@ export class ConsumerViews {
 function comparedView(
   consumerView: NonNullable<RegistryDriver['consumerView']>,
   copy: Instance,
-  service: Service,
+  { service, peer }: Contribution,
 ): ComparedView {
   try {
     const seen = consumerView(copy, service);
-    return { name: seen.name, differences: compareView(seen, copy) };
+    return {
+      name: seen.name,
+      differences: compareView(seen, copy, peer.health.registryNames?.kind),
+    };
   } catch (error) {
     const reason = because('view-failed', { detail: errorMessage(error) });
     return { name: service.name, differences: [{ kind: 'changed', reason }] };

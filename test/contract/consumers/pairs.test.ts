@@ -41,7 +41,7 @@ function checkCopy(
   if (arrived === 'refused') return arrived;
 
   const { view, isFound, targets, metadata } = arrived;
-  const differences = compareView(view, copy);
+  const differences = compareView(view, copy, from);
   const has = (...wanted: ViewDifference['kind'][]): boolean =>
     differences.some(({ kind }) => wanted.includes(kind));
   const isSameTarget = home.targets.some((target) => isDeepStrictEqual([target], targets));
