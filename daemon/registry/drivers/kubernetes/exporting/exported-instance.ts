@@ -87,7 +87,11 @@ export function instanceAt(
     },
   );
   if (numbers.length === 0) return found;
-  return { ...found, properties: { ...found.properties, [portsProperty]: numbers.join(' ') } };
+  const { [serviceProperty]: declared, ...others } = found.properties;
+  // One port with the name of its protocol needs no declaration, so the usual Service is exported as in earlier versions.
+  const isImplied = numbers.length === 1 && declared === `${numbers.join().replace('=', ':')}:0`;
+  const properties = isImplied ? others : found.properties;
+  return { ...found, properties: { ...properties, [portsProperty]: numbers.join(' ') } };
 }
 
 /** An Ingress or an annotated address, which leads to a single port. */

@@ -66,6 +66,28 @@ export function hasContent({ metadata }: ServiceObject, content: ServiceContent,
   return metadata.history?.lastApplied === configurationOf(metadata, content, marks);
 }
 
+/** Returns whether an earlier version has written a Service, which already leads calls as this content does. */
+export function isEarlierWith(
+  { metadata, spec }: ServiceObject,
+  content: ServiceContent,
+  marks: Marks,
+): boolean {
+  if (metadata.history?.lastApplied !== undefined) return false;
+  const wanted = content.spec as Partial<ServiceObject['spec']>;
+  const textOf = (ports: ServiceObject['spec']['ports'] = []): string =>
+    ports
+      .map(({ name, port, protocol }) => `${name} ${port} ${protocol}`)
+      .sort()
+      .join();
+  const added = [content.labels, marks.labels, marks.annotations].flatMap(Object.keys);
+  return (
+    added.length === 0 &&
+    textOf(wanted.ports) === textOf(spec.ports) &&
+    (wanted.sessionAffinity === 'ClientIP') === (spec.sessionAffinity === 'ClientIP') &&
+    (wanted.ipFamilies ?? spec.ipFamilies).join() === spec.ipFamilies.join()
+  );
+}
+
 /** Returns the labels and annotations in the last applied configuration of an object. */
 export function configurationIn({ annotations }: RawMetadata): Marks {
   try {

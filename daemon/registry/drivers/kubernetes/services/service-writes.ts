@@ -20,6 +20,7 @@ import { isAppliedOver, isOurs } from '../ownership.ts';
 import {
   handedOver,
   hasContent,
+  isEarlierWith,
   needsHandover,
   newService,
   updatedService,
@@ -94,7 +95,10 @@ export class ServiceWrites {
     content: ServiceContent,
     signal: AbortSignal,
   ): Promise<WriteResult<ServiceObject>> {
-    const { marks } = this.#options.settings;
+    const { marks, options } = this.#options.settings;
+    // An upgrade alone changes nothing in the cluster.
+    if (!options.isolate && isEarlierWith(service, content, marks))
+      return { ok: true, value: service };
     const updated: WriteResult<ServiceObject> = hasContent(service, content, marks)
       ? { ok: true, value: service }
       : await this.#change(service, (raw) => updatedService(raw, content, marks), signal);
