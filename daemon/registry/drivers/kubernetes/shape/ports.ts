@@ -91,7 +91,9 @@ export function offerOf({ endpoints, properties }: Copy): Offer {
     const given = Number(numbers.find((pair) => pair.startsWith(`${name}=`))?.split('=')[1]);
     const known = isPort(given) ? given : defaultPorts.get(name);
     const appProtocol = defaultPorts.has(name) ? name : undefined;
-    const source = known === undefined ? 'instance' : 'number';
+    // A Service whose only port has the name of its protocol is exported without a declaration.
+    const isImplied = isPort(given) && ports.length === 1;
+    const source = isImplied ? 'service' : known === undefined ? 'instance' : 'number';
     return { name, port: known ?? port, protocol, appProtocol, target, kind: name, source };
   };
   const addresses = declaration?.addresses;
