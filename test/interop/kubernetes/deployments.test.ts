@@ -103,6 +103,14 @@ describe.skipIf(skipped !== '')(
         ['apply', '-f', '-'],
         listOf(early.map(({ name, spec }) => serviceOf(name, spec))),
       );
+      // Without this option, an upgrade leaves the Services of the earlier version as they are until their next change.
+      await site.restartSyncer({ env: { SYNCER_REGISTRY_DEFAULTS: 'isolate: true' } });
+      for (const { name } of cases.filter((each) => each.name.startsWith('old'))) {
+        const isTakenOver = async () =>
+          JSON.stringify(await site.get('services', name)).includes('"manager":"kubectl"') ||
+          undefined;
+        await poll(isTakenOver, patience.timeout, patience.interval);
+      }
       await site.restartSyncer();
       await provide(cases.map(({ name }) => name).filter((name) => name.startsWith('new')));
     }, startLimitMs);
