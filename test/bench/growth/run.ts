@@ -1,7 +1,7 @@
 // Benchmark: what copies and sites cost, from few to many. Time and memory should not grow faster than the number.
 
 import { chosenParts, type BenchContext } from '../bench.ts';
-import { idleAmong, idleFollowing } from '../idle/run.ts';
+import { idleAmong, idleFollowing } from '../idle/sites.ts';
 import { importMany } from '../leases/lab-import.ts';
 import { round } from '../statistics.ts';
 
