@@ -1,6 +1,6 @@
 // Measures what a process costs, with the figures of the system.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { round } from './statistics.ts';
 
@@ -15,6 +15,8 @@ export interface ProcessLoad {
   readonly seconds: number;
   /** Part of one core, all threads together. */
   readonly cores: number;
+  /** How often a thread that slept was woken, per second: the voluntary context switches of all threads. */
+  readonly wakeUps: number;
   /** Resident memory, megabytes: the mean over the window, and its highest. */
   readonly rssMb: number;
   readonly rssWorstMb: number;
@@ -64,19 +66,48 @@ export async function processLoad(
 ): Promise<ProcessLoad> {
   const startMs = performance.now();
   const startCpuMs = processorMs(pid);
+  const before = threadsOf(pid);
   const rss: number[] = [];
   while (performance.now() - startMs < seconds * 1000) {
     await wait(Math.min(sampleMs, seconds * 1000), undefined, { signal });
     rss.push(memoryMb(pid).rss);
   }
   const elapsedMs = performance.now() - startMs;
+  const after = [...threadsOf(pid)];
+  const grown = (figure: keyof ThreadLoad): number =>
+    after.reduce((sum, [id, now]) => sum + now[figure] - (before.get(id)?.[figure] ?? 0), 0);
+  // Only the coarse figure includes threads that have ended. It is up to two ticks too high.
+  const cpuMs = Math.max(grown('runMs'), processorMs(pid) - startCpuMs - 2 * tickMs);
   return {
     seconds: round(elapsedMs / 1000),
-    cores: round((processorMs(pid) - startCpuMs) / elapsedMs, 4),
+    cores: round(cpuMs / elapsedMs, 5),
+    wakeUps: round(grown('sleeps') / (elapsedMs / 1000)),
     rssMb: round(rss.reduce((sum, value) => sum + value, 0) / rss.length),
     rssWorstMb: round(Math.max(...rss)),
     anonymousMb: round(memoryMb(pid).anonymous),
   };
+}
+
+interface ThreadLoad {
+  readonly runMs: number;
+  readonly sleeps: number;
+}
+
+/** Returns the figures of each thread so far, by its id. The scheduler counts time in nanoseconds. */
+function threadsOf(pid: number): Map<string, ThreadLoad> {
+  const threads = new Map<string, ThreadLoad>();
+  for (const id of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      const [runNs] = readProc(pid, `task/${id}/schedstat`).split(' ');
+      const status = readProc(pid, `task/${id}/status`);
+      const [, sleeps] = /^voluntary_ctxt_switches:\s+(\d+)/m.exec(status) ?? [];
+      threads.set(id, { runMs: Number(runNs) / 1e6, sleeps: Number(sleeps) });
+    } catch (error) {
+      const hasEnded = !existsSync(`/proc/${pid}/task/${id}`);
+      if (!hasEnded) throw error;
+    }
+  }
+  return threads;
 }
 
 function readProc(pid: number, file: string): string {
