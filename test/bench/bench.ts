@@ -51,6 +51,21 @@ export function goal(
   return { figure, ...bound, measured: value, met };
 }
 
+/** A figure of the headline benchmark. Less is better. */
+export interface Figure {
+  readonly name: string;
+  /** Of `measured` and of the limit. */
+  readonly unit: string;
+  readonly measured: number;
+  /** What another program reaches in the same run, such as `{ of: 'bare loader', value: 0.2 }`. */
+  readonly limit: { readonly of: string; readonly value: number };
+  /** The most that the figure may be: in its unit, or as a multiple of the limit. */
+  readonly goal?: { readonly atMost: number } | { readonly timesLimit: number };
+}
+
+/** A part of the headline benchmark. */
+export type Step = (context: BenchContext) => Promise<readonly Figure[]>;
+
 /** Returns `servicecenter` if SERVICECENTER_BIN is set, otherwise `lab`. Results contain it. */
 export function benchRegistryKind(): RegistryKind {
   return registryUnavailable('servicecenter') === undefined ? 'servicecenter' : 'lab';
