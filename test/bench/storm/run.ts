@@ -1,131 +1,157 @@
-// Benchmark: 100 applications restart at once, with 20 instances each. Measures how soon consumers of the other registry
-// find exactly the new instances, and how many writes that took.
+// Benchmark: 100 applications with 20 instances each restart within 5 s. Measures how soon after the last restart
+// consumers of the other registry find exactly the new instances: with two syncers, and with a bare program.
 
-import { LoadClient, type Pair } from '../../../daemon/lab/load-client.ts';
-import { makeInstance, makeService } from '../../../daemon/lab/load-content.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
-import { startRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
-import { FindPoll, type WatchedService } from '../latency/find-poll.ts';
-import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
-import { distribution, round } from '../statistics.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import { startRegistry, type TestRegistry } from '../../support/registry.ts';
+import { benchRegistryKind, chosenParts, goal, type BenchContext } from '../bench.ts';
+import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { perInstance, processorMs } from '../process-load.ts';
+import { round } from '../statistics.ts';
+import {
+  clientOf,
+  createServices,
+  instances,
+  instancesEach,
+  restartAll,
+  services,
+  startAll,
+  type Restart,
+} from './applications.ts';
+import { mirror } from './bare-mirror.ts';
+import { Finder } from './finder.ts';
 
-const applications = 100;
-const instances = 20;
-const rounds = { full: 5, quick: 2 };
-const prefix = 'storm';
-const connections = 16;
-const importLimitMs = 120_000;
-
-interface Application {
-  readonly service: WatchedService;
-  readonly serviceId: string;
-}
+/** Only the first restart stops instances whose age the syncer does not know, which makes their loss suspicious. */
+const order: readonly Restart[] = ['allStopFirst', 'rolling', 'rolling'];
+/** The resolution, which counts against whatever is measured. */
+const lookEveryMs = 50;
+const limitMs = 30_000;
 
 /** Runs the benchmark. Takes a minute. */
 export async function runStormBench(context: BenchContext): Promise<object> {
-  const { signal, say } = context;
-  await using stack = new AsyncDisposableStack();
-  const kind = benchRegistryKind();
-  const [here, there] = await Promise.all([startRegistry(kind), startRegistry(kind)]);
-  stack.defer(() => here.close());
-  stack.defer(() => there.close());
-  const client = new LoadClient(here.url, { domain: 'default', project: 'default', connections });
-  stack.defer(() => client.close());
-  const all = await Promise.all(
-    Array.from({ length: applications }, async (_none, number): Promise<Application> => {
-      const { service } = makeService(number, prefix, false);
-      return { service, serviceId: await client.createService({ service }) };
-    }),
-  );
-  await startAll(client, all, 0);
-
-  const beijing = stack.use(
-    await startMeasuredDaemon(context, { cluster: 'beijing', registries: [here.url] }),
-  );
-  const join = [beijing.daemon.gossip];
-  const shanghai = stack.use(
-    await startMeasuredDaemon(context, { cluster: 'shanghai', registries: [there.url], join }),
-  );
-  const copies = applications * instances;
-  await shanghai.until(
-    ({ peers }) => peers?.peers.some((peer) => isImported(peer, copies)),
-    importLimitMs,
-  );
-  const find = new FindPoll(there.url, signal);
-  stack.defer(() => find.close());
-
-  const seconds: number[] = [];
-  const writes: number[] = [];
-  for (let start = 1; start <= (context.quick ? rounds.quick : rounds.full); start++) {
-    const sinceMs = Date.now();
-    await Promise.all([stopAll(client, all, start - 1), startAll(client, all, start)]);
-    const restartedMs = performance.now();
-    let seenMs = restartedMs;
-    for (const { service } of all) {
-      seenMs = await find.seenAt(
-        service,
-        (found) =>
-          found.length === instances &&
-          found.every(({ properties }) => properties.start === String(start)),
-      );
-    }
-    seconds.push((seenMs - restartedMs) / 1000);
-    let written = 0;
-    for (const { service } of all) {
-      const about = { cluster: '', service: service.serviceName, instance: '', action: '' };
-      const request = { ...about, limit: 1_000 };
-      const { entries } = await shanghai.control.call('listActivity', request);
-      written += entries.filter(({ timeMs, instance, action }) => {
-        const isWrite = action === 'created' || action === 'updated' || action === 'removed';
-        return timeMs >= sinceMs && instance !== '' && isWrite;
-      }).length;
-    }
-    writes.push(written / copies);
-    say(`restart ${start}: ${round(seconds.at(-1) ?? 0, 2)} s, ${written} writes`);
-  }
-  const secondsToLastState = distribution(seconds.map((each) => round(each, 2)));
-  const writesEach = round(Math.max(...writes), 2);
+  const parts = chosenParts(context, ['syncers', 'bare']);
+  const restarts = order.slice(0, context.quick ? 2 : undefined);
+  const syncers = parts.includes('syncers') ? await withSyncers(context, restarts) : undefined;
+  const bare = parts.includes('bare') ? await withBareMirror(context) : undefined;
+  const worst = syncers && Math.max(...syncers.restarts.map((each) => each.secondsToLastState));
   return {
-    registry: kind,
+    registry: benchRegistryKind(),
     quick: context.quick,
-    applications,
+    applications: services.length,
     instances,
-    secondsToLastState,
-    writesPerInstance: writes,
+    syncers,
+    bare,
     goals: [
-      goal(
-        'storm: seconds until consumers see the last state',
-        { atMost: 2 },
-        secondsToLastState.worst,
-      ),
-      goal('storm: writes per restarted instance', { atMost: 2 }, writesEach),
+      goal('storm: seconds until consumers see the last state', { atMost: 2 }, worst),
+      goal('storm: writes per restarted instance', { atMost: 2 }, syncers?.writesPerInstance),
     ],
   };
 }
 
-/** Does something for all instances after the given restart, at once. */
-async function forAll(
-  all: readonly Application[],
-  start: number,
-  act: (pair: Pair, number: number) => Promise<void>,
-): Promise<void> {
-  await Promise.all(
-    all.flatMap(({ serviceId }, application) =>
-      Array.from({ length: instances }, (_none, index) => {
-        const instanceId = `${prefix}-${start}-${application}-${index}`;
-        const number = (start * applications + application) * instances + index;
-        return act({ serviceId, instanceId }, number);
-      }),
-    ),
+async function withSyncers(context: BenchContext, restarts: readonly Restart[]) {
+  await using stack = new AsyncDisposableStack();
+  const sites = await startSites(context, stack);
+  const beijing = stack.use(
+    await startMeasuredDaemon(context, { cluster: 'beijing', registries: [sites.origin.url] }),
   );
+  const join = [beijing.daemon.gossip];
+  const shanghai = stack.use(
+    await startMeasuredDaemon(context, {
+      cluster: 'shanghai',
+      registries: [sites.other.url],
+      join,
+    }),
+  );
+  await shanghai.until(
+    ({ peers }) => peers?.peers.some((peer) => isImported(peer, instances)),
+    limitMs,
+  );
+  const sinceMs = Date.now();
+  const pids = { originSyncer: beijing.daemon.pid, otherSyncer: shanghai.daemon.pid };
+  const measured = await sites.measure('syncers', restarts, pids);
+  const writes = await writesSince(shanghai, sinceMs);
+  return { restarts: measured, writesPerInstance: round(writes / restarts.length / instances, 2) };
 }
 
-const startAll = (client: LoadClient, all: readonly Application[], start: number): Promise<void> =>
-  forAll(all, start, ({ serviceId, instanceId }, number) => {
-    const instance = makeInstance(instanceId, number, 30, systemRandom);
-    return client.register(serviceId, { ...instance, properties: { start: String(start) } });
-  });
+async function withBareMirror(context: BenchContext) {
+  await using stack = new AsyncDisposableStack();
+  const sites = await startSites(context, stack);
+  const ended = new AbortController();
+  const [restarts] = await Promise.all([
+    sites.measure('bare', [...new Set(order)], {}).finally(() => ended.abort()),
+    mirror(sites.origin.url, sites.other.url, ended.signal),
+  ]);
+  return { restarts };
+}
 
-const stopAll = (client: LoadClient, all: readonly Application[], start: number): Promise<void> =>
-  forAll(all, start, (pair) => client.unregister(pair));
+/** Starts two registries, with the applications in the first. */
+async function startSites({ signal, say }: BenchContext, stack: AsyncDisposableStack) {
+  const start = async (): Promise<TestRegistry> =>
+    stack.adopt(await startRegistry(benchRegistryKind()), (registry) => registry.close());
+  const [origin, other] = await Promise.all([start(), start()]);
+  const client = stack.adopt(clientOf(origin.url), (each) => each.close());
+  await createServices(client);
+  await startAll(client);
+
+  const measure = async (name: string, restarts: readonly Restart[], more: Pids) => {
+    const pids = { originRegistry: origin.pid, otherRegistry: other.pid, ...more };
+    await untilFound(other.url, 0, signal);
+    const results = [];
+    for (const [index, restart] of restarts.entries()) {
+      const used = watchProcessors(pids);
+      const beganMs = performance.now();
+      await restartAll(client, index + 1, restart);
+      const restartedMs = performance.now();
+      await untilFound(other.url, index + 1, signal);
+      const secondsToLastState = round((performance.now() - restartedMs) / 1000, 2);
+      const restartSeconds = round((restartedMs - beganMs) / 1000, 2);
+      say(`${name}, ${restart} in ${restartSeconds} s: last state after ${secondsToLastState} s`);
+      results.push({ restart, restartSeconds, secondsToLastState, processorMsPerInstance: used() });
+    }
+    return results;
+  };
+  return { origin, other, measure };
+}
+
+type Pids = Readonly<Record<string, number>>;
+
+/** Returns a function for the processor time that each process has taken since, per instance. */
+function watchProcessors(pids: Pids): () => Record<string, number> {
+  const all = Object.entries(pids).map(([name, pid]) => ({ name, pid, fromMs: processorMs(pid) }));
+  return () =>
+    perInstance(
+      instances,
+      Object.fromEntries(all.map(({ name, pid, fromMs }) => [name, processorMs(pid) - fromMs])),
+    );
+}
+
+/** Resolves when every application has exactly the instances of this generation. */
+async function untilFound(url: string, generation: number, signal: AbortSignal): Promise<void> {
+  await using finder = new Finder(url, services);
+  const endMs = performance.now() + limitMs;
+  const behind = new Set(services.keys());
+  for (;;) {
+    for (const [index, found] of await finder.changed()) {
+      const isLast = found.every(({ properties }) => properties.generation === `${generation}`);
+      if (isLast && found.length === instancesEach) behind.delete(index);
+      else behind.add(index);
+    }
+    if (behind.size === 0) return;
+    if (performance.now() > endMs) {
+      throw new Error(`${behind.size} applications are still behind after ${limitMs} ms`);
+    }
+    await wait(lookEveryMs, undefined, { signal });
+  }
+}
+
+async function writesSince({ control }: MeasuredDaemon, sinceMs: number): Promise<number> {
+  let writes = 0;
+  for (const { serviceName } of services) {
+    const request = { cluster: '', service: serviceName, instance: '', action: '', limit: 1_000 };
+    const { entries } = await control.call('listActivity', request);
+    writes += entries.filter(({ timeMs, instance, action }) => {
+      const isWrite = action === 'created' || action === 'updated' || action === 'removed';
+      return timeMs >= sinceMs && instance !== '' && isWrite;
+    }).length;
+  }
+  return writes;
+}
