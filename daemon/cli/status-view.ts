@@ -10,7 +10,14 @@ import type {
   State,
   Text,
 } from '../../proto/gen/syncer/control/v1/control.ts';
-import { formatMeasured, renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
+import {
+  formatMeasured,
+  renderSentence,
+  renderText,
+  textOf,
+  timeOfDay,
+} from '../../proto/health.ts';
+import { readLoadValues } from '../../proto/read-load.ts';
 import { ownRouteText, siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
 import { plainReason } from '../../proto/system-reason.ts';
 import type { MessageKey } from '../../proto/translate.ts';
@@ -90,6 +97,10 @@ function printRegistry(session: Session, registry: Registry, nowMs: number): voi
       state: words.state(registry.state),
       since: words.duration(nowMs - registry.sinceMs),
     }),
+    '  ',
+  );
+  session.paragraph(
+    session.renderText(textOf('cli.status.reading', readLoadValues(registry))),
     '  ',
   );
   const { driver, 'driver-faults': count, 'driver-last-fault': fault } = registry.findings;

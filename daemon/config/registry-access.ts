@@ -8,7 +8,7 @@ import { readConfigured } from '../support/renewed-certificates.ts';
 
 /** Returns the addresses and credentials of the registry; `cluster` is our own. Throws `tls.file-unreadable`. */
 export function registryAccess(registry: Config['registry'], cluster: string): RegistryAccess {
-  const { addresses, pollMinMs, tls, credentials } = registry;
+  const { addresses, pollMinMs, maxReadShare, tls, credentials } = registry;
   const projectsOf = new Map<string, string[]>();
   for (const { domain, project } of registry.tenants) {
     projectsOf.set(domain, [...(projectsOf.get(domain) ?? []), project]);
@@ -17,6 +17,7 @@ export function registryAccess(registry: Config['registry'], cluster: string): R
     addresses: [...addresses],
     cluster,
     pollMinMs,
+    ...(maxReadShare === undefined ? {} : { maxReadShare }),
     tenants: [...projectsOf].map(([domain, projects]) => ({ domain, projects })),
     tls: {
       ...pemsOf('registry.tls', tls),

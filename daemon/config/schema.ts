@@ -21,6 +21,7 @@ import {
   pageUrl,
   peerAddress,
   poolName,
+  readShare,
   tenant,
   triedNetwork,
   webhookUrl,
@@ -93,6 +94,7 @@ export const configSchema = z.strictObject({
     options: z.record(z.string(), z.unknown()).prefault({}).register(keyFacts, {}),
     tenants: z.array(tenant).min(1).max(1000).prefault(['default/default']).register(keyFacts, {}),
     pollMinMs: z.int().min(20).max(600_000).prefault(40).register(keyFacts, {}),
+    maxReadShare: readShare.exactOptional().register(keyFacts, { input: 'share' }),
     tls: z.strictObject({
       ca: filePath.exactOptional().register(keyFacts, {}),
       cert: filePath.exactOptional().register(keyFacts, {}),

@@ -179,6 +179,12 @@ export const instant = readAs('config.expects.instant', (text) => {
 /** An objective for the link from another site. */
 export const objective = readAs('config.expects.objective', parseObjective);
 
+/** The share of a registry's time that reading may take. The error shows the percent sign, because `5` is a likely mistake. */
+export const readShare = z.number().superRefine((share, context) => {
+  if (share >= 0.001 && share <= 1) return;
+  context.addIssue({ code: 'custom', params: { expects: 'config.expects.read-share' } });
+});
+
 /** A file or a directory, in which variables have already been replaced. */
 export const filePath = z
   .string()

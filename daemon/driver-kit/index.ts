@@ -19,6 +19,7 @@ export type { ContentRules } from '../registry/plugin/content-rules.ts';
 export type {
   EnsuredService,
   InstanceRef,
+  ReadLoad,
   RegistryChange,
   RegistryCondition,
   RegistryFacts,

@@ -36,6 +36,8 @@ const accessShape = {
     .exactOptional(),
   /** The shortest time between two polls. */
   pollMinMs: z.number().positive().prefault(200),
+  /** The largest share of the registry's time that reading may take, also in bursts. */
+  maxReadShare: z.number().positive().max(1).exactOptional(),
 } as const;
 
 type Shared = z.output<z.ZodObject<typeof accessShape>>;

@@ -167,6 +167,16 @@ export interface Consumer {
   readonly serviceId?: string;
 }
 
+/** What reading costs the registry, and the delay that follows from it. */
+export interface ReadLoad {
+  /** The share of the time that the registry has lately taken to answer reads, 0 to 1. */
+  readonly share: number;
+  /** The longest time that a change now waits for the next read. */
+  readonly delayMs: number;
+  /** Whether `registry.maxReadShare` has lately made a read wait. */
+  readonly capped: boolean;
+}
+
 /** What `status` shows of the server. */
 export interface RegistryFacts {
   readonly kind: string;
@@ -188,6 +198,10 @@ export interface RegistryFacts {
   readonly roundMs: number | undefined;
   /** The poll interval that follows from that cost. */
   readonly intervalMs: number | undefined;
+  /** Missing while reads fail, and if the driver does not measure it. */
+  readonly readLoad?: ReadLoad | undefined;
+  /** `registry.maxReadShare`. The syncer adds it for an external driver. */
+  readonly maxReadShare?: number | undefined;
 }
 
 /**

@@ -17,6 +17,7 @@ export interface ResultGroup {
 
 const settings: Readonly<Record<string, string>> = {
   registry: 'registry.addresses',
+  'read-load': 'registry.maxReadShare',
   'bind-address': 'gossip.bind',
   ports: 'gossip.bind',
   'advertise-address': 'gossip.advertise',

@@ -11,7 +11,7 @@ const under = (prefix: string, ...names: readonly string[]): readonly string[] =
 
 const layout = {
   registry: {
-    connection: under('registry', 'kind', 'addresses', 'tenants', 'pollMinMs'),
+    connection: under('registry', 'kind', 'addresses', 'tenants', 'pollMinMs', 'maxReadShare'),
     login: under('registry.credentials', 'account', 'password', 'token'),
     'registry-tls': under('registry.tls', 'verify', 'ca', 'cert', 'key'),
     driver: [optionsKey],

@@ -27,6 +27,7 @@
   import Directions from './Directions.svelte';
   import Impact from './Impact.svelte';
   import { connectedSinceMs } from '../../proto/site-periods.ts';
+  import ReadLoad from './ReadLoad.svelte';
   import SiteActions from './SiteActions.svelte';
   import SiteFacts from './SiteFacts.svelte';
   import Strip from './Strip.svelte';
@@ -149,6 +150,9 @@
   {/if}
   {#if troubles.some(({ code }) => unexportedCodes.includes(code))}
     <Differences cluster={name} isOwn />
+  {/if}
+  {#if isOwn && current?.registry !== undefined}
+    <ReadLoad registry={current.registry} {isOutdated} />
   {/if}
   {#if isKnown && isOwn}<ReplicasCard />{/if}
   {#if members.length > 0}<MemberTable {members} />{/if}

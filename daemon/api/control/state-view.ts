@@ -151,6 +151,10 @@ function viewRegistry(sync: SyncStatus): Registry {
     sinceMs: sync.conditionSinceMs,
     roundMs: registry.roundMs,
     intervalMs: registry.intervalMs,
+    readShare: registry.readLoad?.share,
+    maxReadShare: registry.maxReadShare,
+    readDelayMs: registry.readLoad?.delayMs,
+    readCapped: registry.readLoad?.capped,
   };
 }
 

@@ -18,6 +18,7 @@ const recheckMs = 1_000;
  * a second, so a lower value would keep every page busy.
  */
 const roundTimesMs = 10_000;
+const timings = new Set(['roundMs', 'intervalMs', 'readShare', 'readDelayMs']);
 
 type Section = Exclude<keyof State, 'nowMs'>;
 const sections = [
@@ -87,7 +88,7 @@ function changedSections(
 }
 
 function withoutTimes(name: string, value: unknown): unknown {
-  return name === 'roundMs' || name === 'intervalMs' ? undefined : value;
+  return timings.has(name) ? undefined : value;
 }
 
 interface Hints {

@@ -16,6 +16,7 @@ import { openFiles } from './checks/open-files.ts';
 import { openPorts } from './checks/open-ports.ts';
 import { peerClocks } from './checks/peer-clocks.ts';
 import { ports } from './checks/ports.ts';
+import { readLoad } from './checks/read-load.ts';
 import { registry } from './checks/registry.ts';
 import { registryClock } from './checks/registry-clock.ts';
 import { relays } from './checks/relays.ts';
@@ -38,6 +39,7 @@ export const checks: readonly Check[] = [
   advertiseAddress,
   registry,
   registryClock,
+  readLoad,
   etcd,
   joinNames,
   joinPorts,

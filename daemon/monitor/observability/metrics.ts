@@ -127,6 +127,19 @@ export function createMetrics(source: MetricsSource): Registry {
   plain('registry_round_seconds', 'Duration of the last poll of the registry.', (s) =>
     seconds(s.registry.roundMs),
   );
+  plain(
+    'registry_read_ratio',
+    'Share of the time that the registry has lately taken to answer reads.',
+    (s) => s.registry.readLoad?.share,
+  );
+  plain(
+    'registry_read_limit_ratio',
+    'Largest share of the registry’s time that reading may take, if one is set.',
+    (s) => s.registry.maxReadShare,
+  );
+  plain('registry_read_delay_seconds', 'Longest time that a change waits for the next read.', (s) =>
+    seconds(s.registry.readLoad?.delayMs),
+  );
   plain('native_services', 'Native services of the registry.', (s) => s.nativeServices);
   plain('native_instances', 'Native instances of the registry.', (s) => s.nativeInstances);
   plain('foreign_services', 'Services created by syncers.', (s) => s.foreignServices);

@@ -238,6 +238,8 @@ export function createPluginDriver(
       },
       roundMs: facts?.roundMs,
       intervalMs: facts?.intervalMs,
+      readLoad: driverCondition.state === 'answering' ? facts?.readLoad : undefined,
+      maxReadShare: registry.maxReadShare,
     }),
     start(newObserver, earlierMemory) {
       observer = newObserver;

@@ -99,6 +99,11 @@ const facts = z.object({
   findings: stringMap,
   roundMs: count.optional(),
   intervalMs: count.optional(),
+  // A figure that is only shown is no reason to restart the driver.
+  readLoad: z
+    .object({ share: count, delayMs: count, capped: z.boolean() })
+    .optional()
+    .catch(undefined),
 }) as unknown as z.ZodType<RegistryFacts>;
 
 const failure: z.ZodType<WriteFailure> = z.union([

@@ -290,6 +290,17 @@ export interface Registry {
   sinceMs: number;
   roundMs?: number | undefined;
   intervalMs?: number | undefined;
+  /**
+   * The share of the time that the registry has lately taken to answer reads, 0 to 1: an upper bound of its work.
+   * Absent while reads fail, and if the driver does not report it.
+   */
+  readShare?: number | undefined;
+  /** `registry.maxReadShare`; absent if it is not set. */
+  maxReadShare?: number | undefined;
+  /** The longest time that a change now waits for the next read; absent like `read_share`. */
+  readDelayMs?: number | undefined;
+  /** Whether `max_read_share` has lately made a read wait; absent like `read_share`. */
+  readCapped?: boolean | undefined;
 }
 
 export interface Registry_FindingsEntry {
@@ -3683,6 +3694,10 @@ function createBaseRegistry(): Registry {
     sinceMs: 0,
     roundMs: undefined,
     intervalMs: undefined,
+    readShare: undefined,
+    maxReadShare: undefined,
+    readDelayMs: undefined,
+    readCapped: undefined,
   };
 }
 
@@ -3717,6 +3732,18 @@ export const Registry: MessageFns<Registry> = {
     }
     if (message.intervalMs !== undefined) {
       writer.uint32(81).double(message.intervalMs);
+    }
+    if (message.readShare !== undefined) {
+      writer.uint32(89).double(message.readShare);
+    }
+    if (message.maxReadShare !== undefined) {
+      writer.uint32(97).double(message.maxReadShare);
+    }
+    if (message.readDelayMs !== undefined) {
+      writer.uint32(105).double(message.readDelayMs);
+    }
+    if (message.readCapped !== undefined) {
+      writer.uint32(112).bool(message.readCapped);
     }
     return writer;
   },
@@ -3817,6 +3844,38 @@ export const Registry: MessageFns<Registry> = {
             message.intervalMs = reader.double();
             continue;
           }
+          case 11: {
+            if (tag !== 89) {
+              break;
+            }
+
+            message.readShare = reader.double();
+            continue;
+          }
+          case 12: {
+            if (tag !== 97) {
+              break;
+            }
+
+            message.maxReadShare = reader.double();
+            continue;
+          }
+          case 13: {
+            if (tag !== 105) {
+              break;
+            }
+
+            message.readDelayMs = reader.double();
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.readCapped = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3851,6 +3910,10 @@ export const Registry: MessageFns<Registry> = {
     message.sinceMs = object.sinceMs ?? 0;
     message.roundMs = object.roundMs ?? undefined;
     message.intervalMs = object.intervalMs ?? undefined;
+    message.readShare = object.readShare ?? undefined;
+    message.maxReadShare = object.maxReadShare ?? undefined;
+    message.readDelayMs = object.readDelayMs ?? undefined;
+    message.readCapped = object.readCapped ?? undefined;
     return message;
   },
 };
