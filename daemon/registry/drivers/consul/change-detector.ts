@@ -50,6 +50,11 @@ export class ChangeDetector {
     return this.#pending.size > 0;
   }
 
+  /** Whether the last call for the summary failed. */
+  get isSummaryRefused(): boolean {
+    return this.#options.clock.monotonicMs() < this.#summaryRetryAtMs;
+  }
+
   /** How changes are found, for people. */
   get method(): string {
     return this.#usesSummary() ? 'one answer of all nodes' : 'service by service';

@@ -176,6 +176,7 @@ export class ConsulSource implements Source<EntryData> {
       datacenter: datacenter ?? 'not shown',
       feed: this.#isWatching() ? 'blocking queries' : 'rounds',
       'changes-found-by': this.#detector.method,
+      ...(this.#detector.isSummaryRefused && { summary: 'refused' }),
       'index-resets': String(this.#indexResets),
       ...this.#options.tools.findings,
       'names-alike': nameCollisions(this.#listings.names()),

@@ -121,6 +121,7 @@ export function createSource(options: SourceOptions): Source<App> {
       if (!informer.synced) return { version: 'unknown', findings: {} };
       const findings = {
         ...monitor.findings,
+        deltas: clock.monotonicMs() < noDeltasUntilMs ? 'refused' : 'read',
         'full-reads-by-hash': String(repairs),
         ...tools.findings,
         'names-alike': nameCollisions([...cache.services()].map(({ key }) => key.name)),

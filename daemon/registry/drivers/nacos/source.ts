@@ -172,6 +172,7 @@ export class NacosSource implements Source<Listing> {
       findings: {
         namespaces: String(settings.projects.length),
         push: this.#subscriptions.state,
+        'beyond-push-limit': String(this.#subscriptions.excess),
         // How long copies stay without renewal.
         'copies-last': `${settings.longestSilenceSeconds} s`,
         ...this.#options.tools.findings,

@@ -33,6 +33,8 @@ export interface PushEvents {
 export interface Subscriptions {
   /** Whether all wanted services are subscribed to, so that every change is reported. */
   readonly covers: boolean;
+  /** How many services are beyond `pushSubscriptions`. */
+  readonly excess: number;
   /** For people: the server in use, or why there is none. */
   readonly state: string;
   start(): void;
@@ -205,6 +207,9 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
   return {
     get covers() {
       return settled && excess === 0;
+    },
+    get excess() {
+      return excess;
     },
     get state() {
       return state;
