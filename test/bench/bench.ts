@@ -58,7 +58,12 @@ export interface Figure {
   readonly unit: string;
   readonly measured: number;
   /** What another program reaches in the same run, such as `{ of: 'bare loader', value: 0.2 }`. */
-  readonly limit: { readonly of: string; readonly value: number };
+  readonly limit: {
+    readonly of: string;
+    readonly value: number;
+    /** Why `value` is NaN, if that program failed at the work. */
+    readonly failure?: string | undefined;
+  };
   /** The most that the figure may be: in its unit, or as a multiple of the limit. */
   readonly goal?: { readonly atMost: number } | { readonly timesLimit: number };
 }

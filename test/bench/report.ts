@@ -1,76 +1,96 @@
-// Writes a Markdown table of the last results.
+// Judges the figures of results, and writes them as a Markdown table.
 
-import { readdirSync, readFileSync } from 'node:fs';
-import type { Goal } from './bench.ts';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import type { Figure, Goal } from './bench.ts';
 import type { Machine } from './machine.ts';
 
-interface Result {
+/** What a report needs of a result file. */
+export interface Result {
   readonly bench: string;
   readonly at: string;
+  readonly seconds: number;
   readonly machine: Machine;
+  readonly quick: boolean;
   readonly registry?: string;
-  readonly quick?: boolean;
+  readonly figures?: readonly Figure[];
   readonly goals?: readonly Goal[];
-  readonly [figure: string]: unknown;
+  /** Parts that cannot run on this machine, and parts that failed, each with the reason. */
+  readonly leftOut?: readonly string[];
+  readonly failures?: readonly string[];
 }
 
-/** Returns the table of all result files in `directory`, or a hint if there are none. */
-export function report(directory: URL): string {
-  const results = read(directory);
-  if (results.length === 0) return 'No results yet: npm run bench\n';
-  const lines = [
-    '| figure | measured | goal | met | registry |',
-    '| --- | ---: | ---: | --- | --- |',
-  ];
-  for (const result of results) {
-    for (const { figure, measured, met, ...bound } of result.goals ?? goalsOf(result)) {
-      const text = bound.atMost === undefined ? `≥ ${bound.atLeast}` : `≤ ${bound.atMost}`;
-      const value = measured === undefined ? 'not measured' : String(Number(measured.toFixed(3)));
-      const verdict = met === undefined ? 'not judged' : met ? 'yes' : '**no**';
-      lines.push(`| ${figure} | ${value} | ${text} | ${verdict} | ${result.registry ?? ''} |`);
-    }
-  }
-  const machines = new Set(
-    results.map(({ machine, at, bench, quick }) => {
-      const { cpu, cores, memoryGb, system, node, load } = machine;
-      const short = quick === true ? ', short run' : '';
-      return `- ${bench}: ${at}${short}; ${cores} × ${cpu}, ${memoryGb} GB, ${system}, Node ${node}, load before ${load}`;
-    }),
-  );
-  return `${lines.join('\n')}\n\n${[...machines].join('\n')}\n`;
+/** Whether a figure reaches its goal; `undefined` without a goal. A figure or a limit that is no number does not. */
+export function isMet({ measured, limit, goal }: Figure): boolean | undefined {
+  if (goal === undefined) return undefined;
+  if (!Number.isFinite(measured) || !Number.isFinite(limit.value)) return false;
+  return measured <= ('atMost' in goal ? goal.atMost : goal.timesLimit * limit.value);
 }
 
-function read(directory: URL): readonly Result[] {
-  let names: string[];
-  try {
-    names = readdirSync(directory).filter((name) => name.endsWith('.json'));
-  } catch {
-    return [];
-  }
-  return names
+/** Returns one table of all figures and goals, and below it where they were measured and what is missing. */
+export function report(results: readonly Result[]): string {
+  const rows = results.flatMap(({ figures = [], goals = [], quick }) => [
+    ...figures.map((figure) => figureRow(figure, quick)),
+    ...goals.map(goalRow),
+  ]);
+  return [...table(rows), '', ...results.flatMap(notes), ''].join('\n');
+}
+
+/** Returns the results that are stored in `directory`. */
+export function readResults(directory: URL): readonly Result[] {
+  return (existsSync(directory) ? readdirSync(directory) : [])
+    .filter((name) => name.endsWith('.json'))
     .sort()
     .map((name) => JSON.parse(readFileSync(new URL(name, directory), 'utf8')) as Result);
 }
 
-/** The results of the snapshot benchmark have no list of goals. */
-function goalsOf(result: Result): readonly Goal[] {
-  return ['plain', 'mutualTls'].flatMap((name) => {
-    const part = result[name] as
-      | {
-          readonly snapshotMs: readonly number[];
-          readonly goalMs: number;
-          readonly goalMet: boolean;
-        }
-      | undefined;
-    if (part?.snapshotMs === undefined) return [];
-    const sorted = part.snapshotMs.toSorted((left, right) => left - right);
-    return [
-      {
-        figure: `snapshot of ${String(result.instances)}, ${name}: ms`,
-        atMost: part.goalMs,
-        measured: sorted[Math.floor(sorted.length / 2)],
-        met: part.goalMet,
-      },
-    ];
-  });
+function figureRow(figure: Figure, quick: boolean): readonly string[] {
+  const { name, unit, measured, limit, goal } = figure;
+  const hasLimit = Number.isFinite(limit.value);
+  const row = [
+    name,
+    amount(measured, unit),
+    `${hasLimit ? amount(limit.value, unit) : (limit.failure ?? 'not measured')} (${limit.of})`,
+    hasLimit && limit.value > 0 ? amount(measured / limit.value) : '',
+  ];
+  if (goal === undefined) return row;
+  const bound = 'atMost' in goal ? amount(goal.atMost, unit) : `${goal.timesLimit} × limit`;
+  return [...row, `≤ ${bound}`, verdict(quick ? undefined : isMet(figure))];
+}
+
+function goalRow({ figure, measured, atMost, atLeast, met }: Goal): readonly string[] {
+  const bound = atMost === undefined ? `≥ ${amount(atLeast)}` : `≤ ${amount(atMost)}`;
+  return [figure, amount(measured), '', '', bound, verdict(met)];
+}
+
+function verdict(met: boolean | undefined): string {
+  if (met === undefined) return 'not judged';
+  return met ? 'yes' : '**no**';
+}
+
+/** Three significant digits, or all digits before the decimal point. */
+function amount(value: number | undefined, unit = ''): string {
+  if (value === undefined || !Number.isFinite(value)) return 'not measured';
+  const digits = value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 };
+  return `${value.toLocaleString('en', digits)} ${unit}`.trim();
+}
+
+function table(rows: readonly (readonly string[])[]): readonly string[] {
+  const head = ['figure', 'measured', 'limit', '÷ limit', 'goal', 'met'];
+  const widths = head.map((title, column) =>
+    Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)),
+  );
+  const line = (row: readonly string[]): string =>
+    `| ${widths.map((width, column) => (row[column] ?? '').padEnd(width)).join(' | ')} |`;
+  return [head, widths.map((width) => '-'.repeat(width)), ...rows].map(line);
+}
+
+function notes(result: Result): readonly string[] {
+  const { bench, at, seconds, quick, registry, leftOut = [], failures = [] } = result;
+  const { cpu, cores, memoryGb, system, node, load } = result.machine;
+  const run = [at, `${seconds} s`, registry, quick && 'short run'].filter(Boolean).join(', ');
+  return [
+    `- ${bench}: ${run}; ${cores} × ${cpu}, ${memoryGb} GB, ${system}, Node ${node}, load before ${load}`,
+    ...leftOut.map((part) => `- **LEFT OUT**: ${part}`),
+    ...failures.map((part) => `- **FAILED**: ${part}`),
+  ];
 }

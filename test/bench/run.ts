@@ -1,12 +1,12 @@
 // Runs benchmarks in order. Prints JSON with a description of the machine, and stores it in test/bench/results/. Progress
-// goes to stderr. Ctrl-C stops the run and stores nothing of it.
+// and a table of the figures go to stderr. Ctrl-C stops the run and stores nothing of it.
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Bench } from './bench.ts';
 import { describeMachine } from './machine.ts';
-import { report } from './report.ts';
+import { isMet, readResults, report, type Result } from './report.ts';
 
 interface Entry {
   readonly run: Bench;
@@ -16,7 +16,7 @@ interface Entry {
 
 const benches: Readonly<Record<string, Entry>> = {
   headline: {
-    run: async (context) => (await import('./headline/run.ts')).runHeadline(context, values.accept),
+    run: async (context) => (await import('./headline/run.ts')).runHeadline(context),
     hasQuick: true,
   },
   latency: {
@@ -97,11 +97,10 @@ const usage = `npm run bench -- [OPTION ...] [NAME[:PART ...] ...]
 Runs the headline benchmark, or those that are named:
 ${Object.keys(benches).join(', ')}.
 
-The headline figures take ten minutes at most. One that looks worse than accepted is measured again after that.
+The headline benchmark takes ten minutes at most, and exits with code 1 if it misses a goal.
 
   --all           all but the headline benchmark
   --quick         short variants
-  --accept        stores the headline figures as accepted
   --profile DIR   also writes a processor profile of each measured daemon to DIR
   --report        prints a Markdown table of the last results, and runs nothing
 `;
@@ -113,14 +112,18 @@ const { values, positionals } = parseArgs({
     profile: { type: 'string' },
     report: { type: 'boolean', default: false },
     all: { type: 'boolean', default: false },
-    accept: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
 
 if (values.help) process.stdout.write(usage);
-else if (values.report) process.stdout.write(report(results));
+else if (values.report) printReport();
 else process.exitCode = await runBenches();
+
+function printReport(): void {
+  const stored = readResults(results);
+  process.stdout.write(stored.length === 0 ? 'No results yet: npm run bench\n' : report(stored));
+}
 
 async function runBenches(): Promise<number> {
   const wanted = positionals.length > 0 || values.all ? positionals : ['headline'];
@@ -143,6 +146,7 @@ async function runBenches(): Promise<number> {
   mkdirSync(results, { recursive: true });
 
   let failures = 0;
+  const done: Result[] = [];
   for (const [name, { run, hasQuick }] of Object.entries(benches)) {
     if (isInterrupted()) break;
     const wish = wishes.find(([each]) => each === name);
@@ -152,13 +156,21 @@ async function runBenches(): Promise<number> {
       continue;
     }
     try {
-      await runOne(name, run, wish?.slice(1) ?? [], interrupted.signal);
+      done.push(await runOne(name, run, wish?.slice(1) ?? [], interrupted.signal));
     } catch (error) {
       failures += 1;
       say(`${name}: ${isInterrupted() ? 'interrupted' : describe(error)}`);
     }
   }
-  return isInterrupted() ? 130 : failures > 0 ? 1 : 0;
+  if (isInterrupted()) return 130;
+  if (done.length > 0) say(`\n${report(done)}`);
+  return failures > 0 || done.some(hasFailed) ? 1 : 0;
+}
+
+/** Only the goals of the headline benchmark decide the exit code. */
+function hasFailed({ bench, quick, figures = [], failures = [] }: Result): boolean {
+  const isJudged = bench === 'headline' && !quick;
+  return failures.length > 0 || (isJudged && figures.some((figure) => isMet(figure) === false));
 }
 
 async function runOne(
@@ -166,25 +178,27 @@ async function runOne(
   run: Bench,
   parts: readonly string[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Result> {
   const machine = describeMachine();
   const at = new Date().toISOString();
   const startMs = performance.now();
   say(`${name}: begins`);
-  const { profile } = values;
+  const { profile, quick } = values;
   const nodeFlags = profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`];
-  const figures = await run({
-    quick: values.quick,
+  const measured = await run({
+    quick,
     parts,
     signal,
     nodeFlags,
     say: (text) => say(`${name}: ${text}`),
   });
   const seconds = Math.round((performance.now() - startMs) / 1000);
-  const text = `${JSON.stringify({ bench: name, at, seconds, machine, ...figures }, undefined, 2)}\n`;
+  const result = { bench: name, at, seconds, machine, quick, ...measured };
+  const text = `${JSON.stringify(result, undefined, 2)}\n`;
   writeFileSync(new URL(`${[name, ...parts].join('-')}.json`, results), text);
   process.stdout.write(text);
   say(`${name}: ends after ${seconds} s`);
+  return result;
 }
 
 /** Returns an error with its causes. */

@@ -40,6 +40,7 @@ export interface GoSyncer {
   readonly directory: string;
   /** Its command line after the name of the program. */
   readonly args: readonly string[];
+  pid(): number;
   /** What it has printed. */
   output(): string;
   isRunning(): boolean;
@@ -120,7 +121,8 @@ export async function startGoSyncer(options: GoSyncerOptions): Promise<GoSyncer>
     throw error;
   });
   const place = { cluster, node, gossip, rpc, directory, args };
-  return { ...place, output: () => output, isRunning, stop, start, close };
+  const pid = (): number => child?.pid ?? 0;
+  return { ...place, pid, output: () => output, isRunning, stop, start, close };
 }
 
 /** Version 1.3 crashes on a file that lacks one of the two sections. */

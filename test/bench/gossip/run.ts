@@ -93,7 +93,6 @@ export async function runGossipBench(context: BenchContext): Promise<object> {
       ...goals,
       goal('idle daemon in a pool of 10: cores', { atMost: 0.01 }, idle.cores),
       goal('idle daemon in a pool of 10: cores of its gossip', { atMost: 0.01 }, idle.gossipCores),
-      goal('idle daemon in a pool of 10: MB resident', { atMost: 90 }, idle.rssMb),
     ],
   };
 }

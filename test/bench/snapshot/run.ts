@@ -19,6 +19,7 @@ import { startSite } from '../../replication/models/site.ts';
 import { testAuthority } from '../../support/certificates.ts';
 import type { CertificateFiles } from '../../support/certificates.ts';
 import { poll } from '../../support/poll.ts';
+import type { Figure } from '../bench.ts';
 import { bareMethod } from './bare.ts';
 
 const instances = 150_000;
@@ -33,35 +34,34 @@ interface SnapshotFigures {
   readonly snapshotMs: readonly number[];
   /** The same bytes in a bare stream, including the connection setup. */
   readonly bareMs: readonly number[];
-  readonly goalMs: number;
-  /** Judged by the median. */
-  readonly goalMet: boolean;
   readonly megabytes: number;
   /** From a change of the export in one process until the sink in the other has it. */
   readonly hopMs: { readonly p50: number; readonly p99: number; readonly samples: number };
 }
 
-export interface SnapshotBench {
-  readonly instances: number;
-  readonly plain: SnapshotFigures;
-  readonly mutualTls: SnapshotFigures;
-}
-
 /** Runs the benchmark. Takes about half a minute. Needs openssl. */
-export async function runSnapshotBench(): Promise<SnapshotBench> {
+export async function runSnapshotBench(): Promise<object> {
   const directory = mkdtempSync(join(tmpdir(), 'syncer-bench-'));
   try {
     const authority = testAuthority(directory);
     const here = authority.issue('importer', ['DNS:importer']);
     const there = authority.issue('exporter', ['DNS:exporter', 'IP:127.0.0.1']);
-    return {
-      instances,
-      plain: await measure(),
-      mutualTls: await measure({ here, there }),
-    };
+    const [plain, mutualTls] = [await measure(), await measure({ here, there })];
+    const figures = [figureOf('plain', plain), figureOf('mutual TLS', mutualTls)];
+    return { instances, plain, mutualTls, figures };
   } finally {
     rmSync(directory, { recursive: true });
   }
+}
+
+function figureOf(name: string, { snapshotMs, bareMs }: SnapshotFigures): Figure {
+  return {
+    name: `snapshot of ${instances.toLocaleString('en')}, ${name}`,
+    unit: 'ms',
+    measured: quantile(snapshotMs, 0.5),
+    limit: { of: 'bare stream', value: quantile(bareMs, 0.5) },
+    goal: { timesLimit: goalFactor },
+  };
 }
 
 interface Tls {
@@ -86,15 +86,7 @@ async function measure(tls?: Tls): Promise<SnapshotFigures> {
       megabytes = bytes / 1e6;
     }
     const hopMs = await hop(child, address, tls);
-    const goalMs = Math.round(goalFactor * quantile(bareMs, 0.5));
-    return {
-      snapshotMs,
-      bareMs,
-      goalMs,
-      goalMet: quantile(snapshotMs, 0.5) <= goalMs,
-      megabytes,
-      hopMs,
-    };
+    return { snapshotMs, bareMs, megabytes, hopMs };
   } finally {
     child.kill('SIGKILL');
   }

@@ -1,0 +1,90 @@
+// Benchmark: a pair of our daemons beside a pair of Go syncers (GO_SYNCER_BIN), each with its default settings.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import { startGoSyncer } from '../../support/go-syncer.ts';
+import type { BenchContext, Figure } from '../bench.ts';
+import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { distribution } from '../statistics.ts';
+import { instancesPerService, startPair, tickMs, type Pair, type StartSyncer } from './pair.ts';
+
+const sizes = {
+  full: { services: 500, idleTicks: 2 },
+  quick: { services: 50, idleTicks: 1 },
+};
+const changes = 30;
+
+/** Takes two and a half minutes, most of which it waits for the ticks of the Go syncer. */
+export async function goSyncerStep(context: BenchContext): Promise<readonly Figure[]> {
+  const { signal, say } = context;
+  const { services, idleTicks } = context.quick ? sizes.quick : sizes.full;
+  await using stack = new AsyncDisposableStack();
+  say(`registering ${services} services for each pair`);
+  const ourPair = await startPair(ourSyncer(context), services, stack, signal);
+  const goPair = await startPair(goSyncer, services, stack, signal);
+  // One after the other, because an import needs all cores.
+  const ourImport = await ourPair.firstImport();
+  const goImport = await goPair.firstImport();
+  say(`first import: ours ${Math.round(ourImport.ms)} ms, Go syncer ${Math.round(goImport.ms)} ms`);
+
+  const measure = async (pair: Pair, importMs: number): Promise<Measured> => {
+    if (Number.isNaN(importMs)) return { failure: 'the first import did not finish' };
+    // Whole ticks contain all periodic work of a Go syncer. Starting at a tick, all changes arrive with the next one.
+    const ticks = Math.ceil((performance.now() - goImport.startMs) / tickMs);
+    await wait(goImport.startMs + ticks * tickMs - performance.now(), undefined, { signal });
+    const idle = await pair.idle((idleTicks * tickMs) / 1000);
+    const lost = await pair.missing();
+    if (lost > 0) return { importMs, ...idle, failure: `${lost} copies were missing` };
+    const delays = await pair.delays(changes);
+    const late = delays.filter(Number.isNaN).length;
+    if (late > 0) return { importMs, ...idle, failure: `${late} new instances did not arrive` };
+    const { p50, worst } = distribution(delays);
+    return { importMs, ...idle, p50, worst };
+  };
+  const [ours, go] = await Promise.all([
+    measure(ourPair, ourImport.ms),
+    measure(goPair, goImport.ms),
+  ]);
+  if (ours.failure !== undefined) throw new Error(`with our daemons, ${ours.failure}`);
+
+  const of = `Go syncer, tick ${tickMs / 1000} s`;
+  const figure = (name: string, unit: string, key: Key): Figure => ({
+    name,
+    unit,
+    measured: ours[key] ?? Number.NaN,
+    limit: { of, value: go[key] ?? Number.NaN, failure: go.failure },
+  });
+  const copies = (services * instancesPerService).toLocaleString('en');
+  return [
+    figure(`new instance among ${services} services, p50`, 'ms', 'p50'),
+    figure(`new instance among ${services} services, worst of ${changes}`, 'ms', 'worst'),
+    figure(`start and first import of ${copies}`, 'ms', 'importMs'),
+    figure('idle pair: memory of a syncer', 'MB', 'rssMb'),
+    figure('idle pair: processor time of a syncer', '% of a core', 'syncerPercent'),
+    figure('idle pair: processor time of a registry', '% of a core', 'registryPercent'),
+  ];
+}
+
+type Key = 'importMs' | 'p50' | 'worst' | keyof Awaited<ReturnType<Pair['idle']>>;
+/** After a failure, the later figures are missing. */
+type Measured = Partial<Record<Key, number>> & { readonly failure?: string };
+
+function ourSyncer(context: BenchContext): StartSyncer {
+  return async (cluster, registry, join) => {
+    const started = await startMeasuredDaemon(context, {
+      cluster,
+      registries: [registry],
+      ...(join === undefined ? {} : { join: [join] }),
+    });
+    const { pid, gossip } = started.daemon;
+    return { pid, gossip, [Symbol.asyncDispose]: () => started[Symbol.asyncDispose]() };
+  };
+}
+
+const goSyncer: StartSyncer = async (cluster, registry, join) => {
+  const syncer = await startGoSyncer({
+    cluster,
+    registry,
+    ...(join === undefined ? {} : { join }),
+  });
+  return { pid: syncer.pid(), gossip: syncer.gossip, [Symbol.asyncDispose]: () => syncer.close() };
+};
