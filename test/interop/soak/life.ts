@@ -1,80 +1,29 @@
 // Ordinary churn at one site: applications are deployed, restart, crash, run in restart loops, and change their
-// properties. Each has an address of its own, and its start and end are recorded for the check.
+// properties.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ConsumersLog } from '../../support/checker/consumers-log.ts';
-import type { Applications } from '../kinds/kind-of-site.ts';
+import { createInstances, insist, type LivingSite, type Running } from './instances.ts';
 
 export interface Life {
   /** Runs until the signal. Rejects if the registry refuses the calls of applications. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-interface Running {
-  readonly id: string;
-  readonly address: string;
-  readonly service: string;
-}
-
 /** Applications of one site. */
 const services = 4;
 const instancesEach = 3;
-const leaseSeconds = 20;
-const tryForMs = 60_000;
 
 /** Registers the first applications of a site; `random` returns numbers from 0 to 1. */
 export async function beginLife(
-  site: { readonly kind: string; readonly index: number; readonly applications: Applications },
+  site: LivingSite,
   log: ConsumersLog,
   random: () => number,
 ): Promise<Life> {
-  const { kind, index, applications } = site;
-  const running: Running[] = [];
-  let last = 0;
+  const { kind, applications } = site;
+  const { running, start, stop } = createInstances(site, log);
+  let builds = 0;
   const upTo = (count: number): number => Math.floor(random() * count);
-
-  /** Tries again if the registry does not answer, like clients do. */
-  const insist = async <T>(call: () => Promise<T>): Promise<T> => {
-    const endMs = performance.now() + tryForMs;
-    for (;;) {
-      try {
-        return await call();
-      } catch (error) {
-        if (performance.now() > endMs) throw error;
-        await wait(500);
-      }
-    }
-  };
-  const start = async (service: string, address?: string): Promise<void> => {
-    last += 1;
-    const own = address ?? `10.${index + 1}.${last >> 8}.${last & 255}:8080`;
-    const [host = '', port = ''] = own.split(':');
-    const id = await insist(() =>
-      applications.register({
-        name: service,
-        host,
-        port: Number(port),
-        leaseSeconds,
-        properties: { build: String(last) },
-      }),
-    );
-    log.lives(kind, own);
-    running.push({ id, address: own, service });
-  };
-  const stop = async (one: Running, how: 'left' | 'crashed'): Promise<void> => {
-    running.splice(running.indexOf(one), 1);
-    // It may disappear from now on, but listing it is not wrong until it has deregistered.
-    log.ends(one.address, 'crashed');
-    if (how === 'crashed') {
-      applications.natives.abandon(one.id);
-      return;
-    }
-    // An application that ends tries only once. If that fails, it is like a crash.
-    await applications.natives.remove(one.id).then(
-      () => log.ends(one.address, 'left'),
-      () => applications.natives.abandon(one.id),
-    );
-  };
   const oneOf = (): Running | undefined => running[upTo(running.length)];
 
   const events: readonly (() => Promise<void>)[] = [
@@ -119,7 +68,8 @@ export async function beginLife(
     async () => {
       const one = oneOf();
       if (one === undefined) return;
-      await insist(() => applications.natives.change(one.id, { build: `changed ${last}` }));
+      builds += 1;
+      await insist(() => applications.natives.change(one.id, { build: `changed ${builds}` }));
     },
   ];
 

@@ -11,7 +11,7 @@ import { layLoginLine, type LoginLine } from '../../support/login-line.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
-import { startConsulCluster } from '../consul/consul-server.ts';
+import { startConsul, startConsulCluster, type ConsulServer } from '../consul/consul-server.ts';
 import { eurekaLogin, startEurekaWithLogin } from '../eureka/with-login/server.ts';
 import { consulApplications } from '../kinds/consul-site.ts';
 import { eurekaApplications } from '../kinds/eureka-site.ts';
@@ -72,8 +72,8 @@ const restarting =
   };
 
 /** Two servers with logins. */
-export async function nacosPair(): Promise<SoakSite> {
-  const servers = await startNacosCluster(2, { auth: true, asShipped: true });
+export async function nacosPair(properties: readonly string[] = []): Promise<SoakSite> {
+  const servers = await startNacosCluster(2, { auth: true, asShipped: true, properties });
   const base = servers[0]?.url ?? '';
   await poll(
     () =>
@@ -158,7 +158,19 @@ export async function eurekaPair(): Promise<SoakSite> {
 /** Three servers that keep their data, with access control. Applications use the agent of the first. */
 export async function consulCluster(): Promise<SoakSite> {
   const managementToken = randomUUID();
-  const servers = await startConsulCluster({ managementToken });
+  return consulSiteOf(await startConsulCluster({ managementToken }), managementToken);
+}
+
+/** One server with access control. */
+export async function consulServer(): Promise<SoakSite> {
+  const managementToken = randomUUID();
+  return consulSiteOf([await startConsul({ managementToken })], managementToken);
+}
+
+async function consulSiteOf(
+  servers: readonly ConsulServer[],
+  managementToken: string,
+): Promise<SoakSite> {
   const login = () => Promise.resolve({ 'x-consul-token': managementToken });
   const lines = await Promise.all(servers.map(({ url }) => layLoginLine([url], login)));
   const applications = await consulApplications(lines[0]!.url);
@@ -201,7 +213,7 @@ export async function zookeeperServer(): Promise<SoakSite> {
 
 /** Two real servers with logins and one etcd, or the lab if there is no real one. */
 export async function serviceCenterPair(): Promise<SoakSite> {
-  if ('missing' in serviceCenterBinary) return serviceCenterLab();
+  if ('missing' in serviceCenterBinary) return serviceCenterServer();
   const first = await startServiceCenter({ rootPassword: password, etcdBeside: true });
   const second = await startServiceCenter({ rootPassword: password, joins: first });
   const servers = [first, second];
@@ -241,25 +253,26 @@ export async function serviceCenterPair(): Promise<SoakSite> {
   };
 }
 
-async function serviceCenterLab(): Promise<SoakSite> {
-  const lab = await startRegistry('lab');
-  const applications = serviceCenterApplications(lab.url);
+/** One real server, or the lab if there is no real one. */
+export async function serviceCenterServer(): Promise<SoakSite> {
+  const server = await startRegistry('missing' in serviceCenterBinary ? 'lab' : 'servicecenter');
+  const applications = serviceCenterApplications(server.url);
   return {
     kind: 'servicecenter',
-    addresses: [lab.url],
+    addresses: [server.url],
     flags: [],
     env: {},
     applications,
     servers: [
       {
-        read: applications.read,
-        restart: () => lab.restart({ emptyData: false, downMs: 1_000 }),
-        freeze: (forMs) => lab.freeze(forMs),
+        read: () => readRegistry(server.url, { instancesAlone: true }),
+        restart: () => server.restart({ emptyData: false, downMs: 1_000 }),
+        freeze: (forMs) => server.freeze(forMs),
       },
     ],
     async close() {
       applications.natives.stop();
-      await lab.close();
+      await server.close();
     },
   };
 }

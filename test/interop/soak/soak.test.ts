@@ -2,11 +2,9 @@
 // killed, frozen and upgraded. Counts every second in which consumers could not find a running instance, or found a
 // dead one. Each must be explained by a fault.
 
-import { appendFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { seededRandom } from '../../../daemon/support/random.ts';
 import {
   createConsumersLog,
@@ -14,11 +12,8 @@ import {
   unexplainedSeconds,
   type Episode,
 } from '../../support/checker/consumers-log.ts';
-import type { RegistryContent } from '../../support/checker/read-registry.ts';
-import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { javaMissing } from '../../support/java-process.ts';
 import { releasedMissing, releasedProgram } from '../../support/released-program.ts';
-import { runSyncer } from '../../support/run-syncer.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
 import {
   consulMissing,
@@ -28,6 +23,8 @@ import {
 } from '../servers/servers.ts';
 import { kubernetesServer } from './kubernetes.ts';
 import { beginLife } from './life.ts';
+import { lineOf, observe } from './observer.ts';
+import { startPool } from './pool.ts';
 import {
   consulCluster,
   eurekaPair,
@@ -45,8 +42,6 @@ const patience = Number(process.env.SOAK_PATIENCE ?? (availableParallelism() < 4
 const only = process.env.SOAK_KINDS?.split(',');
 const wanted = process.env.SOAK_TROUBLES;
 const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
-/** A folder for the logs and decisions of the syncers. A failure may not happen again, so they are always written. */
-const logs = process.env.SOAK_LOGS ?? join(tmpdir(), `soak-logs-${process.pid}`);
 const missing = [
   consulMissing,
   nacosMissing,
@@ -87,14 +82,6 @@ interface PossibleTrouble {
 it.skipIf(missing.length > 0)(
   title,
   async () => {
-    const closers: (() => Promise<unknown>)[] = [];
-    onTestFinished(async ({ task }) => {
-      for (const close of closers.reverse()) await close();
-      const keeps = process.env.SOAK_LOGS !== undefined || task.result?.state === 'fail';
-      if (keeps) process.stdout.write(`The logs are in ${logs}.\n`);
-      else await rm(logs, { recursive: true, force: true });
-    }, 120_000);
-    await mkdir(logs, { recursive: true });
     const generator = seededRandom(seed);
     const random = (): number => generator.next();
     const log = createConsumersLog({
@@ -104,53 +91,13 @@ it.skipIf(missing.length > 0)(
       recoveryMs: 25_000 * patience,
     });
 
-    const started = await Promise.allSettled(
+    const pool = await startPool(
       Object.entries(starts)
         .filter(([kind]) => only?.includes(kind) ?? true)
-        .map(([, start]) => start()),
+        .map(([, start]) => start),
+      ({ kind }) => (upgraded.includes(kind) ? releasedProgram() : syncerProgram),
     );
-    const sites = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-    for (const site of sites) closers.push(() => site.close());
-    for (const one of started) if (one.status === 'rejected') throw one.reason;
-
-    const daemons = new Map<SoakSite, TestDaemon>();
-    const dataDirs = new Map<SoakSite, string>();
-    const gossip = new Map<SoakSite, string>();
-    const startSyncer = async (site: SoakSite, program = syncerProgram): Promise<void> => {
-      const dataDir = dataDirs.get(site)!;
-      const others = [...gossip].filter(([other]) => other !== site).map(([, at]) => at);
-      const own = gossip.get(site)?.split(':')[1];
-      await keepLog(site);
-      const daemon = await startDaemon({
-        cluster: site.kind,
-        registries: site.addresses,
-        dataDir,
-        env: site.env,
-        flags: site.flags,
-        join: others,
-        program,
-        ...(own === undefined ? {} : { gossipPort: Number(own) }),
-      });
-      daemons.set(site, daemon);
-      gossip.set(site, daemon.gossip);
-    };
-    const keptLines = new WeakMap<TestDaemon, number>();
-    /** Appends the new lines in the log of a syncer to the file of its site. */
-    const keepLog = async (site: SoakSite): Promise<void> => {
-      const daemon = daemons.get(site);
-      if (daemon === undefined) return;
-      const lines = daemon.log.slice(keptLines.get(daemon));
-      keptLines.set(daemon, daemon.log.length);
-      const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-      await appendFile(join(logs, `${site.kind}.log`), text);
-    };
-    for (const site of sites) {
-      const dataDir = await mkdtemp(join(tmpdir(), `soak-${site.kind}-`));
-      closers.push(() => rm(dataDir, { recursive: true, force: true }));
-      dataDirs.set(site, dataDir);
-      await startSyncer(site, upgraded.includes(site.kind) ? releasedProgram() : syncerProgram);
-      closers.push(async () => daemons.get(site)?.stop());
-    }
+    const { sites, daemons, logs, startSyncer, keepLog } = pool;
 
     // Refuses a mistyped pattern now, and not minutes later.
     if (wanted !== 'none') anyTrouble();
@@ -160,21 +107,7 @@ it.skipIf(missing.length > 0)(
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
-    const looking = sites.flatMap(({ kind, servers }) =>
-      servers.map(async ({ read }, server) => {
-        let before: ReadonlySet<string> = new Set();
-        while (!ended.signal.aborted) {
-          const askedMs = performance.now();
-          const addresses = await read().then(addressesIn, () => undefined);
-          if (addresses !== undefined) {
-            log.look(kind, server, addresses, performance.now() - askedMs);
-            await keepChanges(`${kind}/${server}`, before, addresses);
-            before = addresses;
-          }
-          await wait(1_000);
-        }
-      }),
-    );
+    const looking = observe(sites, log, logs, ended.signal);
     await wait(10_000 * patience);
     for (const site of sites.filter(({ kind }) => upgraded.includes(kind))) {
       await daemons.get(site)!.stop();
@@ -214,17 +147,10 @@ it.skipIf(missing.length > 0)(
     })();
     // Applications stop after the faults, or earlier with an error.
     await Promise.race([troubling, ...living]).finally(() => ended.abort());
-    await Promise.all([...living, ...looking]);
+    await Promise.all([...living, looking]);
     process.stdout.write(`${tableOf(log).join('\n')}\n`);
 
-    await writeFile(join(logs, 'episodes.json'), JSON.stringify(log.episodes, undefined, 1));
-    for (const [site, { cluster, dataDir }] of daemons) {
-      await keepLog(site);
-      for (const command of ['activity', 'instances', 'diff']) {
-        const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
-        await writeFile(join(logs, `${cluster}-${command}.json`), out);
-      }
-    }
+    await pool.keepResults(log.episodes);
 
     function anyTrouble(): PossibleTrouble {
       const all = sites.flatMap(troublesOf);
@@ -286,36 +212,4 @@ function upgradesOf({ kind, servers }: SoakSite): PossibleTrouble[] {
     const what = `${kind}: server ${at} of its registry was upgraded`;
     return upgrade === undefined ? [] : [{ what, site: kind, run: upgrade, forgets: [kind] }];
   });
-}
-
-/** Appends what a server has begun or ceased to list to a file. */
-async function keepChanges(
-  server: string,
-  before: ReadonlySet<string>,
-  now: ReadonlySet<string>,
-): Promise<void> {
-  const changes = [...new Set([...before, ...now])]
-    .filter((one) => before.has(one) !== now.has(one))
-    .map(
-      (address) =>
-        `${new Date().toISOString()} ${server} ${now.has(address) ? '+' : '-'} ${address}\n`,
-    );
-  if (changes.length === 0) return;
-  await appendFile(join(logs, 'listed.log'), changes.join(''));
-}
-
-function lineOf(episode: Episode): string {
-  const { kind, reader, address, origin, fromMs } = episode;
-  const at = new Date(performance.timeOrigin + fromMs).toISOString();
-  const seconds = unexplainedSeconds(episode).toFixed(1);
-  return `${kind} at ${reader}: ${address} of ${origin}, ${seconds} s, from ${at}`;
-}
-
-/** Returns the addresses that consumers would call: the first one of each instance that is UP. */
-function addressesIn({ instances }: RegistryContent): ReadonlySet<string> {
-  return new Set(
-    instances
-      .filter(({ status }) => status === 'UP')
-      .map(({ endpoints }) => new URL(endpoints[0] ?? 'rest://none').host),
-  );
 }

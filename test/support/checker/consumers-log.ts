@@ -40,6 +40,8 @@ export interface ConsumersLog {
   /** Returns the servers of a site that have not answered for `forMs`. Nothing is counted for them. */
   silent(site: string, servers: number, forMs: number): readonly string[];
   readonly episodes: readonly Episode[];
+  /** The longest time that an instance was late or dead without a fault, by `registry | kind | origin`. */
+  readonly worstAgesMs: ReadonlyMap<string, number>;
   /** Observed instances × seconds. */
   readonly lookedSeconds: number;
 }
@@ -79,6 +81,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   const open = new Map<string, Episode>();
   const episodes: Episode[] = [];
   const lastLookMs = new Map<string, number>();
+  const worstAgesMs = new Map<string, number>();
   let lookedSeconds = 0;
 
   const isExplained = (kind: Episode['kind'], site: string, origin: string): boolean =>
@@ -137,6 +140,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
 
   return {
     episodes,
+    worstAgesMs,
     get lookedSeconds() {
       return lookedSeconds;
     },
@@ -182,8 +186,14 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         }
         lookedSeconds += sinceMs / 1_000;
         const key = `${reader} ${address}`;
-        const settled = nowMs - tookMs - life.sinceMs > allowanceMs;
+        const ageMs = nowMs - tookMs - life.sinceMs;
+        const settled = ageMs > allowanceMs;
         const kind = kindAt(life, reader, isShown, settled);
+        const wrong = kindAt(life, reader, isShown, true);
+        if (wrong !== undefined && wrong !== 'vanished' && !isExplained(wrong, site, life.origin)) {
+          const row = `${site} | ${wrong} | ${life.origin}`;
+          worstAgesMs.set(row, Math.max(worstAgesMs.get(row) ?? 0, ageMs));
+        }
         if (isShown) life.missedBy.delete(reader);
         else life.missedBy.add(reader);
         // Before that, this may be a copy from before the restart, which is still being removed.
