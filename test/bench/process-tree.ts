@@ -22,10 +22,15 @@ export async function treeCores(
   return round(cpuMs / (performance.now() - startMs), 4);
 }
 
-/** Returns the processor time of the children of this process so far in milliseconds, without those in `except`. */
-export function childrenMs(except: readonly number[]): number {
-  const children = childrenByParent().get(process.pid) ?? [];
-  return children.flatMap((pid) => [...spent(pid, except).values()]).reduce((a, b) => a + b, 0);
+/** Returns the processes of the server that a script of `test/interop/servers` runs on this port. */
+export function serverPids(port: number): readonly number[] {
+  const children = childrenByParent();
+  const script = children
+    .get(process.pid)
+    ?.find((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`.sh\0${port}\0`));
+  const pids = script === undefined ? undefined : children.get(script);
+  if (pids === undefined) throw new Error(`no script runs a server on port ${port}`);
+  return pids;
 }
 
 function spent(root: number, except: readonly number[]): ReadonlyMap<number, number> {

@@ -1,74 +1,141 @@
-// Benchmark: registries of other kinds. Measures how long a change in one kind takes until another shows it, the first
-// import of 10,000 instances, and the cost of a daemon with 50,000 instances. Uses the real servers that are
-// available.
+// Benchmark: the same three figures for every kind of registry, at two real servers of that kind. Each figure has a
+// limit in the same run, and should be at most twice as high.
 
-import { chosenParts, type Bench, type BenchContext, type Goal } from '../bench.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import * as servers from '../../interop/servers/servers.ts';
+import { registryUnavailable } from '../../support/registry.ts';
+import { chosenParts, goal, type Bench, type BenchContext, type Goal } from '../bench.ts';
+import { isImported } from '../measured-daemon.ts';
+import { round } from '../statistics.ts';
+import { measureDelay } from './delay.ts';
+import { bareReaderPercent, idlePercent } from './idle.ts';
 import { measureImport } from './import.ts';
-import { kindNames, kindsAtHand, type KindAtHand } from './kinds-at-hand.ts';
-import { measurePairs } from './latency.ts';
-import { measureStanding } from './standing.ts';
+import { startConsul } from './registries/consul.ts';
+import { startEureka } from './registries/eureka.ts';
+import { startKubernetes } from './registries/kubernetes.ts';
+import { startNacos } from './registries/nacos.ts';
+import { startServiceCenter } from './registries/servicecenter.ts';
+import { startZooKeeper } from './registries/zookeeper.ts';
+import { fill, nativesPerService, serviceNames, type Registry } from './registry.ts';
+import { startSite } from './site.ts';
 
-const measures = ['latency', 'import', 'standing'];
+interface Kind {
+  readonly start: () => Promise<Registry>;
+  /** Why its server cannot be started. */
+  readonly missing: string | undefined;
+}
 
-/**
- * Runs the benchmark. Takes about ten minutes, three if quick (with 1,000 imported and 2,000 present instances). Parts
- * select measurements and kinds: `kinds:import:nacos`.
- */
-export const runKindsBench: Bench = async (context) => {
-  const parts = chosenParts(context, [...measures, ...kindNames]);
-  const { kinds, leftOut } = kindsAtHand(parts.filter((part) => !measures.includes(part)));
-  const asked = parts.filter((part) => measures.includes(part));
-  const isAsked = (measure: string): boolean => asked.length === 0 || asked.includes(measure);
-  // ServiceCenter has benches of its own for these.
-  const others = kinds.filter(({ kind }) => kind !== 'servicecenter');
-  const { goals, ...latency } = isAsked('latency')
-    ? await measurePairs(context, kinds)
-    : { goals: [] };
-  const imports = isAsked('import') ? await each(context, 'import', others, measureImport) : [];
-  const standing = isAsked('standing')
-    ? await each(context, 'standing', others, measureStanding)
-    : [];
-  return {
-    registry: 'several kinds',
-    method:
-      'every registry is asked for the service, as a consumer asks, every 10 ms until it shows the change; ' +
-      'our share is what is left of the median when the medians of both registries, from a write to a ' +
-      'read at themselves, are taken off',
-    settings: {
-      servicecenter: 'a real one where SERVICECENTER_BIN names it, else the lab',
-      eureka: 'without its response cache: it adds up to 30 s by default, whoever writes',
-      nacos: 'pushTaskDelay 20 ms: 500 ms by default',
-      consul: 'dev mode',
-    },
-    quick: context.quick,
-    leftOut,
-    latency,
-    imports,
-    standing,
-    goals: [
-      ...goals,
-      ...imports.flatMap((one) => ('goals' in one ? (one.goals as readonly Goal[]) : [])),
-    ],
-  };
+const kinds: Readonly<Record<string, Kind>> = {
+  servicecenter: { start: startServiceCenter, missing: registryUnavailable('servicecenter') },
+  eureka: { start: startEureka, missing: servers.eurekaMissing },
+  nacos: { start: startNacos, missing: servers.nacosMissing },
+  consul: { start: startConsul, missing: servers.consulMissing },
+  zookeeper: { start: startZooKeeper, missing: servers.zookeeperMissing },
+  kubernetes: { start: startKubernetes, missing: servers.kubernetesMissing },
 };
 
-/** Measures one kind after the other. If one fails, the result contains the error, and the others continue. */
-async function each<T extends object>(
-  context: BenchContext,
-  what: string,
-  kinds: readonly KindAtHand[],
-  measure: (context: BenchContext, kind: KindAtHand) => Promise<T>,
-): Promise<readonly (T | { readonly kind: string; readonly failed: string })[]> {
-  const results = [];
-  for (const kind of kinds) {
-    try {
-      results.push(await measure(context, kind));
-    } catch (error) {
-      context.signal.throwIfAborted();
-      const failed = error instanceof Error ? error.message.slice(0, 500) : String(error);
-      context.say(`${what} at ${kind.kind} failed: ${failed}`);
-      results.push({ kind: kind.kind, failed });
+const sizes = {
+  full: { services: 500, changed: 15, copies: 3_000, idleSeconds: 10, limitSeconds: 4 },
+  quick: { services: 50, changed: 4, copies: 200, idleSeconds: 2, limitSeconds: 1 },
+};
+type Size = typeof sizes.full;
+type Pair = readonly [origin: Registry, target: Registry];
+
+/** After its last writes, a server still compiles and collects for a while. */
+const settleMs = 4_000;
+/** Faster polls would cost the bare reader more, and hardly shorten its delay. */
+const minIntervalMs = 100;
+const syncLimitMs = 120_000;
+
+/** Runs the benchmark, which takes about a minute for each kind. Parts select kinds: `kinds:nacos`. */
+export const runKindsBench: Bench = async (context) => {
+  const chosen = chosenParts(context, Object.keys(kinds));
+  const size = context.quick ? sizes.quick : sizes.full;
+  const results: Record<string, object> = {};
+  const leftOut: Record<string, string> = {};
+  const goals: Goal[] = [];
+  const table = [
+    '| registry | delay, median | its own | idle load | with a bare reader | without a syncer | import | bare loader |',
+    '| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |',
+  ];
+  for (const [name, { start, missing }] of Object.entries(kinds)) {
+    if (!chosen.includes(name)) continue;
+    if (missing !== undefined) {
+      context.say(`${name} is left out: ${missing}`);
+      leftOut[name] = missing;
+      continue;
     }
+    const say = (text: string): void => context.say(`${name}: ${text}`);
+    const result = await measureKind({ ...context, say }, start, size);
+    const { delay, idlePercentOfCore: idle, firstImport } = result;
+    // Each registry on the way takes its own time.
+    const delays = [delay.acrossMs.p50, round(2 * delay.ownMs.p50)] as const;
+    const loads = [idle.syncer, idle.bareReader] as const;
+    const imports = [firstImport.daemon.seconds, firstImport.bareLoader.seconds] as const;
+    const judge = (figure: string, [measured, limit]: readonly [number, number]): Goal =>
+      goal(`kinds: ${name}, ${figure}`, { atMost: 2 * limit }, measured, !context.quick);
+    results[name] = result;
+    goals.push(
+      judge('delay at p50, ms', delays),
+      judge('idle load on the registry, % of a core', loads),
+      judge(`import of ${size.copies}, s`, imports),
+    );
+    const cells = [
+      name,
+      ...delays.map((ms) => `${Math.round(ms)} ms`),
+      ...[...loads, idle.withoutSyncer].map((percent) => `${percent} %`),
+      ...imports.map((seconds) => `${seconds} s`),
+    ];
+    table.push(`| ${cells.join(' | ')} |`);
+    say(cells.slice(1).join(', '));
   }
-  return results;
+  return { registry: 'several kinds', quick: context.quick, size, leftOut, results, goals, table };
+};
+
+async function measureKind(context: BenchContext, start: Kind['start'], size: Size) {
+  const { say, signal } = context;
+  await using stack = new AsyncDisposableStack();
+  const starts = [start(), start()] as const;
+  // If one does not start, the other must still be stopped.
+  for (const each of await Promise.allSettled(starts)) {
+    if (each.status === 'fulfilled') stack.use(each.value);
+  }
+  const pair = await Promise.all(starts);
+  const [origin] = pair;
+  const { syncer, delay } = await measureWithDaemons(context, pair, size);
+
+  say('idle without a syncer');
+  // A change waits half an interval for a poll, so this interval gives the delay that the syncers added.
+  const intervalMs = Math.round(
+    Math.max(minIntervalMs, 2 * (delay.acrossMs.p50 - 2 * delay.ownMs.p50)),
+  );
+  const bareReader = await bareReaderPercent(origin, intervalMs, size.limitSeconds, signal);
+  const withoutSyncer = await idlePercent(origin, size.limitSeconds, signal);
+  say('import');
+  return {
+    delay,
+    idlePercentOfCore: { syncer, bareReader, withoutSyncer },
+    bareReaderIntervalMs: intervalMs,
+    firstImport: await measureImport(context, pair, size.copies),
+  };
+}
+
+/** Fills the origin, and lets the target follow it. Both have as many instances afterwards. */
+async function measureWithDaemons(context: BenchContext, pair: Pair, size: Size) {
+  const { say, signal } = context;
+  const [origin, target] = pair;
+  const names = serviceNames(size.services);
+  say(`registering ${names.length} services`);
+  await fill(origin, names);
+  await using exporting = await startSite(context, 'origin', origin);
+  await using following = await startSite(context, 'target', target, exporting.daemon.gossip);
+  await following.until(
+    ({ peers }) => isImported(peers?.peers[0], names.length * nativesPerService),
+    syncLimitMs,
+  );
+  say('idle with a syncer');
+  await wait(settleMs, undefined, { signal });
+  const syncer = await idlePercent(origin, size.idleSeconds, signal);
+  say('delay');
+  return { syncer, delay: await measureDelay(pair, names, size.changed, signal) };
 }
