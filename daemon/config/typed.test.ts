@@ -148,6 +148,8 @@ describe('is read as it was meant', () => {
       expect.objectContaining({ count: 1_000, share: 0.2 }),
     ],
     [{ env: { SYNCER_GUARD_SHARE: '0,35' } }, 'guard.share', 0.35],
+    [{ yaml: 'registry: { maxReadShare: 5% }' }, 'registry.maxReadShare', 0.05],
+    [{ env: { SYNCER_REGISTRY_MAX_READ_SHARE: '0.1%' } }, 'registry.maxReadShare', 0.001],
     [{ yaml: 'rules: { absence: grace 1h30 }' }, 'rules.absence.seconds', 5_400],
     [{ yaml: 'log: { fileMaxMb: 10 megabytes, file: enabled }' }, 'log.fileMaxMb', 10],
     // One quote alone, the comment of an env file, a variable of blanks.
@@ -253,6 +255,12 @@ it.each<[Typed, string]>([
   [{ yaml: 'export SYNCER_NODE=a' }, 'syncer.yaml:1: this is the syntax of a variable'],
 ])('names the slip in %j', (typed, said) => {
   expect(read(typed, '')).toEqual([expect.stringContaining(said)]);
+});
+
+it.each(['5', '0', '0.01%', '-5%'])('refuses %s as the share that reading may take', (share) => {
+  expect(read({ yaml: `registry: { maxReadShare: ${share} }` }, '')).toEqual([
+    expect.stringMatching(/^registry.maxReadShare cannot be .*from 0.1% to 100%, such as 5%/),
+  ]);
 });
 
 it('refuses the code of an invitation as an address to join', () => {

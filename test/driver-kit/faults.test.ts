@@ -22,6 +22,7 @@ it('copes with a driver that sends nonsense, and status names the fault', async 
     cluster: 'broken',
     registries: ['http://127.0.0.1:1'],
     flags: ['--sc-plugin', join(zoo, 'tells-garbage.ts')],
+    env: { SYNCER_REGISTRY_MAX_READ_SHARE: '5%' },
   });
   try {
     const said = await poll(async () => {
@@ -31,6 +32,7 @@ it('copes with a driver that sends nonsense, and status names the fault', async 
       return text.includes('garbage: what it tells has the wrong shape') ? text : undefined;
     }, limitMs);
     expect(said).toMatch(/faults so far: [1-9]/);
+    expect(said).toContain('read load unknown, limit 5 % · read delay unknown');
   } finally {
     expect(await daemon.stop()).toBe(0);
   }

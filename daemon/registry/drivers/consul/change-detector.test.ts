@@ -146,6 +146,7 @@ describe('an unknown change', () => {
     expect(await search()).toBeUndefined();
     expect(asked).toEqual(['all', 'index of billing', 'index of orders', 'read billing']);
     expect(detector.method).toBe('service by service');
+    expect(detector.isSummaryRefused).toBe(true);
     asked.length = 0;
     write('orders', 1);
     detector.suspect(fake.index);
