@@ -257,7 +257,7 @@ it.each<[Typed, string]>([
   expect(read(typed, '')).toEqual([expect.stringContaining(said)]);
 });
 
-it.each(['5', '0', '0.01%', '-5%'])('refuses %s as the share that reading may take', (share) => {
+it.each(['5', '0', '0.01%', '-1'])('refuses %s as the share that reading may take', (share) => {
   expect(read({ yaml: `registry: { maxReadShare: ${share} }` }, '')).toEqual([
     expect.stringMatching(/^registry.maxReadShare cannot be .*from 0.1% to 100%, such as 5%/),
   ]);

@@ -97,10 +97,9 @@ export function makeState(
       sinceMs: startMs - 7_318_000,
       roundMs: 12,
       intervalMs: 50,
-      readShare: 0.048,
-      maxReadShare: 0.05,
-      readDelayMs: 240,
-      readCapped: true,
+      readShare: 0.094,
+      readDelayMs: 62,
+      readCapped: false,
       ...wait?.registry,
     },
     figures: {
