@@ -99,7 +99,8 @@ export async function startPair(
 
     /** Returns how many instances have no copy. */
     async missing(): Promise<number> {
-      return (await source.hosts()).difference(await target.hosts()).size;
+      const [originals, copies] = [await source.hosts(), await target.hosts()];
+      return [...originals].filter((host) => !copies.has(host)).length;
     },
   };
 }
