@@ -231,8 +231,8 @@ export interface RegistryDriver {
   /** Set for built-in drivers: the writes that they start by themselves. */
   readonly background?: BackgroundWrites;
   /**
-   * Whether another cluster waits for what changes here. While nobody does, a driver may poll less often.
-   * The default is true.
+   * Whether another cluster waits for what changes here. While nobody does, a driver may poll less and less
+   * often, from the last call on. The default is true.
    */
   awaited?(isAwaited: boolean): void;
   /**

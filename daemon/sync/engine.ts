@@ -69,6 +69,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       driver.awaited?.(true);
       return peer;
     },
+    asked() {
+      if (state.viewed) driver.awaited?.(state.peers.all.size > 0);
+    },
     get incidents() {
       return parts.decisions.incidents;
     },

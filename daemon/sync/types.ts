@@ -127,5 +127,7 @@ export interface SyncEngine extends Queries, Commands {
 
   /** Returns the sink for a peer's export; created on first use. */
   peer(cluster: string): ImportSink;
+  /** Somebody has asked this syncer something, and probably wants to see what changes next. */
+  asked(): void;
   onChange(listener: () => void): () => void;
 }

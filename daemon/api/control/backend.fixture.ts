@@ -392,6 +392,7 @@ function engineOf(
     lookup: () => [],
     lookupOffered: () => [],
     exported: () => undefined,
+    asked: () => undefined,
     onChange: listen,
     ...more,
   };

@@ -45,9 +45,10 @@ export interface Serve {
 
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. */
 export function createServe(
-  { logger, auth, identity, clock }: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'clock'>,
+  backend: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'clock' | 'engine'>,
   closing: AbortSignal,
 ): Serve {
+  const { logger, auth, identity, clock, engine } = backend;
   const scheduler = new RequestScheduler(clock);
   const turnOf =
     ({ name }: Person, signal: AbortSignal): InTurn =>
@@ -68,6 +69,7 @@ export function createServe(
     const needed = requests[methodOf(call)].role;
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
     if (isReadOnly(call)) checkSize(call.request);
+    engine.asked();
     return access;
   };
 

@@ -9,6 +9,7 @@ import { instanceKey } from '../codec/instance-fields.ts';
 import type {
   DriverEnvironment,
   InstanceRef,
+  ReadLoad,
   RegistryMemory,
   RegistryObserver,
   ServiceRef,
@@ -37,6 +38,8 @@ export interface InformerOptions extends DriverEnvironment {
   readonly pollMinMs: number;
   /** How long owners get to come back to a registry that was empty. */
   readonly ownersWaitMs: number;
+  /** The operator's limit for the part of the time that reads may take. */
+  readonly readShare?: number | undefined;
   readonly tools?: ToolFilter;
 }
 
@@ -55,6 +58,8 @@ export class Informer<Data = undefined> {
   /** The value of `#interruptions` when the last read of everything began. */
   #fullReadAfter: number | undefined;
   #fullReadMs = -Infinity;
+  /** When the last successful poll began, even if it only sent a probe. */
+  #polledMs = -Infinity;
   #hasFailed = false;
   #servicesChanged = false;
 
@@ -72,6 +77,8 @@ export class Informer<Data = undefined> {
       random,
       logger,
       pollMinMs,
+      maxShare: options.readShare,
+      shortestLeaseMs: () => this.#store.shortestLeaseMs(),
       pacing: () => this.source.pacing?.() ?? {},
       read: (read) => this.#read(read),
       crashed: (detail) => this.#fail(badAnswer(detail)),
@@ -88,6 +95,9 @@ export class Informer<Data = undefined> {
   }
   get intervalMs(): number | undefined {
     return this.#schedule.intervalMs;
+  }
+  get readLoad(): ReadLoad | undefined {
+    return this.#schedule.readLoad;
   }
 
   start(observer: RegistryObserver, memory?: RegistryMemory): void {
@@ -162,9 +172,12 @@ export class Informer<Data = undefined> {
     if (exhaustive) store.reporter.times.readAll(beganMs);
     else if (coverage === 'partial') store.reporter.times.readNotified(beganMs);
     store.reportCondition(this.source.status());
+    if (typeof read.scope === 'string') this.#polledMs = beganMs;
 
     const servicesChanged = this.#servicesChanged;
     this.#servicesChanged = false;
+    if (store.isUndecided) this.#schedule.endQuiet();
+    if (store.isUndecided || store.isAfterGap) this.#schedule.forbidProbe();
     await this.source.afterRead?.(read, { servicesChanged });
     return { ok: true, tookMs };
   }
@@ -187,13 +200,14 @@ export class Informer<Data = undefined> {
       const { lagMs = 0 } = this.source.status();
       if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
     }
+    if (changes > newCopies) this.#schedule.endQuiet();
     if (!store.reporter.synced || this.source.pacing?.().perGroup === undefined) return;
     if (nativeChanged) this.#schedule.nativeChanged();
     const { group = '', changedAfterMs = -Infinity } = page;
     const size = store.partitionOf(page.tenant).tracker.cache.sizeOf(group);
     if (page.complete === true) this.#schedule.observe(group, { size, changes, newCopies });
     // If polls were missed, this process or the network stood still, and the watch may have been late too.
-    const isSteady = nowMs - unchangedMs <= 2 * (this.intervalMs ?? 0);
+    const isSteady = nowMs - Math.max(unchangedMs, this.#polledMs) <= 2 * (this.intervalMs ?? 0);
     store.date(changed, isSteady ? Math.max(unchangedMs, changedAfterMs) : unchangedMs);
   }
 
@@ -284,6 +298,7 @@ export class Informer<Data = undefined> {
     this.#interruptions += 1;
     this.#store.interrupted();
     this.#schedule.requestAll();
+    this.#schedule.endQuiet();
   }
 
   /** The first report must be the whole cache, so nothing is flushed before it. */
@@ -313,7 +328,12 @@ export class Informer<Data = undefined> {
     if (judgesCopies) {
       this.#store.partitionOf(key).tracker.expect(key, copy, group, this.#clock.monotonicMs());
     }
-    if (readsAfterWrite && !isCanary(copy)) this.#schedule.hint(group);
+    if (!isCanary(copy)) this.#readAfterWrite(group, readsAfterWrite);
+  }
+
+  #readAfterWrite(group: Group, isHint = false): void {
+    if (isHint) this.#schedule.hint(group);
+    else this.#schedule.forbidProbe();
   }
 
   #deleted(ref: InstanceRef | ServiceRef): void {
@@ -324,7 +344,7 @@ export class Informer<Data = undefined> {
       writes.deleted(group, instanceKey(ref));
       const record = tracker.cache.find(ref);
       const isOfCanary = record !== undefined && tracker.cache.isCanary(record);
-      if (this.source.traits?.readsAfterWrite === true && !isOfCanary) this.#schedule.hint(group);
+      if (!isOfCanary) this.#readAfterWrite(group, this.source.traits?.readsAfterWrite);
     } else writes.deleted(undefined, ref.serviceId);
     tracker.explainByDeletion(ref);
   }

@@ -189,6 +189,29 @@ describe('round loop', () => {
     await loop.stop();
   });
 
+  it('keeps to the operator’s limit, whatever the hints', async () => {
+    const clock = new VirtualClock();
+    let rounds = 0;
+    const loop = createRoundLoop({
+      clock,
+      random: { next: () => 0.5 },
+      logger: silentLogger,
+      pollMinMs: 40,
+      maxShare: 0.01,
+      async round() {
+        rounds += 1;
+        await sleep(clock, 10);
+        loop.succeeded(10);
+        loop.wake();
+      },
+    });
+    loop.start();
+    await clock.advanceAsync(50_000);
+    expect(rounds).toBeGreaterThan(45);
+    expect(rounds).toBeLessThanOrEqual(54);
+    expect(loop.readLoad).toMatchObject({ capped: true, share: expect.closeTo(0.01, 2) });
+  });
+
   it('ends only when the round under way has ended', async () => {
     let ended = false;
     const { clock, loop } = loopOf(async () => {

@@ -6,7 +6,9 @@ import { backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import type { ReadLoad } from '../driver.ts';
 import { Cost } from './cost.ts';
+import { ReadAccount } from './read-account.ts';
 
 /** Polls may take a tenth of the time. */
 const intervalFactor = 10;
@@ -50,6 +52,8 @@ export interface RoundLoop {
   /** The cost of the cheapest recent poll; Infinity before the first. */
   readonly cheapestMs: number;
   readonly intervalMs: number | undefined;
+  /** For `RegistryFacts`; `undefined` until two polls have succeeded. */
+  readonly readLoad: ReadLoad | undefined;
 }
 
 export interface RoundLoopOptions {
@@ -58,6 +62,8 @@ export interface RoundLoopOptions {
   readonly logger: Logger;
   /** The shortest time between two polls without a hint. */
   readonly pollMinMs: number;
+  /** `registry.maxReadShare`: no poll begins, not even after a hint, while polls have taken more of the time. */
+  readonly maxShare?: number | undefined;
   /**
    * Reads, reports, and calls `succeeded`, `sooner` or `failed`. A rejection is a bug: it is logged, and counts as a
    * failure. `hinted` is true after `wake`.
@@ -82,6 +88,8 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
   const costs: number[] = [];
   /** Paces the polls after hints. */
   const cost = new Cost();
+  const account = new ReadAccount(clock, options.maxShare);
+  let waitMs = 0;
   let startedAtMs = -Infinity;
   let roundMs: number | undefined;
   let intervalMs: number | undefined;
@@ -104,7 +112,8 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
   const schedule = (delayMs: number): void => {
     timer?.cancel();
     if (stopped) return;
-    timer = clock.after(delayMs, () => {
+    waitMs = account.waitMs(delayMs);
+    timer = clock.after(delayMs + waitMs, () => {
       const hinted = woken;
       const isClose = now() - startedAtMs <= 2 * intervalFactor * cost.ms;
       wakeFactor = hinted && isClose ? Math.min(intervalFactor, wakeFactor * 2) : firstWakeFactor;
@@ -142,6 +151,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
     },
     succeeded(costMs, { mostMs = Infinity, shortestMs = 0, share = 1 } = {}) {
       roundMs = costMs;
+      account.charge('poll', costMs);
       costs.push(costMs);
       if (costs.length > costWindow) costs.shift();
       cost.note(Math.min(mostMs, costMs));
@@ -167,6 +177,9 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
     },
     get intervalMs() {
       return intervalMs;
+    },
+    get readLoad() {
+      return account.load((intervalMs ?? 0) + (roundMs ?? 0) + waitMs);
     },
   };
 }

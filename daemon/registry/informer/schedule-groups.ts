@@ -100,10 +100,11 @@ export class GroupSchedule {
 
   /**
    * Charges a poll, and returns the bounds of the next interval. `share` is a factor for the default share of polls.
-   * `cheapestMs` is the cost of the cheapest recent poll: the others also had to wait.
+   * `cheapestMs` is the cost of the cheapest recent poll: the others also had to wait. `isCheck`: nobody waits for
+   * changes, or a watch reports them.
    */
   polled(
-    poll: { readonly costMs: number; readonly cheapestMs: number; readonly awaited: boolean },
+    poll: { readonly costMs: number; readonly cheapestMs: number; readonly isCheck: boolean },
     pacing: PerGroupPacing,
     nowMs: number,
   ): { readonly share: number; readonly shortestMs: number } {
@@ -115,7 +116,7 @@ export class GroupSchedule {
     this.#burst.spend(poll.cheapestMs, this.#polledAtMs);
     this.#polledAtMs = nowMs;
     const share = (this.#speed(nowMs) * pollShare) / totalShare;
-    if (!poll.awaited || pacing.watched) return { share, shortestMs: idleIntervalMs };
+    if (poll.isCheck) return { share, shortestMs: idleIntervalMs };
     return { share, shortestMs: hot > 0 ? 0 : quietIntervalMs };
   }
 

@@ -18,6 +18,12 @@ export interface Pacing {
   readonly fullReadMs?: number | undefined;
   /** The longest pause between two reads of hinted groups. Default: `pollMinMs`. */
   readonly maxHintPauseMs?: number | undefined;
+  /** Whether a watch is known to report every change, so that polls are only a check. */
+  readonly watched?: boolean | undefined;
+  /** Set if reads only take what a watch has delivered, so that their time is not the server's. */
+  readonly local?: boolean | undefined;
+  /** Set if the last poll only sent a cheap probe (`Read.mayProbe`): the next poll comes after this time at the latest. */
+  readonly probeIntervalMs?: number | undefined;
   /**
    * Set if a poll asks for every group separately, so that reading a few groups is much cheaper. The schedule then
    * reads hot groups between polls, throttles large ones, and polls faster in bursts and slower while nobody waits.
@@ -31,8 +37,6 @@ export interface PerGroupPacing {
   readonly groupCostMs: number;
   /** What one instance in an answer costs the server. */
   readonly instanceCostMs: number;
-  /** Whether a watch is known to report every change, so that polls are only a check. */
-  readonly watched: boolean;
 }
 
 /** A costly part of a read that need not run every time. The object's identity is its key in the schedule. */
@@ -43,6 +47,10 @@ export interface Step {
   readonly minIntervalMs?: number;
   /** The longest pause after a run, whatever that cost. */
   readonly maxPauseMs?: number;
+  /** Further limits while nothing happens at the registry. */
+  readonly whileQuiet?: Step;
+  /** It runs beside other requests, so its time is not part of the time of the read. */
+  readonly concurrent?: boolean;
 }
 
 /** One read, as the schedule hands it to the source. */
@@ -52,6 +60,11 @@ export interface Read {
   readonly hinted: boolean;
   /** Whether another cluster waits for changes. If not, optional work can be left out. */
   readonly awaited: boolean;
+  /**
+   * Whether nothing waits for this poll. It may then end after a cheap probe that shows no change, with the coverage
+   * `partial`.
+   */
+  readonly mayProbe: boolean;
   /** Groups that a read of `changes` may leave out, because their content has cost enough for now. */
   readonly throttled: ReadonlySet<Group>;
   /** Returns the groups that are worth reading between the requests of a long poll. */

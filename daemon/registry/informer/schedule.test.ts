@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sleep } from '../../support/clock.ts';
+import { every, sleep } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { Pacing, Read, Step } from './schedule-types.ts';
@@ -10,6 +10,8 @@ const pollMinMs = 40;
 
 interface Script {
   pacing?: Pacing;
+  maxShare?: number;
+  shortestLeaseMs?: number;
   /** How long a read takes. */
   takesMs?(read: Read): number;
   /** Returns false to fail the read. */
@@ -26,6 +28,8 @@ function start(script: Script = {}) {
     random: { next: () => 0.5 },
     logger: silentLogger,
     pollMinMs,
+    maxShare: script.maxShare,
+    shortestLeaseMs: () => script.shortestLeaseMs ?? Infinity,
     pacing: () => script.pacing ?? {},
     async read(read) {
       const scope = typeof read.scope === 'string' ? read.scope : [...read.scope].join(' ');
@@ -96,6 +100,83 @@ describe('polls', () => {
     await clock.advanceAsync(20_000);
     const [, second = 0, third = 0] = timesOf('all');
     expect(third - second).toBe(2_000);
+  });
+});
+
+describe('a quiet registry', () => {
+  const intervalsOf = (times: number[]): number[] =>
+    times.slice(1).map((atMs, index) => Math.round(atMs - times[index]!));
+
+  it.each([
+    [1, 40],
+    [9, 300],
+    [30, 500],
+    [100, 1_000],
+  ])('whose poll takes %i ms is read every %i ms, until something happens', async (ms, quietMs) => {
+    const { clock, schedule } = start({ takesMs: () => ms });
+    await clock.advanceAsync(20_000);
+    expect(schedule.intervalMs).toBe(quietMs);
+    expect(schedule.readLoad).toMatchObject({ delayMs: quietMs + ms, capped: false });
+    schedule.endQuiet();
+    await clock.advanceAsync(1_200);
+    expect(schedule.intervalMs).toBe(Math.max(pollMinMs, 10 * ms));
+  });
+
+  it.each([
+    [Infinity, 12_000],
+    [15_000, 3_750],
+    [3_000, pollMinMs],
+  ])('alone, with a lease of %d ms, is read every %i ms', async (shortestLeaseMs, intervalMs) => {
+    const { clock, schedule, timesOf } = start({ shortestLeaseMs });
+    schedule.setAwaited(false);
+    await clock.advanceAsync(50_000);
+    expect(intervalsOf(timesOf('changes')).at(-1)).toBe(intervalMs);
+  });
+
+  it.each([true, false])('alone is read at once if somebody asks (a peer: %s)', async (isPeer) => {
+    const { clock, schedule, log } = start();
+    schedule.setAwaited(false);
+    await clock.advanceAsync(50_000);
+    log();
+    schedule.setAwaited(isPeer);
+    await clock.advanceAsync(50);
+    expect(log()).toEqual(['50000 changes', '50040 changes']);
+  });
+
+  it('is probed only while nothing waits for a poll', async () => {
+    const { clock, schedule, reads } = start({ pacing: { minIntervalMs: 100 } });
+    await clock.advanceAsync(150);
+    schedule.forbidProbe();
+    await clock.advanceAsync(200);
+    schedule.wake();
+    await clock.advanceAsync(20);
+    expect(reads.map(({ read }) => read.mayProbe)).toEqual([false, true, false, true, false]);
+  });
+});
+
+describe('the operator’s limit', () => {
+  it('holds for hints that never end, and leaves polls their turn', async () => {
+    const { clock, schedule, timesOf } = start({
+      maxShare: 0.01,
+      pacing: { minIntervalMs: 5_000, watched: true },
+      takesMs: () => 10,
+      during: () => schedule.hint('a'),
+    });
+    await clock.advanceAsync(100_000);
+    expect(timesOf('a').length + timesOf('changes').length).toBeLessThanOrEqual(103);
+    expect(timesOf('a').length).toBeGreaterThan(70);
+    expect(timesOf('changes').length).toBeGreaterThan(12);
+  });
+
+  it('lets one stalled read delay the next by ten seconds at most, and does not delay a stop', async () => {
+    const script: Script = { maxShare: 0.01, takesMs: () => 1 };
+    const { clock, schedule, timesOf } = start(script);
+    await clock.advanceAsync(5_000);
+    let stalls = 1;
+    script.takesMs = () => (stalls-- > 0 ? 4_000 : 1);
+    await clock.advanceAsync(11_000);
+    expect(timesOf('changes').at(-1)).toBeGreaterThan(15_000);
+    await schedule.stop();
   });
 });
 
@@ -203,14 +284,16 @@ describe('a source that polls group by group', () => {
     readonly waitingMs?: number;
     readonly maxCostMs?: number;
     readonly isDown?: boolean;
+    readonly maxShare?: number;
   }
 
   function startSite(site: Site) {
     const { groups, hot = 0, watched = false, waitingMs = 0 } = site;
-    const perGroup = { groups, groupCostMs: 0.024, instanceCostMs: 0.02, watched };
+    const perGroup = { groups, groupCostMs: 0.024, instanceCostMs: 0.02 };
     const spent = { ms: 0 };
     const started = start({
-      pacing: { perGroup, maxCostMs: site.maxCostMs ?? groups * 0.024 },
+      maxShare: site.maxShare,
+      pacing: { perGroup, watched, maxCostMs: site.maxCostMs ?? groups * 0.024 },
       takesMs({ scope }) {
         const costMs = (typeof scope === 'string' ? groups : scope.size) * groupMs;
         spent.ms += costMs;
@@ -225,8 +308,10 @@ describe('a source that polls group by group', () => {
 
   /** Returns the mean intervals of polls and of reads of hot groups, and the server's share of the time. */
   async function measure(site: Site) {
-    const { clock, reads, spent } = startSite(site);
+    const { clock, schedule, reads, spent } = startSite(site);
+    const activity = every(clock, 500, () => schedule.endQuiet());
     await clock.advanceAsync(forMs);
+    activity.cancel();
     const polls = reads.filter(({ read }) => typeof read.scope === 'string').length;
     return {
       pollMs: forMs / polls,
@@ -305,6 +390,20 @@ describe('a source that polls group by group', () => {
     expect(await shareOf(site, 50_000, 3_000)).toBeGreaterThan(0.4);
     await shareOf(site, 20_000);
     expect(await shareOf(site, 60_000)).toBeLessThan(0.08);
+  });
+
+  it('keeps to the operator’s limit even in a burst, and says so', async () => {
+    const site = startSite({ groups: 3_000, hot: 20, maxShare: 0.02 });
+    await shareOf(site, 5_000, 1_000);
+    const share = await shareOf(site, 60_000, 1_000);
+    expect(share).toBeGreaterThan(0.015);
+    expect(share).toBeLessThan(0.0211);
+    const { readLoad } = site.schedule;
+    expect(readLoad?.capped).toBe(true);
+    expect(readLoad?.share).toBeCloseTo(0.02, 2);
+    // A poll takes 60 ms.
+    expect(readLoad?.delayMs).toBeGreaterThanOrEqual(2_900);
+    expect(readLoad?.delayMs).toBeLessThan(4_000);
   });
 
   it.each([1_000, 20_000, 300_000])(

@@ -2,17 +2,21 @@
 // - `all` at the start, on request, and every `fullReadMs`;
 // - `changes` at an interval that follows their cost, and sooner after a hint without a group;
 // - hinted groups at once, and hot groups between two polls.
-// No two reads overlap, so an older answer is never applied after a newer one.
+// No two reads overlap, so an older answer is never applied after a newer one. Every read waits for the operator's limit.
 
 import { errorMessage } from '../../../proto/error-message.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { sleep, type Clock, type Timer } from '../../support/clock.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import type { ReadLoad } from '../driver.ts';
 import { Budget } from './budget.ts';
 import { Cost } from './cost.ts';
 import { createRoundLoop, intervalFor, type RoundLoop } from './poll-loop.ts';
+import { ReadAccount } from './read-account.ts';
 import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
+import { QuietTime } from './schedule-quiet.ts';
+import { dueAfter, Steps } from './schedule-steps.ts';
 import type { Group, Pacing, Read, Scope, Step } from './schedule-types.ts';
 
 /** Reads of hinted groups may take this part of the time. */
@@ -31,7 +35,11 @@ export interface ScheduleOptions {
   readonly logger: Logger;
   /** The shortest time between two reads without a hint. */
   readonly pollMinMs: number;
+  /** The operator's limit for the part of the time that reads may take. */
+  readonly maxShare?: number | undefined;
   pacing(): Pacing;
+  /** The shortest lease of any instance. */
+  shortestLeaseMs(): number;
   read(read: Read): Promise<ReadResult>;
   /** `read` was rejected, which is a bug. Nothing that it should have read is known. */
   crashed(detail: string): void;
@@ -48,7 +56,11 @@ export interface Schedule {
   hint(group: Group): void;
   /** Makes the next poll read `all`. It does not come sooner. */
   requestAll(): void;
-  /** Whether another cluster waits for changes. True at the start. */
+  /** The next poll has to read, even if a probe shows no change. It does not come sooner. */
+  forbidProbe(): void;
+  /** Something has happened at the registry, or is undecided, so polls return to their usual interval. */
+  endQuiet(): void;
+  /** See `RegistryDriver.awaited`. True at the start. */
   setAwaited(awaited: boolean): void;
   observe(group: Group, seen: GroupObservation): void;
   /** An application has changed an instance, so a burst of changes may follow. */
@@ -56,6 +68,8 @@ export interface Schedule {
   /** The cost of the last complete poll. */
   readonly roundMs: number | undefined;
   readonly intervalMs: number | undefined;
+  /** `undefined` while reads fail. */
+  readonly readLoad: ReadLoad | undefined;
 }
 
 export function createSchedule(options: ScheduleOptions): Schedule {
@@ -69,12 +83,22 @@ class ReadSchedule implements Schedule {
   readonly #loop: RoundLoop;
   readonly #lock = createKeyedLock();
   readonly #groups: GroupSchedule;
-  readonly #steps = new Map<Step, { readonly cost: Cost; dueMs: number }>();
+  readonly #steps = new Steps();
+  readonly #account: ReadAccount;
+  readonly #quiet: QuietTime;
+  readonly #stopping = new AbortController();
   #awaited = true;
-  #stopped = false;
   /** Whether the last read succeeded. */
   #healthy = false;
   #pollDueMs = -Infinity;
+  #intervalMs: number | undefined;
+  /** The planned time from the start of the last complete poll to the next. */
+  #periodMs = 0;
+  /** Whether the next poll is late because nobody waits for changes. */
+  #isSlowed = false;
+  #mayProbe = false;
+  /** When the last poll began, and how long after the one before. */
+  #lastPoll = { startMs: 0, afterMs: 0 };
 
   #allRequested = true;
   #allStartedAtMs = -Infinity;
@@ -91,6 +115,8 @@ class ReadSchedule implements Schedule {
     const { clock, random, logger, pollMinMs } = options;
     this.#options = options;
     this.#groups = new GroupSchedule(pollMinMs);
+    this.#account = new ReadAccount(clock, options.maxShare);
+    this.#quiet = new QuietTime(this.#now());
     this.#loop = createRoundLoop({
       clock,
       random,
@@ -104,22 +130,36 @@ class ReadSchedule implements Schedule {
     return this.#loop.roundMs;
   }
   get intervalMs(): number | undefined {
-    return this.#loop.intervalMs;
+    return this.#intervalMs;
+  }
+  get readLoad(): ReadLoad | undefined {
+    if (!this.#healthy) return undefined;
+    const account = this.#account;
+    const waitMs = account.debtMs;
+    if (this.#options.pacing().watched === true) return account.load(waitMs);
+    const { startMs, afterMs } = this.#lastPoll;
+    const cappedMs = account.isCapped ? Math.max(afterMs, this.#now() + waitMs - startMs) : 0;
+    return account.load(Math.max(this.#periodMs, cappedMs));
+  }
+  get #stopped(): boolean {
+    return this.#stopping.signal.aborted;
   }
 
   start(): void {
+    this.#quiet.end(this.#now());
     this.#loop.start();
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#stopping.abort();
     this.#hintTimer?.cancel();
     this.#retryTimer?.cancel();
     await this.#loop.stop();
-    await this.#exclusive(() => Promise.resolve());
+    await this.#lock.run('read', () => Promise.resolve());
   }
 
   wake(): void {
+    this.#mayProbe = false;
     this.#loop.wake();
   }
 
@@ -132,10 +172,21 @@ class ReadSchedule implements Schedule {
     this.#allRequested = true;
   }
 
+  forbidProbe(): void {
+    this.#mayProbe = false;
+  }
+
+  endQuiet(): void {
+    this.#quiet.end(this.#now());
+    if (this.#isSlowed) this.wake();
+    this.#isSlowed = false;
+  }
+
   setAwaited(awaited: boolean): void {
-    const wasSlowed = !this.#awaited && this.#options.pacing().perGroup !== undefined;
+    if (awaited && this.#awaited) return;
     this.#awaited = awaited;
-    if (awaited && wasSlowed) this.wake();
+    this.#isSlowed ||= awaited && this.#options.pacing().perGroup !== undefined;
+    this.endQuiet();
   }
 
   observe(group: Group, seen: GroupObservation): void {
@@ -152,7 +203,13 @@ class ReadSchedule implements Schedule {
   }
 
   #exclusive(work: () => Promise<void>): Promise<void> {
-    return this.#lock.run('read', () => (this.#stopped ? Promise.resolve() : work()));
+    return this.#lock.run('read', async () => {
+      // Waiting inside the lock lets polls and hinted reads take turns.
+      const waitMs = this.#healthy ? this.#account.waitMs() : 0;
+      const { signal } = this.#stopping;
+      if (waitMs > 0) await sleep(this.#options.clock, waitMs, signal).catch(() => undefined);
+      if (!this.#stopped) await work();
+    });
   }
 
   #isAllDue(): boolean {
@@ -162,7 +219,8 @@ class ReadSchedule implements Schedule {
 
   /** Returns the hot groups, unless a watch reports their changes anyway. */
   #hotGroups(): readonly Group[] {
-    return this.#options.pacing().perGroup?.watched === false ? this.#groups.hot(this.#now()) : [];
+    const { perGroup, watched = false } = this.#options.pacing();
+    return perGroup === undefined || watched ? [] : this.#groups.hot(this.#now());
   }
 
   async #tick(woken: boolean): Promise<void> {
@@ -190,6 +248,7 @@ class ReadSchedule implements Schedule {
       this.#hinted.clear();
     }
     this.#pollDueMs = Infinity;
+    this.#lastPoll = { startMs: this.#now(), afterMs: this.#now() - this.#lastPoll.startMs };
     const result = await this.#read(scope, 'poll');
     if (!result.ok) {
       this.#allRequested ||= scope === 'all';
@@ -200,6 +259,7 @@ class ReadSchedule implements Schedule {
       this.#pollDueMs,
       this.#now() + this.#pauseAfter(scope, result.tookMs),
     );
+    this.#periodMs = this.#pollDueMs - this.#lastPoll.startMs;
     if (this.#retryTimer === undefined) this.#planHinted();
     return true;
   }
@@ -208,20 +268,33 @@ class ReadSchedule implements Schedule {
   #pauseAfter(scope: Scope, tookMs: number): number {
     const loop = this.#loop;
     const pacing = this.#options.pacing();
-    const { costMs = tookMs, maxCostMs = Infinity, minIntervalMs = 0, perGroup } = pacing;
+    const { costMs = tookMs, maxCostMs = Infinity, minIntervalMs = 0, watched = false } = pacing;
+    const { perGroup, probeIntervalMs } = pacing;
+    const nowMs = this.#now();
+    if (probeIntervalMs !== undefined) {
+      const usualMs = this.#quiet.isQuiet(nowMs) ? undefined : loop.intervalMs;
+      return (this.#intervalMs = Math.min(probeIntervalMs, usualMs ?? Infinity));
+    }
     const workMs = Math.min(costMs, maxCostMs);
     if (scope === 'all') this.#allCost.note(workMs);
     // Otherwise, the cheap polls of `changes` before would set the pace of repeated reads of `all`.
     const allIntervalMs = scope === 'all' && this.#isAllDue() ? intervalFor(this.#allCost.ms) : 0;
-    const poll = { costMs, cheapestMs: Math.min(workMs, loop.cheapestMs), awaited: this.#awaited };
+    const cheapestMs = Math.min(workMs, loop.cheapestMs);
+    const poll = { costMs, cheapestMs, isCheck: watched || !this.#awaited };
     const { share = 1, shortestMs = 0 } =
-      perGroup === undefined ? {} : this.#groups.polled(poll, perGroup, this.#now());
+      perGroup === undefined ? {} : this.#groups.polled(poll, perGroup, nowMs);
+    const quietMs = watched ? 0 : this.#quiet.intervalMs(cheapestMs, nowMs);
+    const aloneMs =
+      watched || this.#awaited
+        ? 0
+        : this.#quiet.aloneIntervalMs(() => this.#options.shortestLeaseMs(), nowMs);
+    this.#isSlowed = aloneMs > 0;
     loop.succeeded(costMs, {
       mostMs: maxCostMs,
-      shortestMs: Math.max(shortestMs, minIntervalMs, allIntervalMs),
+      shortestMs: Math.max(shortestMs, minIntervalMs, allIntervalMs, quietMs, aloneMs),
       share,
     });
-    const intervalMs = loop.intervalMs ?? 0;
+    const intervalMs = (this.#intervalMs = loop.intervalMs ?? 0);
     // In a burst, the poll counts towards the interval, as long as a pause of half its time remains.
     const elapsedMs = share > 1 ? this.#now() - loop.startedAtMs : 0;
     return Math.max(intervalMs - elapsedMs, Math.min(intervalMs, elapsedMs / 2));
@@ -265,6 +338,7 @@ class ReadSchedule implements Schedule {
 
   async #read(scope: Scope, cause: Cause): Promise<ReadResult> {
     let result: ReadResult = { ok: false };
+    const startMs = this.#now();
     try {
       result = await this.#options.read(this.#readOf(scope, cause));
     } catch (error) {
@@ -272,7 +346,15 @@ class ReadSchedule implements Schedule {
       this.#options.crashed(errorMessage(error));
     }
     this.#healthy = result.ok;
-    if (!result.ok) this.#loop.failed();
+    if (!result.ok) {
+      this.#loop.failed();
+      this.#intervalMs = this.#loop.intervalMs;
+      this.#isSlowed = false;
+      this.#quiet.end(this.#now());
+    } else {
+      const tookMs = this.#options.pacing().local === true ? 0 : this.#now() - startMs;
+      this.#account.charge(typeof scope === 'string' ? scope : cause, tookMs);
+    }
     return result;
   }
 
@@ -280,15 +362,22 @@ class ReadSchedule implements Schedule {
     const startMs = this.#now();
     /** The loop is not running during a read of hinted groups, so it has to be woken. */
     const pollBy = (atMs: number): void => {
+      this.#mayProbe = false;
       if (cause === 'hint') this.wake();
       else this.#pollDueMs = Math.min(this.#pollDueMs, atMs);
     };
-    const dueMs = (step: Step): number => this.#steps.get(step)?.dueMs ?? -Infinity;
+    const dueMs = (step: Step): number =>
+      this.#steps.dueMs(step, this.#quiet.isQuiet(this.#now()) ? this.#intervalMs : undefined);
+    const throttled = scope === 'changes' ? this.#groups.throttled(startMs) : new Set<Group>();
+    const mayProbe = this.#mayProbe && scope === 'changes';
+    // A poll that leaves out groups is no basis for probes.
+    if (cause === 'poll') this.#mayProbe = throttled.size === 0;
     return {
       scope,
       hinted: cause === 'hint',
       awaited: this.#awaited,
-      throttled: scope === 'changes' ? this.#groups.throttled(startMs) : new Set(),
+      mayProbe,
+      throttled,
       hotGroups: () => this.#groups.hot(this.#now()),
       isDue: (step) => this.#now() >= dueMs(step),
       run: (step, work, maxCostMs) => this.#run(step, work, maxCostMs),
@@ -307,20 +396,12 @@ class ReadSchedule implements Schedule {
     };
   }
 
-  async #run<T>(step: Step, work: () => Promise<T>, maxCostMs = Infinity): Promise<T> {
-    const state = this.#steps.get(step) ?? { cost: new Cost(), dueMs: -Infinity };
-    this.#steps.set(step, state);
+  async #run<T>(step: Step, work: () => Promise<T>, maxCostMs?: number): Promise<T> {
     const startMs = this.#now();
     const result = await work();
-    const endMs = this.#now();
-    state.cost.note(Math.min(maxCostMs, endMs - startMs));
-    state.dueMs = dueAfter(step, startMs, endMs, state.cost.ms);
+    this.#steps.ran(step, startMs, this.#now(), maxCostMs);
+    const isCharged = step.concurrent === true && this.#healthy;
+    if (isCharged) this.#account.charge(step, this.#now() - startMs);
     return result;
   }
-}
-
-function dueAfter(step: Step, startMs: number, endMs: number, costMs: number): number {
-  const { share, minIntervalMs = 0, maxPauseMs = Infinity } = step;
-  const pauseMs = Math.min(maxPauseMs, costMs / share - costMs);
-  return Math.max(startMs + minIntervalMs, endMs + pauseMs);
 }

@@ -13,6 +13,7 @@ import { OwnWrites } from './own-writes.ts';
 import { ReadTimes } from './read-times.ts';
 import type { Page, ReadError, SourceStatus, SourceTraits, Tenant } from './source.ts';
 import { Tracker, type Applied } from './tracker.ts';
+import { settleMs } from './trust.ts';
 
 /** The whole registry, or one tenant if the source is `perTenant`. */
 export interface Partition<Data> {
@@ -127,6 +128,28 @@ export class Store<Data> {
 
   get isHolding(): boolean {
     return this.partitions().some(({ removals }) => removals.held() !== undefined);
+  }
+
+  /** Whether something is missing or unknown that only further reads can decide. */
+  get isUndecided(): boolean {
+    return (
+      !this.reporter.answering || this.partitions().some(({ removals }) => removals.hasMissing)
+    );
+  }
+
+  /** Whether no poll has confirmed the cache since some seconds after the last gap. */
+  get isAfterGap(): boolean {
+    const endMs = this.reporter.continuity.gaps.at(-1)?.endMs ?? -Infinity;
+    return this.readTimes.polledMs <= endMs + settleMs;
+  }
+
+  /** Looks at every instance, so it is only for rare polls. */
+  shortestLeaseMs(): number {
+    let shortestMs = Infinity;
+    for (const { tracker } of this.#partitions.values()) {
+      for (const { leaseMs } of tracker.cache.entries()) shortestMs = Math.min(shortestMs, leaseMs);
+    }
+    return shortestMs;
   }
 
   reportCondition({ error, serversDiffer }: Omit<SourceStatus, 'address'>): void {

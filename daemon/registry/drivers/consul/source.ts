@@ -158,8 +158,9 @@ export class ConsulSource implements Source<EntryData> {
   }
 
   pacing(): Pacing {
-    const minIntervalMs = this.#isWatching() ? livenessIntervalMs : undefined;
-    return { minIntervalMs, maxHintPauseMs, fullReadMs: this.#options.fullReadMs };
+    const watched = this.#isWatching();
+    const minIntervalMs = watched ? livenessIntervalMs : undefined;
+    return { watched, minIntervalMs, maxHintPauseMs, fullReadMs: this.#options.fullReadMs };
   }
 
   status(): SourceStatus {

@@ -103,7 +103,7 @@ export class KubernetesSource implements Source<Instance> {
 
   /** A poll after a change reads only memory, so a slow server is no reason to delay it. */
   pacing(): Pacing {
-    return { maxCostMs: this.#costMs };
+    return { maxCostMs: this.#costMs, watched: true, local: true };
   }
 
   status(): SourceStatus {

@@ -154,7 +154,7 @@ export class NacosSource implements Source<Listing> {
     const isPushed = this.#subscriptions.covers && this.#options.informer.settled;
     const { minIntervalMs, fullReadMs } = isPushed ? pushed : polled;
     const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
-    return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
+    return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs, watched: isPushed };
   }
 
   status(): SourceStatus {

@@ -14,6 +14,8 @@ export interface Call extends Pick<HttpRequest, 'method' | 'path' | 'body' | 'si
   readonly use: 'read' | 'write';
   /** Sends no token. 2.2.0 checks the rights of a token even on routes that need none. */
   readonly anonymous?: boolean | undefined;
+  /** The answer is plain text. */
+  readonly text?: boolean | undefined;
   /** Requests gzip, for large answers. */
   readonly large?: boolean | undefined;
   /**
@@ -72,8 +74,9 @@ export function createClient(
     const headers: Record<string, string> = { 'x-domain-name': domain };
     if (call.large === true) headers['accept-encoding'] = 'gzip';
     if (token !== undefined) headers.authorization = `Bearer ${token}`;
-    const read: HttpRequest['read'] =
-      repeats && ((response, from) => readRepeated(call, response, from));
+    let read: HttpRequest['read'];
+    if (repeats !== undefined) read = (response, from) => readRepeated(call, response, from);
+    else if (call.text === true) read = (response) => readAnswer(response, { parse: String });
     return http.call({ method, path, headers, body, use, signal, address, read });
   };
 

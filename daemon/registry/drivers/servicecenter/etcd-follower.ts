@@ -73,6 +73,10 @@ export class EtcdFollower {
     this.#watcher.stop();
   }
 
+  hasMoved(): boolean {
+    return this.#watcher.hasMoved();
+  }
+
   /** Returns and forgets the reports for these groups, or for all. */
   take(groups: Iterable<Group> = this.#hints.keys()): readonly Hint[] {
     const taken: Hint[] = [];

@@ -16,8 +16,9 @@ import type { Tenant } from './options.ts';
 const root = '/cse-sr';
 /** After a watch has ended, the next one is opened, with growing pauses. */
 const retry = { initialMs: 1_000, maxMs: 30_000, factor: 2 };
-/** Only copies contain this text. */
-const mark = Buffer.from(`"${stampKeys.originCluster}"`);
+/** Only copies and canaries contain the first text, and only canaries the second. */
+const copyMark = Buffer.from(`"${stampKeys.originCluster}"`);
+const canaryMark = Buffer.from(`"${stampKeys.canary}"`);
 
 /**
  * How the etcd relates to the registry. `away`: it cannot be watched. `proven`: it contains the
@@ -32,7 +33,7 @@ export interface EtcdWatcherOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Something changed in this service. */
+  /** Something changed in this service, and it was not the write of a copy. */
   changed(tenant: Tenant, serviceId: string): void;
   /** Called when the watch starts. Earlier changes are not reported. */
   started(): void;
@@ -49,6 +50,8 @@ export interface EtcdWatcher {
    * Compares the etcd with a service that has instances. `revision` is from a find in the registry.
    */
   compare(tenant: Tenant, serviceId: string, revision: string): Promise<void>;
+  /** Returns whether anything has changed since the last call, copies included. */
+  hasMoved(): boolean;
   readonly state: EtcdState;
 }
 
@@ -62,6 +65,7 @@ export function createEtcdWatcher(options: EtcdWatcherOptions): EtcdWatcher {
   let timer: Timer | undefined;
   let state: EtcdState = 'away';
   let stopped = false;
+  let hasMoved = false;
   let lastLogged = '';
   /**
    * How many comparisons in a row showed that the etcd lacks what the registry has. After a single
@@ -78,10 +82,12 @@ export function createEtcdWatcher(options: EtcdWatcherOptions): EtcdWatcher {
 
   const take = (tenant: Tenant, at: number, changes: readonly EtcdChange[]): void => {
     if (state === 'other') return;
+    hasMoved = true;
     const services = new Set<string>();
     for (const change of changes) {
-      // Nobody delays for a copy, because it is ours or another syncer's.
-      const isCopy = change.type === 'put' && Buffer.from(change.value).includes(mark);
+      // Nobody waits for a copy, because it is ours or another syncer's. A canary measures how soon changes are seen.
+      const value = change.type === 'put' ? Buffer.from(change.value) : undefined;
+      const isCopy = value?.includes(copyMark) === true && !value.includes(canaryMark);
       if (!isCopy) services.add(change.key.slice(at).split('/', 1)[0] ?? '');
     }
     for (const serviceId of services) if (serviceId !== '') options.changed(tenant, serviceId);
@@ -157,6 +163,11 @@ export function createEtcdWatcher(options: EtcdWatcherOptions): EtcdWatcher {
       } catch (error) {
         if (watches === compared) ended(errorMessage(error));
       }
+    },
+    hasMoved() {
+      const before = hasMoved;
+      hasMoved = false;
+      return before;
     },
     get state() {
       return state;

@@ -13,6 +13,8 @@ import type { ServiceCatalog } from './service-catalog.ts';
 /** With more instances, a dump costs more than it is worth (§11: 10,000 take 6.6 MB). */
 const maxDumpedInstances = 10_000;
 const dumpShare = 0.01;
+/** Among 500 services, that is one dump in about 15 s. */
+const quietDumpShare = 0.002;
 const minDumpIntervalMs = 2_000;
 /** A dump that was refused or useless is requested again after this time, because rights and servers change. */
 const dumpRetryMs = 600_000;
@@ -58,6 +60,8 @@ export class ServerCheck {
       share: dumpShare,
       minIntervalMs: Math.min(auditMs, minDumpIntervalMs),
       maxPauseMs: auditMs,
+      whileQuiet: { share: quietDumpShare, maxPauseMs: auditMs },
+      concurrent: true,
     };
     this.#compareAtMs = this.#now() + minDumpIntervalMs;
   }
@@ -77,7 +81,6 @@ export class ServerCheck {
   get findings(): Readonly<Record<string, string>> {
     const others = this.#otherTenants.slice(0, maxNamedTenants).join(', ');
     return {
-      'change-feed': 'batch find with revisions',
       ...(this.cacheSeemsOff
         ? { cache: 'off, as its empty dump says: every read goes past it' }
         : {}),

@@ -18,6 +18,9 @@ import type { ListedService } from './wire.ts';
 /** How many services are read at the same time. */
 export const parallelReads = 6;
 
+/** A text that is written without its summary does not show in a dump, but clients send both. */
+const summarisedEveryNthSweep = 10;
+
 /** With this revision, the server returns all instances of a name, and reads its store instead of its cache (§7). */
 export const noRevision = '0';
 
@@ -63,6 +66,7 @@ export class ServiceCatalog {
   /** Services whose tags or schemas may have changed. */
   readonly #dirty = new Set<string>();
   #sweep: Iterator<string, undefined> = this.#services.keys();
+  #sweeps = 0;
   #summaries: DumpedTenant['summaries'] | undefined;
 
   constructor(
@@ -87,6 +91,14 @@ export class ServiceCatalog {
 
   nameOf(serviceId: string): Name | undefined {
     return this.#services.get(serviceId)?.name;
+  }
+
+  /** Whether the instances of some name have to be read, whatever else has changed. */
+  get hasUnfoundName(): boolean {
+    for (const { rev, isUnknown } of this.#names.values()) {
+      if (rev === noRevision && !isUnknown) return true;
+    }
+    return false;
   }
 
   isUnlisted(serviceId: string): boolean {
@@ -133,16 +145,22 @@ export class ServiceCatalog {
     return error;
   }
 
-  /** Reads the details of dirty services and of the next `sweep` ones, and retries unreadable ones. */
-  async refresh(sweep: number, output: PageOutput<undefined>): Promise<RegistryError | undefined> {
-    for (let left = Math.min(sweep, this.#services.size); left > 0;) {
+  /** Marks the next `count` services as dirty. `withDump` leaves out those whose changes a dump shows. */
+  sweep(count: number, withDump: boolean): void {
+    for (let left = Math.min(count, this.#services.size); left > 0;) {
       const { value: serviceId } = this.#sweep.next();
-      if (serviceId === undefined) this.#sweep = this.#services.keys();
-      else {
-        this.#dirty.add(serviceId);
-        left -= 1;
+      if (serviceId === undefined) {
+        this.#sweep = this.#services.keys();
+        this.#sweeps += 1;
+        continue;
       }
+      left -= 1;
+      if (!withDump || this.#mayChangeUnseen(serviceId)) this.#dirty.add(serviceId);
     }
+  }
+
+  /** Reads the details of dirty services, and retries unreadable ones. */
+  async refresh(output: PageOutput<undefined>): Promise<RegistryError | undefined> {
     // An unlisted service is gone, or may no longer be read.
     const dirty = [...this.#dirty].flatMap((serviceId) =>
       this.#unlisted.has(serviceId) ? [] : (this.#services.get(serviceId)?.listed ?? []),
@@ -191,6 +209,16 @@ export class ServiceCatalog {
     for (const key of dumped.instances) {
       if (cache.get(key) === undefined) this.resetRevision(key.slice(0, key.indexOf('/')));
     }
+  }
+
+  /** Whether a schema text of this service may change without a sign in the dump. */
+  #mayChangeUnseen(serviceId: string): boolean {
+    const ids = this.#services.get(serviceId)?.listed.schemaIds ?? [];
+    const summarised = this.cache
+      .service(serviceId)
+      ?.schemas.filter(({ summary }) => summary !== '');
+    if (ids.length === 0) return false;
+    return summarised?.length !== ids.length || (this.#sweeps + 1) % summarisedEveryNthSweep === 0;
   }
 
   /** Takes a list, and returns the services that are new or differ. */

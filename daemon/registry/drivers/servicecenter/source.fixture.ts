@@ -62,6 +62,10 @@ export class Scene {
   /** Number of instances in all answers. */
   answered = 0;
   lists = 0;
+  /** The paths of all calls. */
+  readonly calls: string[] = [];
+  /** The number of changes that its metrics show; `undefined` if it has no metrics. */
+  events: number | undefined;
   readonly #driver;
   /** The driver sends the same body again while nothing changes. */
   readonly #parsed = new WeakMap<Buffer, readonly Asked[]>();
@@ -99,6 +103,7 @@ export class Scene {
   change(service: string, to: Partial<{ ids: string[]; status: string }>): number {
     const before = this.#of(service);
     this.instances.set(service, { ...before, ...to, rev: before.rev + 1 });
+    if (this.events !== undefined) this.events += 1;
     if (this.#watch !== undefined) {
       this.#stale.set(service, before);
       this.clock.after(5, () => this.#stale.delete(service));
@@ -141,6 +146,10 @@ export class Scene {
     return this.#driver.facts().version;
   }
 
+  get feed(): string | undefined {
+    return this.#driver.facts().findings['change-feed'];
+  }
+
   async stop(): Promise<void> {
     const stopped = this.#driver.stop();
     // A poll in progress still waits for its answers.
@@ -180,6 +189,11 @@ export class Scene {
       appId: 'app',
       version: '1.0.0',
     });
+    this.calls.push(path);
+    if (path === '/metrics' && this.events !== undefined) {
+      const labels = 'instance="10.0.0.1:30100",prefix="/cse-sr/inst/files/"';
+      return ok(`# HELP\nservice_center_db_backend_event_total{${labels}} ${this.events}\n`);
+    }
     if (Buffer.isBuffer(body)) return this.#find(body, path.includes('noCache'));
     if (path.endsWith('/version'))
       return ok({ version: this.version, config: { enableCache: true } });

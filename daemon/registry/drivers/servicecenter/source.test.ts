@@ -129,12 +129,11 @@ describe('the source of a large registry', () => {
     const scene = new Scene();
     await scene.settle();
     scene.awaited(false);
-    await scene.clock.advanceAsync(1_000);
-    scene.finds.length = 0;
-    await scene.clock.advanceAsync(9_000);
-    expect(scene.finds.length).toBeLessThanOrEqual(11);
-    // With a longer silence, removals would be doubtful.
-    expect(scene.finds.length).toBeGreaterThanOrEqual(9);
+    await scene.clock.advanceAsync(60_000);
+    scene.calls.length = 0;
+    await scene.clock.advanceAsync(120_000);
+    // Without a dump, which this registry refuses, and which would add three calls.
+    expect(scene.calls.length).toBe(15);
     scene.awaited(true);
     const isOf = (change: RegistryChange): boolean => change.instances.length > 0;
     const delayMs = await scene.delay(scene.change('s7', { status: 'DOWN' }), isOf);

@@ -1,5 +1,6 @@
 // Reads a ServiceCenter for the informer (servicecenter.md §11, §12). A group is a service name in a tenant. A poll is a
-// batch find with the last revision of every name, and the registry's etcd, if there is one, gives the hints.
+// batch find with the last revision of every name, unless a probe shows no change. The registry's etcd, if there is one,
+// gives the hints.
 
 import type { Clock } from '../../../support/clock.ts';
 import type { ServiceKey } from '../../../model/service.ts';
@@ -18,10 +19,12 @@ import type {
   Step,
 } from '../../assemble.ts';
 import type { DriverEnvironment, RegistryFacts, RegistryMemory, ServiceRef } from '../../driver.ts';
+import { untilError } from '../../each-limited.ts';
 import { detailOf } from '../../write-failure.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { findCapabilities, findingsOf, type Capabilities } from './capabilities.ts';
+import { ChangeProbe, checkStep } from './change-probe.ts';
 import { fitKey } from './codec.ts';
 import { EtcdFollower, type EtcdFollowerOptions, type Hint } from './etcd-follower.ts';
 import { lookUpExported, Lookups } from './lookup.ts';
@@ -38,8 +41,17 @@ import { unreadableFindings } from './unreadable.ts';
  * unchanged name took 12 µs on an idle machine, and 20 to 26 µs on a busy one.
  */
 const maxCostMs = { unchangedName: 0.024, listedName: 0.006, instance: 0.02 };
-/** The list shows new services: among 500 within 200 ms, and among 5,000 within one or two seconds. */
-const listStep: Step = { share: 0.02, minIntervalMs: 200, maxPauseMs: 5_000 };
+/**
+ * The list shows new services: among 500 within 200 ms, or about a second after a quiet time, and among 5,000 within
+ * one or two seconds.
+ */
+const listStep: Step = {
+  share: 0.02,
+  minIntervalMs: 200,
+  maxPauseMs: 5_000,
+  whileQuiet: { share: 0.0025, maxPauseMs: 1_100 },
+  concurrent: true,
+};
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
@@ -55,6 +67,8 @@ interface TenantState {
   readonly catalog: ServiceCatalog;
   readonly lookups: Lookups;
   readonly listStep: Step;
+  /** Something has changed since the last list. It may be a new service, which only a list shows. */
+  needsList: boolean;
 }
 
 export class ServiceCenterSource implements Source {
@@ -75,6 +89,7 @@ export class ServiceCenterSource implements Source {
   readonly #catalogs: readonly ServiceCatalog[];
   readonly #serverCheck: ServerCheck;
   readonly #etcd: EtcdFollower | undefined;
+  readonly #probe: ChangeProbe;
   /** Set if another server may answer than the one that capabilities and revisions are from. */
   #mayBeReplaced = true;
   /** The services that the last run exported, until they are listed or known to be deleted. */
@@ -89,12 +104,14 @@ export class ServiceCenterSource implements Source {
     this.#clock = clock;
     this.#tenants = tenantsOf(settings).map((tenant) => {
       const catalog = new ServiceCatalog(tenant, api, informer, () => clock.monotonicMs());
-      return { catalog, lookups: new Lookups(catalog, api, clock), listStep: { ...listStep } };
+      const lookups = new Lookups(catalog, api, clock);
+      return { catalog, lookups, listStep: { ...listStep }, needsList: false };
     });
     const catalogs = (this.#catalogs = this.#tenants.map(({ catalog }) => catalog));
     this.#serverCheck = new ServerCheck({ ...options, catalogs });
     const { etcdAccess: access, auditMs: compareMs } = settings;
     this.#etcd = access && new EtcdFollower({ ...options, access, catalogs, compareMs });
+    this.#probe = new ChangeProbe({ api, clock, etcd: this.#etcd });
   }
 
   start(memory: RegistryMemory | undefined): void {
@@ -133,7 +150,10 @@ export class ServiceCenterSource implements Source {
       ? this.#poll(read, output)
       : this.#readGroups(scope, read, output));
     this.#noteFailure(error);
-    return error === undefined ? { ok: true } : { ok: false, error };
+    if (error !== undefined) return { ok: false, error };
+    const wasProbe = scope === 'changes' && this.#probe.intervalMs !== undefined;
+    // A probe dates the next change, but is no evidence for a removal.
+    return wasProbe ? { ok: true, coverage: 'partial', exhaustive: true } : { ok: true };
   }
 
   async lookUp(missing: readonly Cached[]): Promise<Lookup> {
@@ -166,11 +186,12 @@ export class ServiceCenterSource implements Source {
       costMs: this.#pollCostMs,
       // Without its cache, the server reads everything for each poll, so only the time shows the cost.
       maxCostMs: this.#noCache ? Infinity : Math.max(1, groups * maxCostMs.unchangedName),
+      watched: this.#etcd?.state === 'proven',
+      probeIntervalMs: this.#probe.intervalMs,
       perGroup: {
         groups,
         groupCostMs: maxCostMs.unchangedName,
         instanceCostMs: maxCostMs.instance,
-        watched: this.#etcd?.state === 'proven',
       },
     };
   }
@@ -197,6 +218,7 @@ export class ServiceCenterSource implements Source {
       version: capabilities.version,
       findings: {
         ...findingsOf(capabilities),
+        'change-feed': this.#probe.feed(this.#noCache),
         ...this.#serverCheck.findings,
         ...this.#options.mongodb.findings,
         ...(this.#etcd === undefined ? {} : { etcd: this.#etcd.state }),
@@ -230,15 +252,24 @@ export class ServiceCenterSource implements Source {
       const error = await this.#identifyServer();
       if (error !== undefined) return error;
     }
-    const sweep = read.awaited && this.#options.informer.synced ? this.#sweepCount() : 0;
+    if (read.awaited && this.#options.informer.synced) this.#sweep();
+    const mustFind = this.#tenants.some((each) => each.needsList || each.catalog.hasUnfoundName);
+    const seen = await this.#probe.ask(read, mustFind, this.#noCache);
+    if (seen === 'enough') return untilError(this.#catalogs, 1, (each) => each.refresh(output));
+    if (seen === 'changed') for (const state of this.#tenants) state.needsList = true;
+    return read.run(checkStep, () => this.#findAll(read, output), this.pacing().maxCostMs);
+  }
+
+  async #findAll(read: Read, output: PageOutput<undefined>): Promise<RegistryError | undefined> {
     let costMs: number | undefined;
     let hasListed = false;
     for (const state of this.#tenants) {
       const finder = this.#finderOf(state.catalog, read, output);
       const isListDue = read.scope === 'all' || read.isDue(state.listStep);
-      const error = await this.#pollTenant(state, finder, { read, output, isListDue, sweep });
+      const error = await this.#pollTenant(state, finder, { read, output, isListDue });
       if (error !== undefined) return error;
       hasListed ||= isListDue;
+      if (isListDue) state.needsList = false;
       const { nameCostMs } = finder;
       if (nameCostMs !== undefined) costMs = (costMs ?? 0) + nameCostMs * state.catalog.names.size;
     }
@@ -272,7 +303,7 @@ export class ServiceCenterSource implements Source {
   async #pollTenant(
     { catalog, listStep: step }: TenantState,
     finder: NameFinder,
-    poll: { read: Read; output: PageOutput<undefined>; isListDue: boolean; sweep: number },
+    poll: { read: Read; output: PageOutput<undefined>; isListDue: boolean },
   ): Promise<RegistryError | undefined> {
     const { read, output, isListDue } = poll;
     const find = (wanted: (name: Name) => boolean): Promise<RegistryError | undefined> => {
@@ -284,7 +315,7 @@ export class ServiceCenterSource implements Source {
     const [listError, findError, refreshError] = await Promise.all([
       isListDue ? read.run(step, () => catalog.list(output), maxListMs) : undefined,
       find(() => true),
-      catalog.refresh(poll.sweep, output),
+      catalog.refresh(output),
     ]);
     return (
       findError ??
@@ -341,15 +372,17 @@ export class ServiceCenterSource implements Source {
       catalog,
       output,
       hotGroups: () => read.hotGroups(),
-      changedAfterMs: (group) => this.#etcd?.changedAfterMs(group, hinted?.get(group)),
+      changedAfterMs: (group) =>
+        this.#etcd?.changedAfterMs(group, hinted?.get(group)) ?? this.#probe.unchangedMs,
     });
   }
 
-  #sweepCount(): number {
+  #sweep(): void {
     const nowMs = this.#clock.monotonicMs();
-    const rate = this.#serverCheck.usesDump ? sweepPerSecond.withDump : sweepPerSecond.withoutDump;
+    const { usesDump } = this.#serverCheck;
+    const rate = usesDump ? sweepPerSecond.withDump : sweepPerSecond.withoutDump;
     const count = Math.floor(((nowMs - this.#sweptAtMs) / 1_000) * rate);
     if (count > 0) this.#sweptAtMs = nowMs;
-    return Math.min(count, rate * 2);
+    for (const catalog of this.#catalogs) catalog.sweep(Math.min(count, rate * 2), usesDump);
   }
 }

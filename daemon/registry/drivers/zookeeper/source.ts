@@ -118,6 +118,7 @@ export class ZooKeeperSource implements Source<Instance> {
   pacing(): Pacing {
     return {
       minIntervalMs: Math.min(idleIntervalMs, this.#options.ownersWaitMs / minPollsPerWait),
+      watched: true,
     };
   }
 

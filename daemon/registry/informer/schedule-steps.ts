@@ -1,0 +1,38 @@
+// Tells when the costly parts of a read (`Step`) may run again.
+
+import { Cost } from './cost.ts';
+import type { Step } from './schedule-types.ts';
+
+interface LastRun {
+  readonly cost: Cost;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export class Steps {
+  readonly #runs = new Map<Step, LastRun>();
+
+  ran(step: Step, startMs: number, endMs: number, maxCostMs = Infinity): void {
+    const cost = this.#runs.get(step)?.cost ?? new Cost();
+    cost.note(Math.min(maxCostMs, endMs - startMs));
+    this.#runs.set(step, { cost, startMs, endMs });
+  }
+
+  /** `quietIntervalMs` is the interval of polls while the registry is quiet, and `undefined` while it is not. */
+  dueMs(step: Step, quietIntervalMs: number | undefined): number {
+    const run = this.#runs.get(step);
+    if (run === undefined) return -Infinity;
+    const { startMs, endMs, cost } = run;
+    const dueMs = dueAfter(step, startMs, endMs, cost.ms);
+    if (quietIntervalMs === undefined || step.whileQuiet === undefined) return dueMs;
+    // At most with every second poll, however rare polls are.
+    const afterNextPollMs = startMs + 1.5 * quietIntervalMs;
+    return Math.max(dueMs, afterNextPollMs, dueAfter(step.whileQuiet, startMs, endMs, cost.ms));
+  }
+}
+
+export function dueAfter(step: Step, startMs: number, endMs: number, costMs: number): number {
+  const { share, minIntervalMs = 0, maxPauseMs = Infinity } = step;
+  const pauseMs = Math.min(maxPauseMs, costMs / share - costMs);
+  return Math.max(startMs + minIntervalMs, endMs + pauseMs);
+}
