@@ -10,7 +10,7 @@ const pollMinMs = 40;
 
 interface Script {
   pacing?: Pacing;
-  maxShare?: number;
+  maxShare?: number | undefined;
   shortestLeaseMs?: number;
   /** How long a read takes. */
   takesMs?(read: Read): number;

@@ -196,6 +196,7 @@ class ReadSchedule implements Schedule {
 
   nativeChanged(): void {
     this.#groups.nativeChanged(this.#now());
+    this.endQuiet();
   }
 
   #now(): number {

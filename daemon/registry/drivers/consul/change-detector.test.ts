@@ -37,6 +37,7 @@ async function scheduledRead(clock: VirtualClock): Promise<Read> {
     logger: silentLogger,
     pollMinMs: 100,
     pacing: () => ({}),
+    shortestLeaseMs: () => Infinity,
     async read(read) {
       first.resolve(read);
       return { ok: true, tookMs: 0 };

@@ -7,7 +7,7 @@ describe('a registry whose metrics show changes', () => {
 
   /** Returns a quiet registry, just after a check. */
   async function quiet(): Promise<Scene> {
-    const scene = new Scene(100, 'applications');
+    const scene = new Scene(20, 'applications');
     scene.events = 0;
     await scene.clock.advanceAsync(20_000);
     scene.finds.length = 0;
