@@ -8,14 +8,18 @@ import { BackgroundWrites } from './background-writes.ts';
 import { copyOf, key, native, ok, refOf, signal } from './writer/writer.fixture.ts';
 
 /** A registry without leases that has one native. */
-function assemble(fence: { background?: BackgroundWrites }) {
+function assemble(
+  more: { background?: BackgroundWrites; registry?: { maxReadShare: number } },
+  readMs = 0,
+) {
   const clock = new VirtualClock();
   const instances = new Map([['native', { ...native, instanceId: 'native' }]]);
   const source: Source = {
-    list(_read, output) {
+    async list(_read, output) {
+      if (readMs > 0) await new Promise<void>((resolve) => clock.after(readMs, resolve));
       const entries = [...instances.values()].map((instance) => ({ instance, serviceKey: key }));
       output.emit({ entries, complete: true });
-      return Promise.resolve({ ok: true, coverage: 'all' });
+      return { ok: true, coverage: 'all' };
     },
     status: () => ({ address: 'memory' }),
     facts: () => ({ version: '1', findings: {} }),
@@ -30,13 +34,15 @@ function assemble(fence: { background?: BackgroundWrites }) {
     leases: { isOwner: () => ok(true) },
   };
   const contexts: DriverContext<Instance>[] = [];
-  const environment = { clock, random: systemRandom, logger: silentLogger, ...fence };
+  const environment = { clock, random: systemRandom, logger: silentLogger, ...more };
   const settings = { kind: 'memory', pollMinMs: 200, ownersWaitMs: 1_000 };
   const driver = assembleDriver<Instance>(environment, settings, (context) => {
     contexts.push(context);
     return { source, sink };
   });
-  onTestFinished(() => driver.stop());
+  onTestFinished(async () => {
+    await Promise.all([driver.stop(), clock.advanceAsync(readMs)]);
+  });
   return {
     driver,
     clock,
@@ -71,4 +77,16 @@ it('ends the leases of the cached copies, and of no native', async () => {
   expect(instances.size).toBe(3);
   await clock.advanceAsync(10_000);
   expect([...instances.keys()]).toEqual(['native']);
+});
+
+it('keeps reading within the limit of the shared settings, and reports the load', async () => {
+  const registry = { maxReadShare: 0.01 };
+  const { driver, clock, start } = assemble({ background: new BackgroundWrites(), registry }, 20);
+  start();
+  expect(driver.facts().readLoad).toBeUndefined();
+  await clock.advanceAsync(60_000);
+  const { readLoad, maxReadShare } = driver.facts();
+  expect([maxReadShare, readLoad?.capped]).toEqual([0.01, true]);
+  expect(readLoad?.share).toBeCloseTo(0.01, 3);
+  expect(readLoad?.delayMs).toBeGreaterThan(1_900);
 });

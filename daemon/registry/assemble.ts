@@ -1,5 +1,6 @@
 // Builds a driver from a source and a sink. This is the only way in which a driver reaches the informer and the writer.
 
+import type { RegistryAccess } from './access.ts';
 import { BackgroundWrites } from './background-writes.ts';
 import type { Service, ServiceKey } from '../model/service.ts';
 import type {
@@ -67,17 +68,21 @@ export type AssembledDriver = Omit<
  * driver.
  */
 export function assembleDriver<Raw, Data = undefined>(
-  environment: DriverEnvironment & { readonly background?: BackgroundWrites },
+  environment: DriverEnvironment & {
+    readonly background?: BackgroundWrites;
+    readonly registry?: Pick<RegistryAccess, 'maxReadShare'>;
+  },
   settings: AssemblySettings,
   createParts: (context: DriverContext<Raw, Data>) => DriverParts<Raw, Data>,
 ): AssembledDriver {
   const { clock, random, logger, background = BackgroundWrites.forbidden() } = environment;
   const { kind, pollMinMs, ownersWaitMs } = settings;
+  const maxReadShare = environment.registry?.maxReadShare;
   const tools = new ToolFilter(settings);
   let parts!: DriverParts<Raw, Data>;
   let engine: RegistryObserver | undefined;
   const informer = new Informer<Data>(
-    { clock, random, logger, pollMinMs, ownersWaitMs, tools },
+    { clock, random, logger, pollMinMs, ownersWaitMs, readShare: maxReadShare, tools },
     (context) => {
       parts = createParts({
         informer: context,
@@ -126,6 +131,8 @@ export function assembleDriver<Raw, Data = undefined>(
       ...source.facts(),
       roundMs: informer.roundMs,
       intervalMs: informer.intervalMs,
+      readLoad: informer.readLoad,
+      maxReadShare,
     }),
     start(observer, memory) {
       engine = observer;

@@ -110,6 +110,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
     random,
     logger,
     pollMinMs: Number(options.everyMs),
+    maxShare: environment.registry.maxReadShare,
     async round() {
       const startedMs = clock.monotonicMs();
       const natives = await readNatives();
@@ -161,6 +162,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
       findings: { copies: copiesFile, watched: watching ? 'yes' : 'no' },
       roundMs: loop.roundMs,
       intervalMs: loop.intervalMs,
+      readLoad: loop.readLoad,
     }),
     start(observer, memory) {
       feed.start(observer, memory);

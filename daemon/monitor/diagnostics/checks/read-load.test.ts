@@ -24,10 +24,11 @@ const polled2 = { ...polled, 'batch-heartbeat': '2.x' };
 
 it.each<[string, RegistryFacts['findings'], RegExp]>([
   ['servicecenter', polled, /^If this ServiceCenter uses an external etcd/],
-  ['servicecenter', polled2, /options\.metricsUrl.* set registry\.options\.etcd/],
+  ['servicecenter', polled2, /metrics\.enable.* set registry\.options\.etcd/],
   ['servicecenter', { ...polled, etcd: 'away' }, /^The etcd .* cannot be watched/],
   ['servicecenter', { ...polled, etcd: 'other' }, /^The etcd .* does not contain/],
   ['servicecenter', { 'change-feed': 'etcd', cache: 'off: every read' }, /enable_cache = 1/],
+  ['servicecenter', { ...polled2, cache: 'off' }, /^The cache (?!.*metrics)/],
   ['nacos', { push: 'a:8848: refused' }, /does not push changes \(a:8848: refused\)/],
   ['nacos', { push: 'not connected yet', 'beyond-push-limit': '7' }, /leaves 7 services/],
   ['eureka', { deltas: 'refused' }, /disableDelta/],

@@ -41,13 +41,14 @@ function findingOf(facts: RegistryFacts, isAnswering: boolean): CheckFinding {
 
 const cheaperWays: Readonly<Record<string, (findings: Findings) => Iterable<Text>>> = {
   *servicecenter({ cache, etcd, database, 'change-feed': feed, 'batch-heartbeat': release }) {
-    if (cache?.startsWith('off') === true) yield textOf('doctor.remedy.cheaper.cache');
+    const hasNoCache = cache?.startsWith('off') === true;
+    if (hasNoCache) yield textOf('doctor.remedy.cheaper.cache');
     // With MongoDB, there is no etcd to watch.
     if (feed !== 'polling' || database !== undefined) return;
     if (etcd === 'away' || etcd === 'other') yield textOf(`doctor.remedy.cheaper.etcd-${etcd}`);
-    if (etcd !== undefined) return;
-    if (release === '2.x') yield textOf('doctor.remedy.cheaper.metrics');
-    yield textOf('doctor.remedy.cheaper.etcd');
+    // The metrics count the events of the cache.
+    if (release === '2.x' && !hasNoCache) yield textOf('doctor.remedy.cheaper.metrics');
+    if (etcd === undefined) yield textOf('doctor.remedy.cheaper.etcd');
   },
   *nacos({ push = '', 'beyond-push-limit': excess = '0' }) {
     if (!/^(from |not connected yet$|$)/.test(push)) {

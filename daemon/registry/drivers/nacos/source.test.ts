@@ -74,7 +74,14 @@ async function setUp() {
         subscribe(events) {
           push = events;
           const idle = () => undefined;
-          return { covers: true, state: '', start: idle, want: idle, stop: async () => idle() };
+          return {
+            covers: true,
+            excess: 0,
+            state: '',
+            start: idle,
+            want: idle,
+            stop: async () => idle(),
+          };
         },
       }),
   );
