@@ -13,6 +13,8 @@ const unzip = promisify(gunzip);
 /** Largest answer that is read: 150,000 instances with metadata are some 250 MB as JSON. */
 export const maxAnswerBytes = 512 * 1024 * 1024;
 const maxErrorBytes = 1024 * 1024;
+/** A packed answer of this size takes a few milliseconds to unpack. In the thread pool, every 16 KB wake two threads. */
+const smallPackedBytes = 128 * 1024;
 
 export interface ExchangeRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -118,6 +120,8 @@ function withoutCredentials(answer: ExchangeAnswer, request: ExchangeRequest): E
 
 /** Returns the body as a string, decompressed if necessary. */
 export async function textOf({ headers, body }: ExchangeAnswer): Promise<string> {
-  const isCompressed = headers['content-encoding'] === 'gzip';
-  return (isCompressed ? await unzip(body, { maxOutputLength: maxAnswerBytes }) : body).toString();
+  if (headers['content-encoding'] !== 'gzip') return body.toString();
+  const limit = { maxOutputLength: maxAnswerBytes };
+  const isSmall = body.length <= smallPackedBytes;
+  return (isSmall ? gunzipSync(body, limit) : await unzip(body, limit)).toString();
 }
