@@ -12,14 +12,47 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
 const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'daemon');
 
-/** The engine reads a large catalogue faster as JSON than as source code. */
-const parsedCatalogues: Plugin = {
-  name: 'parsed-catalogues',
+/**
+ * Parses each section of a catalogue when it is first read. Most threads and commands need few sections or none, and
+ * the engine reads JSON faster than source code.
+ */
+const lazyCatalogues: Plugin = {
+  name: 'lazy-catalogues',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\]proto[/\\]locales[/\\].*\.json$/ }, async (file) => {
-      const json = JSON.stringify(JSON.parse(await readFile(file.path, 'utf8')));
-      return { contents: `export default JSON.parse(${JSON.stringify(json)})`, loader: 'js' };
+      const catalogue = JSON.parse(await readFile(file.path, 'utf8')) as object;
+      const getters = Object.entries(catalogue).map(([name, section]) => {
+        const [key, json] = [JSON.stringify(name), JSON.stringify(JSON.stringify(section))];
+        return `get ${key}() { return (parsed[${key}] ??= JSON.parse(${json})); }`;
+      });
+      return { contents: `const parsed = {}; export default { ${getters.join()} };`, loader: 'js' };
     });
+  },
+};
+
+/** An `import` of `node:http` reads all its exports, and `WebSocket` among them loads Node's own copy of undici. */
+const requiredHttp: Plugin = {
+  name: 'required-http',
+  setup(bundler) {
+    const namespace = 'required';
+    bundler.onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
+      kind === 'import-statement' ? { path: 'node:http', namespace } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace }, () => ({
+      contents: "module.exports = require('node:http');",
+    }));
+  },
+};
+
+/**
+ * Leaves out the parts of undici that the program never calls. They are a third of its code, and its cookies read the
+ * global `Headers`, which loads Node's own copy too.
+ */
+const smallerUndici: Plugin = {
+  name: 'smaller-undici',
+  setup(bundler) {
+    const filter = /undici.lib.(mock|cache|web.(cookies|websocket|eventsource))[/\\]/;
+    bundler.onLoad({ filter }, () => ({ contents: 'module.exports = {};' }));
   },
 };
 
@@ -49,7 +82,8 @@ await build({
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
-  external: Object.keys(manifest.dependencies),
+  // grpc-js requires its loader only for services that we do not offer (channelz, ORCA).
+  external: [...Object.keys(manifest.dependencies), '@grpc/proto-loader'],
   // Bundled CommonJS packages need `require` and `__dirname`.
   banner: {
     js: [
@@ -60,7 +94,7 @@ await build({
       "const __dirname = syncerPath(new URL('.', import.meta.url));",
     ].join(''),
   },
-  plugins: [parsedCatalogues],
+  plugins: [lazyCatalogues, requiredHttp, smallerUndici],
   logLevel: 'warning',
 });
 for (const file of ['launch.mjs', 'bundled-node.mjs']) {

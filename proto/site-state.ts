@@ -183,10 +183,12 @@ export function worstFirst<Site extends Pick<SiteState, 'kind'>>(sites: readonly
   return sites.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
 }
 
-const collator = new Intl.Collator('en', { numeric: true });
+/** Created on first use, because that takes a twentieth of the time of `syncer status`. */
+let collator: Intl.Collator | undefined;
 
 /** `site-2` comes before `site-10`, in every language of the page. */
 export function compareNames(a: string, b: string): number {
+  collator ??= new Intl.Collator('en', { numeric: true });
   return collator.compare(a, b) || (a < b ? -1 : 1);
 }
 

@@ -13,8 +13,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { servicePaths, type Environment } from '../../proto/service/paths.ts';
 import { pathMeant } from '../../proto/typed-text.ts';
-import { findHolders, isHeld } from '../config/data-dir.ts';
-import { knownName } from '../config/site-name.ts';
+import { findHolders, isHeld } from '../config/data-dir-lock.ts';
 
 export interface DaemonOptions {
   readonly socket: string | undefined;
@@ -70,6 +69,12 @@ async function replicaForSite(
   directories: readonly string[],
   version: string,
 ): Promise<string | undefined> {
+  // Loaded here, because most machines have one daemon.
+  const { knownName } = await import('../config/site-name.ts');
+  const siteOf = (directory: string): string | undefined => {
+    const known = knownName(directory);
+    return known?.kind === 'named' ? known.name : undefined;
+  };
   const daemons = await Promise.all(
     directories.map(async (directory) => ({
       directory,
@@ -95,9 +100,4 @@ async function clusterStateOf(
     // It is starting, stopping or frozen.
     return undefined;
   }
-}
-
-function siteOf(directory: string): string | undefined {
-  const known = knownName(directory);
-  return known?.kind === 'named' ? known.name : undefined;
 }

@@ -7,7 +7,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SyncerError } from '../../proto/errors.ts';
-import { findHolders, holdDataDir, isHeld } from './data-dir.ts';
+import { findHolders, isHeld } from './data-dir-lock.ts';
+import { holdDataDir } from './data-dir.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 
 let root: string;

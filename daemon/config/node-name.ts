@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { bracketed, isWildcard } from '../support/address.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { writeJson } from '../support/write-json.ts';
-import { findHolders } from './data-dir.ts';
+import { findHolders } from './data-dir-lock.ts';
 import { knownRegistry } from './site-name.ts';
 
 const fileName = 'node.json';

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findHolders, type DataDirHolder } from '../../daemon/config/data-dir.ts';
+import { findHolders, type DataDirHolder } from '../../daemon/config/data-dir-lock.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { startRegistry, type TestRegistry } from '../support/registry.ts';
 import { startNotificationServer, type NotificationServer } from './notification-server.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isHeld } from '../../../daemon/config/data-dir.ts';
+import { isHeld } from '../../../daemon/config/data-dir-lock.ts';
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { startApplications } from '../../support/application.ts';
 import { readRegistry } from '../../support/checker/read-registry.ts';
