@@ -18,16 +18,6 @@ export function distribution(samples: readonly number[]): Distribution {
   return { samples: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99), worst: at(1) };
 }
 
-/**
- * Returns one percentile of each third of the samples, in the order of their measurement. The differences are noise.
- */
-export function thirds(samples: readonly number[], of: 'p50' | 'p99'): readonly number[] {
-  const size = Math.ceil(samples.length / 3);
-  return [0, 1, 2]
-    .map((part) => samples.slice(part * size, (part + 1) * size))
-    .flatMap((part) => (part.length === 0 ? [] : [distribution(part)[of]]));
-}
-
 /** Returns a figure with this many digits after the decimal point. */
 export function round(value: number, digits = 1): number {
   return Number(value.toFixed(digits));

@@ -358,7 +358,7 @@ function confOf2x(
     },
     discovery: { kind: 'etcd' },
     heartbeat: { kind: 'cache' },
-    metrics: { enable: false },
+    metrics: { enable: true, interval: '30s', exporter: 'prometheus' },
     rbac: {
       enable: rootPassword !== undefined,
       privateKeyFile: './private.key',

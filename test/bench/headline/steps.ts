@@ -15,6 +15,20 @@ export interface StepEntry {
 }
 
 export const steps: Readonly<Record<string, StepEntry>> = {
+  'registry-load': {
+    load: async () => (await import('../registry-load/run.ts')).registryLoadStep,
+    limitSeconds: 260,
+    onlyWaits: true,
+    unavailable: () => registryUnavailable('servicecenter'),
+  },
+  latency: {
+    load: async () => (await import('../latency/run.ts')).latencyStep,
+    limitSeconds: 140,
+  },
+  many: {
+    load: async () => (await import('../latency/run.ts')).manyServicesStep,
+    limitSeconds: 180,
+  },
   // STEPS
   'go-syncer': {
     load: async () => (await import('../go-syncer/run.ts')).goSyncerStep,

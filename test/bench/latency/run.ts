@@ -1,303 +1,198 @@
-// Benchmark: the time from a change in one registry until the other one shows it, through two daemons. The limit, for
-// the same changes in the same run, is the time until the registry's own find shows them.
+// Benchmark: the time from a change in one registry until the other one shows it, through two daemons. The limits are
+// the registry's own find for the same changes, and then the release 7c3f1171 or a bare poller between the same registries.
 
-import { setTimeout as wait } from 'node:timers/promises';
 import { LoadClient } from '../../../daemon/lab/load-client.ts';
-import { makeInstance, makeService } from '../../../daemon/lab/load-content.ts';
+import { makeService } from '../../../daemon/lab/load-content.ts';
 import { startLoad } from '../../../daemon/lab/load.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
-import { startRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
+import { registryUnavailable, startRegistry } from '../../support/registry.ts';
+import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
+import { serviceCenter2Binary, serviceCenter2Missing } from '../../support/servicecenter.ts';
+import {
+  benchRegistryKind,
+  chosenParts,
+  type BenchContext,
+  type Figure,
+  type Step,
+} from '../bench.ts';
 import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
-import { processLoad } from '../process-load.ts';
-import { distribution, round, thirds } from '../statistics.ts';
-import { startFollowed } from './followed-etcd.ts';
-import { FindPoll, type SeenInstance, type WatchedService } from './find-poll.ts';
+import { startServer } from '../registry-load/servers.ts';
+import type { Distribution } from '../statistics.ts';
+import { startBarePoller } from './bare-poller.ts';
+import { lanes, measureChanges, prefix, wholeLife, type Changes } from './changes.ts';
+import { FindPoll } from './find-poll.ts';
 
-interface Size {
-  readonly services: number;
-  /** The daemons follow the etcd of their registries. */
-  readonly etcd?: boolean;
-  readonly goalMs: { readonly p50: number; readonly p99: number };
-}
-
-const sizes: readonly Size[] = [
-  { services: 500, goalMs: { p50: 60, p99: 150 } },
-  { services: 5_000, goalMs: { p50: 100, p99: 300 } },
-];
 const instancesPerService = 2;
-/** Parallel changes, each in another service. */
-const lanes = 3;
-const rounds = { full: 40, quick: 12 };
-/** The pause between two changes of a lane is random, so that changes do not fall in step with polls. */
-const longestPauseMs = 400;
-/** An instance is not changed again for this long, as in a quiet hour. */
-const apartMs = 1_200;
-const rowsOfChanges = 12;
 const importLimitMs = 400_000;
 const proofLimitMs = 60_000;
-const prefix = 'bench';
-/** Keeps samples from having the endpoint of another instance, which would be a conflict. */
-const addressOffset = 1_000_000;
 
-const kinds = ['register', 'status', 'properties', 'removal'] as const;
-type Kind = (typeof kinds)[number];
-
-/** Runs the benchmark. Takes about three minutes, half a minute if quick (without the 5,000 services). */
-export async function runLatencyBench(context: BenchContext): Promise<object> {
-  const runs = [];
-  for (const size of context.quick ? sizes.slice(0, 1) : sizes) {
-    runs.push(await measure(size, context));
-  }
-  return {
-    registry: benchRegistryKind(),
-    method:
-      'write sent at one registry → a find at the other answers with it; a find with the last ' +
-      'revision every 10 ms, which is 304 without a body while nothing has changed',
-    quick: context.quick,
-    runs,
-    goals: runs.flatMap(({ goals }) => goals),
-  };
+interface Registry extends AsyncDisposable {
+  readonly url: string;
+  readonly flags: readonly string[];
 }
 
-/** Measures changes between two registries with this many services. */
-export async function measure({ services, goalMs, etcd }: Size, context: BenchContext) {
-  const { signal, say } = context;
-  const kind = benchRegistryKind();
+/** Two registries, of which the first has the services. */
+interface Sites {
+  readonly here: Registry;
+  readonly there: Registry;
+  readonly services: number;
+  readonly measure: (
+    kinds: Changes['kinds'],
+    services: readonly number[],
+  ) => ReturnType<typeof measureChanges>;
+}
+
+/** Runs the benchmark, or its parts `few`, `watched` and `many`. Takes four minutes. */
+export async function runLatencyBench(context: BenchContext): Promise<object> {
+  const steps = { few: latencyStep, watched: watchedLatencyStep, many: manyServicesStep };
+  const parts = chosenParts(context, Object.keys(steps));
+  const all: Figure[] = [];
+  for (const [name, step] of Object.entries(steps)) {
+    if (parts.includes(name)) all.push(...(await step(context)));
+  }
+  return { registry: benchRegistryKind(), figures: all };
+}
+
+const numbers = (from: number, count: number): number[] =>
+  Array.from({ length: count }, (_none, index) => from + index);
+
+/** Registrations, changes and removals among 500 services. */
+export const latencyStep: Step = async (context) => {
+  const count = context.quick ? 24 : 54;
+  const { here, there } = await among500(count, startPlain, context);
+  const released = await among500(count, startPlain, context, releasedProgram(withClosedPools));
+  const name = 'delay, 500 services';
+  return [
+    ...figures(name, there, '7c3f1171', released.there, { p50: 38, p99: 89 }),
+    ...figures(name, there, 'the registry itself', here),
+  ];
+};
+
+/** The same for daemons that watch the etcd of their registries, and for 2.x, whose metrics show changes. */
+const watchedLatencyStep: Step = async (context) => {
+  const ways = [
+    ['its etcd watched', { etcdBeside: true }, registryUnavailable('servicecenter')],
+    ['2.x with metrics', { binary: serviceCenter2Binary }, serviceCenter2Missing],
+  ] as const;
+  const all: Figure[] = [];
+  for (const [name, settings, missing] of ways) {
+    if (missing !== undefined) {
+      context.say(`LEFT OUT: ${name} (${missing})`);
+      continue;
+    }
+    const { here, there } = await among500(27, () => startServer(settings), context);
+    all.push(...figures(`delay, 500 services, ${name}`, there, 'the registry itself', here));
+  }
+  return all;
+};
+
+/** New instances among 5,000 services. */
+export const manyServicesStep: Step = async (context) => {
   await using stack = new AsyncDisposableStack();
-  const start = etcd === true ? startFollowed : () => startRegistry(kind);
-  const [here, there] = await Promise.all([start(), start()]);
-  stack.defer(() => here.close());
-  stack.defer(() => there.close());
-  const flagsOf = (registry: object) => ('flags' in registry ? (registry.flags as string[]) : []);
-  say(`${services} services: registering them`);
+  const sites = await startSites(context.quick ? 2_000 : 5_000, startPlain, stack, context);
+  // The samples are spread over all finds of a poll.
+  const spread = (first: number): number[] =>
+    numbers(0, 102).map((index) => first + ((index * 7) % 102) * Math.floor(sites.services / 102));
+  const { there } = await withDaemons(sites, context, undefined, () =>
+    sites.measure(['register'], spread(0)),
+  );
+  context.say('the bare poller');
+  const client = stack.adopt(clientOf(sites.there), (each) => each.close());
+  const all = numbers(0, sites.services).map(
+    (number) => makeService(number, prefix, false).service,
+  );
+  const serviceIds = new Map<string, string>();
+  for (const service of spread(1).flatMap((number) => all[number] ?? [])) {
+    serviceIds.set(service.serviceName, await client.createService({ service }));
+  }
+  stack.use(await startBarePoller(sites.here.url, client, all, serviceIds));
+  const bare = await sites.measure(['register'], spread(1));
+  const name = `new instance, ${sites.services.toLocaleString('en')} services`;
+  return figures(name, there, 'bare poller', bare.there, { p50: 140, p99: 400 });
+};
+
+/** Measures the whole life of `count` instances. */
+async function among500(
+  count: number,
+  start: () => Promise<Registry>,
+  context: BenchContext,
+  program?: string,
+) {
+  await using stack = new AsyncDisposableStack();
+  const sites = await startSites(500, start, stack, context);
+  return await withDaemons(sites, context, program, () =>
+    sites.measure(wholeLife, numbers(0, count)),
+  );
+}
+
+function figures(
+  name: string,
+  measured: Distribution,
+  of: string,
+  limit: Distribution,
+  goalMs?: { readonly p50: number; readonly p99: number },
+): Figure[] {
+  return (['p50', 'p99'] as const).map((rank) => ({
+    name: `${name}, ${rank}`,
+    unit: 'ms',
+    measured: measured[rank],
+    limit: { of, value: limit[rank] },
+    ...(goalMs && { goal: { atMost: goalMs[rank] } }),
+  }));
+}
+
+async function startPlain(): Promise<Registry> {
+  const registry = await startRegistry(benchRegistryKind());
+  return { url: registry.url, flags: [], [Symbol.asyncDispose]: () => registry.close() };
+}
+
+function clientOf({ url }: Registry): LoadClient {
+  return new LoadClient(url, { domain: 'default', project: 'default', connections: lanes });
+}
+
+async function startSites(
+  services: number,
+  start: () => Promise<Registry>,
+  stack: AsyncDisposableStack,
+  { signal, say }: BenchContext,
+): Promise<Sites> {
+  const [here, there] = [stack.use(await start()), stack.use(await start())];
+  say(`registering ${services} services`);
   const load = await startLoad(here.url, { services, instancesPerService, prefix });
   stack.defer(() => load.stop());
-  signal.throwIfAborted();
-
-  const beijing = stack.use(
-    await startMeasuredDaemon(context, {
-      cluster: 'beijing',
-      registries: [here.url],
-      flags: flagsOf(here),
-    }),
-  );
-  const shanghai = stack.use(
-    await startMeasuredDaemon(context, {
-      cluster: 'shanghai',
-      registries: [there.url],
-      flags: flagsOf(there),
-      join: [beijing.daemon.gossip],
-    }),
-  );
-  const expected = services * instancesPerService;
-  const startMs = performance.now();
-  await shanghai.until(
-    ({ peers }) => {
-      const peer = peers?.peers.find(({ cluster }) => cluster === 'beijing');
-      say(`${services} services: ${peer?.copies ?? 0} of ${expected} copies`);
-      return isImported(peer, expected);
-    },
-    importLimitMs,
-    1_000,
-  );
-  const importSeconds = round((performance.now() - startMs) / 1000);
-
-  const finds = { here: new FindPoll(here.url, signal), there: new FindPoll(there.url, signal) };
-  stack.defer(() => finds.here.close());
-  stack.defer(() => finds.there.close());
-  const client = new LoadClient(here.url, {
-    domain: 'default',
-    project: 'default',
-    connections: lanes,
-  });
-  stack.defer(() => client.close());
-
-  const count = context.quick ? rounds.quick : rounds.full;
-  say(`${services} services: ${count * lanes * kinds.length} changes`);
-  const ours = new Map<Kind, number[]>(kinds.map((each) => [each, []]));
-  const own = new Map<Kind, number[]>(kinds.map((each) => [each, []]));
-  const changedMs = new Map<string, number>();
-  const measured = new AbortController();
-  const costs = Promise.all(
-    [beijing, shanghai].map(({ daemon }) => costUntil(daemon.pid, measured.signal)),
-  );
-  try {
-    await Promise.all(
-      Array.from({ length: lanes }, async (_none, lane) => {
-        // Each sample is in another service, so its registration is the first change there for a long time.
-        const samples = await Promise.all(
-          Array.from({ length: count }, async (_nothing, of) => {
-            const { service } = makeService((lane + of * lanes) % services, prefix, false);
-            const serviceId = await client.createService({ service });
-            return sampleOf(lane, of, service, serviceId);
-          }),
-        );
-        // Four instances at a time, each at another stage of its life.
-        for (let number = 0; number < count + kinds.length - 1; number++) {
-          for (const [stage, kind] of kinds.entries()) {
-            const sample = samples[number - stage];
-            if (sample !== undefined) await change(kind, sample);
-          }
-        }
-      }),
-    );
-  } finally {
-    measured.abort();
-    await costs;
-  }
-
-  /** Measures an update right after a registration, and a removal right after that. */
-  async function changesInARow(): Promise<readonly number[]> {
-    const { service } = makeService(1, prefix, false);
-    const serviceId = await client.createService({ service });
-    const samples: number[] = [];
-    for (let number = 0; number < rowsOfChanges; number++) {
-      const sample = sampleOf(lanes, number, service, serviceId);
-      for (const kind of ['register', 'status', 'removal'] as const) {
-        const sentMs = performance.now();
-        await write(client, kind, sample);
-        const seenMs = await finds.there.seenAt(service, (found) => shows(kind, sample, found));
-        if (kind !== 'register') samples.push(seenMs - sentMs);
-      }
-    }
-    return samples;
-  }
-
-  /** Writes one change, and waits until both registries show it. */
-  async function change(kind: Kind, sample: Sample): Promise<void> {
-    const sinceMs = performance.now() - (changedMs.get(sample.instanceId) ?? -apartMs);
-    await wait(Math.max(apartMs - sinceMs, Math.random() * longestPauseMs), undefined, { signal });
-    const sentMs = performance.now();
-    const seen = async (poll: FindPoll, samples: Map<Kind, number[]>): Promise<void> => {
-      const seenMs = await poll.seenAt(sample.service, (found) => shows(kind, sample, found));
-      samples.get(kind)?.push(seenMs - sentMs);
-    };
-    try {
-      await Promise.all([
-        write(client, kind, sample),
-        seen(finds.here, own),
-        seen(finds.there, ours),
-      ]);
-    } catch (error) {
-      signal.throwIfAborted();
-      const subject = sample.instanceId;
-      const told = await Promise.all(
-        [beijing, shanghai].map(({ control }) => control.call('explain', { subject })),
-      );
-      const verdicts = told.map(({ verdict }) => JSON.stringify(verdict)).join('; ');
-      throw new Error(`${kind} of ${subject}: ${verdicts}`, { cause: error });
-    }
-    changedMs.set(sample.instanceId, performance.now());
-  }
-
-  const inARow = await changesInARow();
-  const all = distribution([...ours.values()].flat());
-  // Both sides must also have proven that they hold the same. Otherwise the figures mean nothing.
-  await shanghai.until(
-    ({ peers }) => (peers?.peers[0]?.provenEqualMs === undefined ? undefined : true),
-    proofLimitMs,
-  );
-  const { peers, registry } = await shanghai.state();
+  const pollOf = ({ url }: Registry): FindPoll =>
+    stack.adopt(new FindPoll(url, signal), (each) => each.close());
+  const client = stack.adopt(clientOf(here), (each) => each.close());
+  const shared = { client, here: pollOf(here), there: pollOf(there), signal };
   return {
+    here,
+    there,
     services,
-    instances: expected,
-    importSeconds,
-    millisecondsToOther: { all, ...distributions(ours) },
-    limitMillisecondsOwnFind: {
-      all: distribution([...own.values()].flat()),
-      ...distributions(own),
-    },
-    millisecondsRightAfter: distribution(inARow),
-    /** For the headline: how far a figure varies within the run. */
-    thirds: {
-      p50: thirds(inTime(ours), 'p50'),
-      p99: thirds(inTime(ours), 'p99'),
-      register: thirds(ours.get('register') ?? [], 'p50'),
-      registerP99: thirds(ours.get('register') ?? [], 'p99'),
-      rightAfter: thirds(inARow, 'p50'),
-      ownP50: thirds(inTime(own), 'p50'),
-      ownP99: thirds(inTime(own), 'p99'),
-    },
-    /** What the importing daemon itself measured. */
-    daemonSays: peers?.peers[0]?.lag,
-    readingRound: { roundMs: registry?.roundMs, intervalMs: registry?.intervalMs },
-    daemons: await costs,
-    goals: [
-      goal(`latency, ${services} services: p50 ms`, { atMost: goalMs.p50 }, all.p50),
-      goal(`latency, ${services} services: p99 ms`, { atMost: goalMs.p99 }, all.p99),
-    ],
+    measure: (kinds, numbers) => measureChanges({ ...shared, kinds, services: numbers }),
   };
 }
 
-/** Returns the samples of all kinds in the order in which they were measured. */
-function inTime(samples: ReadonlyMap<Kind, readonly number[]>): readonly number[] {
-  const lists = [...samples.values()];
-  const longest = Math.max(...lists.map(({ length }) => length));
-  return Array.from({ length: longest }, (_none, at) =>
-    lists.flatMap((list) => list[at] ?? []),
-  ).flat();
-}
-
-interface Sample {
-  readonly service: WatchedService;
-  readonly serviceId: string;
-  readonly instanceId: string;
-  /** The property that identifies it on both sides, because ids differ. */
-  readonly mark: string;
-  readonly number: number;
-}
-
-function sampleOf(lane: number, of: number, service: WatchedService, serviceId: string): Sample {
-  const mark = `${lane}-${of}`;
-  const number = addressOffset + lane * 1_000 + of;
-  return { service, serviceId, instanceId: `${prefix}-sample-${mark}`, mark, number };
-}
-
-async function write(client: LoadClient, kind: Kind, sample: Sample): Promise<void> {
-  const { serviceId, instanceId, mark, number } = sample;
-  switch (kind) {
-    case 'register': {
-      const instance = makeInstance(instanceId, number, 30, systemRandom);
-      return client.register(serviceId, { ...instance, properties: { mark } });
-    }
-    case 'status':
-      return client.setStatus(sample, 'DOWN');
-    case 'properties':
-      return client.setProperties(sample, { mark, changed: 'yes' });
-    case 'removal':
-      return client.unregister(sample);
-  }
-}
-
-/** Whether a find shows what `write` wrote. */
-function shows(kind: Kind, { mark }: Sample, found: readonly SeenInstance[]): boolean {
-  const instance = found.find(({ properties }) => properties.mark === mark);
-  switch (kind) {
-    case 'register':
-      return instance !== undefined;
-    case 'status':
-      return instance?.status === 'DOWN';
-    case 'properties':
-      return instance?.properties.changed === 'yes';
-    case 'removal':
-      return instance === undefined;
-  }
-}
-
-function distributions(samples: ReadonlyMap<Kind, readonly number[]>): object {
-  return Object.fromEntries([...samples].map(([kind, values]) => [kind, distribution(values)]));
-}
-
-/** Measures what a daemon costs, second by second until `signal` aborts. */
-async function costUntil(
-  pid: number,
-  signal: AbortSignal,
-): Promise<{ readonly cores: number; readonly rssWorstMb: number }> {
-  const never = new AbortController().signal;
-  const loads = [];
-  do loads.push(await processLoad(pid, 1, never));
-  while (!signal.aborted);
-  const cores = loads.reduce((sum, load) => sum + load.cores, 0) / loads.length;
-  return { cores: round(cores, 3), rssWorstMb: Math.max(...loads.map((load) => load.rssWorstMb)) };
+/** Runs `work` while two daemons keep the registries in sync. `program` replaces this version. */
+async function withDaemons<T>(
+  { here, there, services }: Sites,
+  context: BenchContext,
+  program: string | undefined,
+  work: () => Promise<T>,
+): Promise<T> {
+  const start = (cluster: string, { url, flags }: Registry, join: readonly string[]) =>
+    startMeasuredDaemon(context, {
+      cluster,
+      registries: [url],
+      flags,
+      join,
+      ...(program !== undefined && { program }),
+    });
+  await using beijing = await start('beijing', here, []);
+  await using shanghai = await start('shanghai', there, [beijing.daemon.gossip]);
+  const copies = services * instancesPerService;
+  await shanghai.until(({ peers }) => isImported(peers?.peers[0], copies), importLimitMs, 500);
+  context.say(`measuring ${program === undefined ? 'this version' : 'the release'}`);
+  const result = await work();
+  // Both sides must also have proven that they hold the same. Otherwise the figures mean nothing.
+  await shanghai.until(({ peers }) => peers?.peers[0]?.provenEqualMs !== undefined, proofLimitMs);
+  return result;
 }
