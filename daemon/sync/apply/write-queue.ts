@@ -67,6 +67,8 @@ interface KeyState {
   listed: boolean;
   /** Since when its write has been due, including failed attempts; `Infinity` if none is. */
   sinceMs: number;
+  /** The set in `#due` that it is in meanwhile. */
+  dueAmong: Set<KeyState> | undefined;
   /** When it is due, if it is in `#later`. */
   laterMs: number | undefined;
   notBeforeMs: number;
@@ -85,6 +87,8 @@ export class WriteQueue {
   readonly #duplicates = new Set<string>();
   /** Keys that may run now. */
   readonly #lanes = new WriteLanes((key) => this.#state(key).sinceMs);
+  /** By cluster: the keys whose write is due, the oldest first. */
+  readonly #due = new Map<string, Set<KeyState>>();
   /** Keys that may only run later. */
   readonly #later = new DeadlineQueue<string>();
   readonly #abort = new AbortController();
@@ -134,11 +138,12 @@ export class WriteQueue {
   due(cluster?: string): { readonly count: number; readonly ageMs: number } {
     const nowMs = this.#options.clock.monotonicMs();
     let [count, sinceMs] = [0, nowMs];
-    for (const state of this.#open ? this.#keys.values() : []) {
-      const job = state.job ?? state.running;
-      if (state.sinceMs === Infinity || job?.cluster !== (cluster ?? job?.cluster)) continue;
-      count += 1;
-      sinceMs = Math.min(sinceMs, state.sinceMs);
+    const sets =
+      cluster === undefined ? this.#due.values() : [this.#due.get(cluster) ?? new Set<KeyState>()];
+    for (const states of this.#open ? sets : []) {
+      const [oldest] = states;
+      count += states.size;
+      sinceMs = Math.min(sinceMs, oldest?.sinceMs ?? nowMs);
     }
     return { count, ageMs: nowMs - sinceMs };
   }
@@ -175,7 +180,7 @@ export class WriteQueue {
     state.job = undefined;
     this.#duplicates.delete(key);
     this.#waiting--;
-    if (state.running === undefined) state.sinceMs = Infinity;
+    if (state.running === undefined) endDue(state);
     if (state.running === undefined) this.#forgetLater(key);
     this.#settleIdle();
   }
@@ -232,6 +237,7 @@ export class WriteQueue {
         repeats: false,
         listed: false,
         sinceMs: Infinity,
+        dueAmong: undefined,
         laterMs: undefined,
         notBeforeMs: 0,
         bucket: fullBucket,
@@ -251,7 +257,11 @@ export class WriteQueue {
     const nowMs = this.#options.clock.monotonicMs();
     if (dueMs <= nowMs) {
       this.#lanes.add(job.priority, key);
-      state.sinceMs = Math.min(state.sinceMs, nowMs);
+      if (state.dueAmong === undefined) {
+        state.sinceMs = nowMs;
+        state.dueAmong = (this.#due.get(job.cluster) ?? new Set<KeyState>()).add(state);
+        this.#due.set(job.cluster, state.dueAmong);
+      }
       state.listed = true;
     } else {
       this.#unlist(key, state);
@@ -326,7 +336,7 @@ export class WriteQueue {
       }
     }
     if (!this.isPending(key) || state.backoff === undefined) {
-      state.sinceMs = Infinity;
+      endDue(state);
       this.#options.settled?.(key);
     }
     if (!this.isPending(key)) this.#forgetLater(key);
@@ -401,6 +411,12 @@ export class WriteQueue {
       this.#pump();
     });
   }
+}
+
+function endDue(state: KeyState): void {
+  state.sinceMs = Infinity;
+  state.dueAmong?.delete(state);
+  state.dueAmong = undefined;
 }
 
 /** Whether a registry may fail like this because it has too much to do. */

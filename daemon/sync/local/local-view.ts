@@ -60,6 +60,8 @@ export class LocalView {
   readonly #versions = new Map<string, Set<Entry>>();
   /** Cluster → `keyText` → number of its copies there. */
   readonly #copies = new Map<string, Map<string, number>>();
+  /** Cluster → number of all its copies. */
+  readonly #totals = new Map<string, number>();
   /** By `originText`. */
   readonly #adopted = new Map<string, Pick<LocalCopy, 'instance' | 'stamp'>>();
   /** By cluster. */
@@ -144,9 +146,7 @@ export class LocalView {
     return this.#copies.get(cluster)?.keys() ?? [];
   }
   copiesOf(cluster: string): number {
-    let sum = 0;
-    for (const count of this.#copies.get(cluster)?.values() ?? []) sum += count;
-    return sum;
+    return this.#totals.get(cluster) ?? 0;
   }
   /** Returns how many of `copiesOf` repeat another copy under a second spelling. */
   aliasesOf(cluster: string): number {
@@ -330,6 +330,7 @@ export class LocalView {
     const count = (perKey.get(keyText) ?? 0) + by;
     if (count > 0) perKey.set(keyText, count);
     else perKey.delete(keyText);
+    this.#totals.set(cluster, this.copiesOf(cluster) + by);
     if (perKey.size === 0) this.#copies.delete(cluster);
   }
 }

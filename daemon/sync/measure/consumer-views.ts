@@ -18,8 +18,9 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import { copyOf } from '../plan/derived-copies.ts';
 import type { Contribution, DesiredInstance } from '../plan/desired.ts';
+import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import type { Plans } from '../plan/plans.ts';
+import type { Plans, PlanSummary } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { ViewExample } from '../types.ts';
 
@@ -57,7 +58,7 @@ const noViewCounts: Readonly<ViewCounts> = {
 interface ConsumerViewsOptions {
   readonly driver: Pick<RegistryDriver, 'consumerView'>;
   readonly state: Pick<SyncState, 'desired' | 'view'>;
-  readonly plans: Pick<Plans, 'all' | 'counts'>;
+  readonly plans: Pick<Plans, 'of' | 'counts' | 'index'>;
   readonly clock: Clock;
   /** Returns why consumers get this service together with another one, if they do. */
   readonly mergeOf: (contribution: Contribution) => Reason | undefined;
@@ -80,21 +81,22 @@ interface Viewed {
 
 type CountsBySite = ReadonlyMap<string, ViewCounts>;
 
-const noCounts: CountsBySite = new Map();
-
 export class ConsumerViews {
   readonly #options: ConsumerViewsOptions;
   /** A contribution is replaced when its service or the rules change. */
   readonly #generations = new WeakMap<Contribution, Generation>();
-  readonly #byPlan = new WeakMap<ServicePlan, CountsBySite>();
-  /** `of` is `Plans.counts`, which is a new object after every change of a plan. */
-  #sums: { readonly of: object; readonly counts: CountsBySite } | undefined;
+  readonly #counts: PlanIndex<PlanSummary, ViewCounts>;
+  /** The keys of the plans with unchecked copies. */
+  readonly #open = new Set<string>();
+  /** By site, until a count changes. */
+  readonly #sums = new Map<string, ViewCounts>();
   /** How many more copies may be compared before the next pause. */
   #budget = portion;
   #timer: Timer | undefined;
 
   constructor(options: ConsumerViewsOptions) {
     this.#options = options;
+    this.#counts = options.plans.index(({ plan }) => this.#count(plan));
   }
 
   stop(): void {
@@ -123,45 +125,44 @@ export class ConsumerViews {
   }
 
   countsOf(cluster: string): Readonly<ViewCounts> {
-    return this.#currentSums().get(cluster) ?? noViewCounts;
+    this.#update();
+    const sum = this.#sums.get(cluster) ?? sumOf(this.#counts.bySite.get(cluster)?.values() ?? []);
+    this.#sums.set(cluster, sum);
+    return sum;
   }
 
   /** Whether the written copies of a plan have been compared. After a large import, `of` for all copies takes seconds. */
   hasCompared(plan: ServicePlan): boolean {
-    this.#currentSums();
-    return this.#byPlan.has(plan);
+    this.#update();
+    return !this.#open.has(plan.keyText);
   }
 
-  #currentSums(): CountsBySite {
-    const { plans } = this.#options;
-    if (this.#sums?.of !== plans.counts) this.#sums = { of: plans.counts, counts: this.#sum() };
-    return this.#sums.counts;
-  }
-
-  #sum(): CountsBySite {
-    const { plans, clock, changed } = this.#options;
-    const sums = new Map<string, ViewCounts>();
+  #update(): void {
     if (this.#timer === undefined) this.#budget = portion;
-    for (const { plan } of plans.all()) {
-      for (const [cluster, counts] of this.#byPlan.get(plan) ?? this.#count(plan)) {
-        const sum = entryOf(sums, cluster);
-        sum.impaired += counts.impaired;
-        sum.merged += counts.merged;
-        sum.renamed += counts.renamed;
-        sum.unchecked += counts.unchecked;
-        for (const serviceId of counts.impairedServices) noteService(sum, serviceId);
-        sum.impairedExample ??= counts.impairedExample;
-        sum.renamedExample ??= counts.renamedExample;
-      }
-    }
-    if (this.#timer !== undefined || !hasUnchecked(sums)) return sums;
+    if (this.#counts.update()) this.#sums.clear();
+    if (this.#timer === undefined && this.#open.size > 0) this.#rest();
+  }
+
+  #rest(): void {
+    const { plans, clock } = this.#options;
     const isWriting = [...plans.counts.values()].some(({ pending }) => pending > portion);
-    this.#timer = clock.after(isWriting ? restWhileWritingMs : restMs, () => {
-      this.#timer = undefined;
-      this.#sums = { of: plans.counts, counts: this.#sum() };
-      if (!hasUnchecked(this.#sums.counts)) changed();
-    });
-    return sums;
+    this.#timer = clock.after(isWriting ? restWhileWritingMs : restMs, () => this.#nextPortion());
+  }
+
+  #nextPortion(): void {
+    const { plans, changed } = this.#options;
+    this.#budget = portion;
+    for (const keyText of this.#open) {
+      if (this.#budget === 0) break;
+      const summary = plans.of(keyText);
+      if (summary === undefined) this.#open.delete(keyText);
+      this.#counts.put(keyText, summary);
+      this.#counts.update();
+    }
+    this.#sums.clear();
+    this.#timer = undefined;
+    if (this.#open.size === 0) changed();
+    else this.#rest();
   }
 
   #count(plan: ServicePlan): CountsBySite {
@@ -174,6 +175,7 @@ export class ConsumerViews {
         if (this.#budget === 0) {
           // Walking over the rest would cost each portion as much as a whole count.
           entryOf(counts, peer.cluster).unchecked += left;
+          this.#open.add(plan.keyText);
           return counts;
         }
         this.#budget -= 1;
@@ -195,7 +197,7 @@ export class ConsumerViews {
         ofSite.renamedExample ??= example();
       }
     }
-    this.#byPlan.set(plan, counts.size === 0 ? noCounts : counts);
+    this.#open.delete(plan.keyText);
     return counts;
   }
 
@@ -257,6 +259,16 @@ function noteService(counts: ViewCounts, serviceId: string): void {
   counts.impairedServices = [...known, serviceId];
 }
 
-function hasUnchecked(counts: CountsBySite): boolean {
-  return [...counts.values()].some(({ unchecked }) => unchecked > 0);
+function sumOf(all: Iterable<ViewCounts>): ViewCounts {
+  const sum = { ...noViewCounts };
+  for (const counts of all) {
+    sum.impaired += counts.impaired;
+    sum.merged += counts.merged;
+    sum.renamed += counts.renamed;
+    sum.unchecked += counts.unchecked;
+    for (const serviceId of counts.impairedServices) noteService(sum, serviceId);
+    sum.impairedExample ??= counts.impairedExample;
+    sum.renamedExample ??= counts.renamedExample;
+  }
+  return sum;
 }

@@ -61,40 +61,23 @@ export interface PlanCounts {
 /** Whether connecting to a copy has failed. */
 export type IsUnreachable = (copy: ProbedCopy) => boolean;
 
-/** Returns the sums over all plans, by cluster. */
-export function countPlans(
-  plans: Iterable<DatedPlan>,
-  isUnreachable: IsUnreachable,
-): ReadonlyMap<string, PlanCounts> {
-  const sums = new Map<string, PlanCounts>();
-  for (const dated of plans) {
-    let counts = countsOf.get(dated);
-    if (counts === undefined) {
-      countsOf.set(dated, (counts = countPlan(dated, isUnreachable)));
-    }
-    for (const [cluster, count] of counts) {
-      const sum = sums.get(cluster);
-      if (sum === undefined) {
-        sums.set(cluster, { ...count });
-        continue;
-      }
-      sum.pending += count.pending;
-      sum.pendingSinceMs = Math.min(sum.pendingSinceMs, count.pendingSinceMs);
-      sum.missing += count.missing;
-      sum.unproven += count.unproven;
-      sum.unreadable += count.unreadable;
-      sum.excluded += count.excluded;
-      sum.conflicts += count.conflicts;
-      sum.unreachable += count.unreachable;
-    }
+export function sumOf(all: Iterable<PlanCounts>): PlanCounts {
+  const sum = { ...none };
+  for (const count of all) {
+    sum.pending += count.pending;
+    sum.pendingSinceMs = Math.min(sum.pendingSinceMs, count.pendingSinceMs);
+    sum.missing += count.missing;
+    sum.unproven += count.unproven;
+    sum.unreadable += count.unreadable;
+    sum.excluded += count.excluded;
+    sum.conflicts += count.conflicts;
+    sum.unreachable += count.unreachable;
   }
-  return sums;
+  return sum;
 }
 
-/** A cache: plans are immutable, and most of them stay the same from one count to the next. */
-const countsOf = new WeakMap<DatedPlan, ReadonlyMap<string, PlanCounts>>();
-
-function countPlan(
+/** Returns the counts of a plan, by cluster. */
+export function countPlan(
   { plan, since }: DatedPlan,
   isUnreachable: IsUnreachable,
 ): ReadonlyMap<string, PlanCounts> {

@@ -5,12 +5,14 @@ import type { Clock } from '../../support/clock.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { RefusedWrites } from '../types.ts';
 import {
-  countPlans,
+  countPlan,
   differingSince,
+  sumOf,
   type DatedPlan,
   type IsUnreachable,
   type PlanCounts,
 } from './plan-counts.ts';
+import { PlanIndex } from './plan-index.ts';
 import type { MissingCopy, ServicePlan, Unwanted } from './plan.ts';
 
 /** Delay before a rejected write is retried: its cause may have gone. */
@@ -38,9 +40,10 @@ interface Rejection {
 export class Plans {
   readonly #view: Pick<LocalView, 'byKey'>;
   readonly #clock: Clock;
-  readonly #isUnreachable: IsUnreachable;
   readonly #last = new Map<string, PlanSummary>();
-  #counts: ReadonlyMap<string, PlanCounts> | undefined;
+  readonly #indexes: PlanIndex<PlanSummary, unknown>[] = [];
+  readonly #counts: PlanIndex<PlanSummary, PlanCounts>;
+  #sums: ReadonlyMap<string, PlanCounts> = new Map();
   readonly #withMissingCopies = new Set<string>();
   readonly #rejections = new Map<string, Rejection>();
   /** Writes that the queue retries, by their key. */
@@ -49,7 +52,7 @@ export class Plans {
   constructor(view: Pick<LocalView, 'byKey'>, clock: Clock, isUnreachable: IsUnreachable) {
     this.#view = view;
     this.#clock = clock;
-    this.#isUnreachable = isUnreachable;
+    this.#counts = this.index((summary) => countPlan(summary, isUnreachable));
   }
 
   of(keyText: string): PlanSummary | undefined {
@@ -63,7 +66,21 @@ export class Plans {
   }
   /** Sums over all plans, by cluster. */
   get counts(): ReadonlyMap<string, PlanCounts> {
-    return (this.#counts ??= countPlans(this.#last.values(), this.#isUnreachable));
+    if (this.#counts.update()) {
+      const sites = [...this.#counts.bySite];
+      this.#sums = new Map(sites.map(([site, counts]) => [site, sumOf(counts.values())]));
+    }
+    return this.#sums;
+  }
+
+  /** Returns an index that follows the plans from now on. */
+  index<Value>(
+    valuesOf: (summary: PlanSummary) => ReadonlyMap<string, Value>,
+  ): PlanIndex<PlanSummary, Value> {
+    const index = new PlanIndex(valuesOf);
+    for (const [keyText, summary] of this.#last) index.put(keyText, summary);
+    this.#indexes.push(index);
+    return index;
   }
 
   /** Returns the services with copies that are missing at their origin without a tombstone. */
@@ -86,7 +103,7 @@ export class Plans {
       const since = differingSince(plan, this.#last.get(keyText), this.#clock.monotonicMs());
       this.#last.set(keyText, { plan, absent, since });
     }
-    this.#counts = undefined;
+    for (const index of this.#indexes) index.put(keyText, this.#last.get(keyText));
     if (absent.length > 0) this.#withMissingCopies.add(keyText);
     else this.#withMissingCopies.delete(keyText);
   }

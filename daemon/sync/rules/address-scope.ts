@@ -7,10 +7,9 @@ import { because, type Reason } from '../../model/reason.ts';
 import { readAddress } from '../../support/address.ts';
 
 /** Loopback, unspecified and link-local addresses, which mean a different machine, or none, everywhere. */
-const isHostLocal = inNetworks([
-  '0.0.0.0/8',
-  '127.0.0.0/8',
-  '169.254.0.0/16',
+const hostLocalIPv4 = /^(?:0|127|169\.254)\./;
+/** The same for IPv6. A test against networks is much slower, which every copy of an import would pay. */
+const isHostLocalIPv6 = inNetworks([
   '::/127',
   '::ffff:0.0.0.0/104',
   '::ffff:127.0.0.0/104',
@@ -70,7 +69,8 @@ export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
 /** Whether this host means a different machine, or none, everywhere. */
 export function isLocalHost(host: string): boolean {
   const [bare = ''] = host.toLowerCase().split('%', 1);
-  if (isIP(bare) !== 0) return isHostLocal(bare);
+  const family = isIP(bare);
+  if (family !== 0) return family === 4 ? hostLocalIPv4.test(bare) : isHostLocalIPv6(bare);
   return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/.test(bare);
 }
 
@@ -100,8 +100,8 @@ function areNear(host: string, syncer: string): boolean {
 
 /** Returns why none of these endpoints can be reached from elsewhere, if that is clear without trying. */
 export function hostLocalReason(endpoints: readonly string[]): Reason | undefined {
-  const hosts = endpoints.map(hostOf);
-  const [host] = hosts;
-  if (host === undefined || !hosts.every(isLocalHost)) return undefined;
-  return because('reach-nobody', { host });
+  const [first] = endpoints;
+  if (first === undefined || !endpoints.every((each) => isLocalHost(hostOf(each))))
+    return undefined;
+  return because('reach-nobody', { host: hostOf(first) });
 }

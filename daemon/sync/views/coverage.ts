@@ -4,24 +4,21 @@ import { textArgument } from '../../../proto/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import type { Plans } from '../plan/plans.ts';
+import type { Plans, PlanSummary } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 
 /** In a larger pool a site only learns about its own services, because every report would name every site. */
 const maxOrigins = 24;
 
-interface Gaps {
-  readonly leftOut: number[];
-  readonly incomplete: number[];
+/** A service of a site, and whether rules leave out all its instances. */
+interface Gap {
+  readonly digest: number;
+  isLeftOut: boolean;
 }
 
-/** A service of a site, and whether rules leave out all its instances. */
-type PlanGaps = readonly { site: string; digest: number; isLeftOut: boolean }[];
-
-const byPlan = new WeakMap<ServicePlan, PlanGaps>();
-/** `Plans.counts` is a new object after every change of a plan. */
-const byCounts = new WeakMap<object, ReadonlyMap<string, Gaps>>();
+const indexes = new WeakMap<Plans, PlanIndex<PlanSummary, readonly Gap[]>>();
 
 interface CoverageSources {
   readonly state: SyncState;
@@ -40,48 +37,47 @@ export function coverageFor(
     // Nobody else may learn what a site offers to this one alone.
     if (peer !== reader && health.limited === true) return [];
     if (!isAnswering || !provesAbsence || isClosed) return [];
-    // A site without counts has nothing that differs, which saves a pass over all plans.
-    const gaps = plans.counts.has(cluster) ? gapsOf(plans, state.cluster).get(cluster) : undefined;
-    const { leftOut = [], incomplete: unwritten = [] } = gaps ?? {};
-    const impaired = consumerViews.countsOf(cluster).impairedServices.map(serviceDigest);
-    const incomplete = [...new Set([...unwritten, ...impaired])];
-    return leftOut.length + incomplete.length > maxGaps ? [] : [{ cluster, leftOut, incomplete }];
+    const leftOut: number[] = [];
+    const incomplete = new Set<number>();
+    const isTooMany = (): boolean => leftOut.length + incomplete.size > maxGaps;
+    // A site without counts has nothing that differs.
+    for (const gaps of plans.counts.has(cluster) ? gapsOf(plans, state.cluster, cluster) : []) {
+      for (const { digest, isLeftOut } of gaps) {
+        if (isLeftOut) leftOut.push(digest);
+        else incomplete.add(digest);
+      }
+      if (isTooMany()) return [];
+    }
+    const { impairedServices } = consumerViews.countsOf(cluster);
+    for (const serviceId of impairedServices) incomplete.add(serviceDigest(serviceId));
+    return isTooMany() ? [] : [{ cluster, leftOut, incomplete: [...incomplete] }];
   });
   return { origins };
 }
 
-function gapsOf(plans: Plans, here: string): ReadonlyMap<string, Gaps> {
-  const cached = byCounts.get(plans.counts);
-  if (cached !== undefined) return cached;
-  const found = new Map<string, Gaps>();
-  for (const { plan } of plans.all()) {
-    let gaps = byPlan.get(plan);
-    if (gaps === undefined) byPlan.set(plan, (gaps = gapsOfPlan(plan, here)));
-    for (const { site, digest, isLeftOut } of gaps) {
-      const ofSite = found.get(site) ?? { leftOut: [], incomplete: [] };
-      found.set(site, ofSite);
-      (isLeftOut ? ofSite.leftOut : ofSite.incomplete).push(digest);
-    }
-  }
-  byCounts.set(plans.counts, found);
-  return found;
+/** Returns the gaps of a site, plan by plan. */
+function gapsOf(plans: Plans, here: string, site: string): Iterable<readonly Gap[]> {
+  const index = indexes.get(plans) ?? plans.index(({ plan }) => gapsOfPlan(plan, here));
+  indexes.set(plans, index);
+  index.update();
+  return index.bySite.get(site)?.values() ?? [];
 }
 
-const noGaps: PlanGaps = [];
+const noGaps: ReadonlyMap<string, readonly Gap[]> = new Map();
 
 function gapsOfPlan(
   { adds, updates, unchanged, unwanted, desired }: ServicePlan,
   here: string,
-): PlanGaps {
+): ReadonlyMap<string, readonly Gap[]> {
   const marked = unchanged.filter(({ wanted }) => wanted.quarantined);
   const waiting = [...adds, ...[...updates, ...marked].map(({ wanted }) => wanted)];
   if (waiting.length + unwanted.length + desired.leftOut.length === 0) return noGaps;
-  const gaps = new Map<string, PlanGaps[number]>();
+  const bySite = new Map<string, Map<string, Gap>>();
   const note = (site: string, serviceId: string, isLeftOut: boolean): void => {
-    const name = `${site}\n${serviceId}`;
-    const gap = gaps.get(name);
-    if (gap === undefined) gaps.set(name, { site, digest: serviceDigest(serviceId), isLeftOut });
-    else gap.isLeftOut &&= isLeftOut;
+    const gaps = bySite.get(site) ?? new Map<string, Gap>();
+    const gap = gaps.get(serviceId) ?? { digest: serviceDigest(serviceId), isLeftOut };
+    gap.isLeftOut &&= isLeftOut;
+    bySite.set(site, gaps.set(serviceId, gap));
   };
   const copied = new Set(desired.instances.map(({ contribution }) => contribution));
   for (const { contribution, code, reason } of desired.leftOut) {
@@ -95,5 +91,5 @@ function gapsOfPlan(
     note(contribution.peer.cluster, contribution.source.serviceId, false);
   }
   for (const { copy } of unwanted) note(copy.stamp.originCluster, copy.stamp.originService, false);
-  return [...gaps.values()];
+  return new Map([...bySite].map(([site, gaps]) => [site, [...gaps.values()]]));
 }

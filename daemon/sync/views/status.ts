@@ -154,6 +154,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
 
 /** Returns when the first copies of a silent peer will be removed, by the policies of its services. */
 function earliestExpiry({ state, clock }: StatusSources, peer: PeerState): number | undefined {
+  if (peer.linkState === 'connected') return undefined;
   const policies = new Set(
     [...peer.services()].flatMap((source) => {
       const contribution = state.desired.contributionOf(source);
