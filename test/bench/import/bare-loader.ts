@@ -1,15 +1,30 @@
 // The limit of an import: sends the same bodies as fast as the connections allow, without reading,
 // planning, checking or storing anything.
 
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { Pool } from 'undici';
+import { memoryMb } from '../process-load.ts';
 
 export interface Bodies {
   readonly services: readonly { readonly serviceId: string; readonly body: string }[];
   readonly instances: readonly { readonly serviceId: string; readonly body: string }[];
 }
 
-const root = '/v4/default/registry';
-const headers = { 'content-type': 'application/json', 'x-domain-name': 'default' };
+export interface LoadOrder {
+  readonly url: string;
+  readonly bodies: Bodies;
+  readonly concurrency: number;
+}
+
+export interface Load {
+  readonly seconds: number;
+  /** Processor time of all threads, from the first request to the last answer. */
+  readonly cpuMs: number;
+}
+
+export const root = '/v4/default/registry';
+export const headers = { 'content-type': 'application/json', 'x-domain-name': 'default' };
 
 /** Reads up to `mostServices` of a registry, as request bodies that register them again with the same ids. */
 export async function readBodies(url: string, mostServices = Infinity): Promise<Bodies> {
@@ -41,26 +56,26 @@ export async function readBodies(url: string, mostServices = Infinity): Promise<
   }
 }
 
-/** Sends all bodies, services first, `concurrency` at a time. Rejects with the first refusal. */
+/** Sends all bodies with `node:http`, services first, in a process of its own. Rejects after the first refusal. */
 export async function loadBodies(
-  url: string,
-  { services, instances }: Bodies,
-  concurrency: number,
+  order: LoadOrder,
   signal: AbortSignal,
-): Promise<void> {
-  const pool = new Pool(url, { connections: concurrency });
-  const post = async (path: string, body: string): Promise<void> => {
-    const answer = await pool.request({ method: 'POST', path: root + path, headers, body, signal });
-    const text = await answer.body.text();
-    if (answer.statusCode !== 200) throw new Error(`POST ${path}: ${answer.statusCode} ${text}`);
-  };
+): Promise<Load & { readonly rssPeakMb: number }> {
+  const child = fork(new URL('./bare-loader-process.ts', import.meta.url));
+  const exited = once(child, 'exit');
+  const answer = (): Promise<unknown[]> =>
+    Promise.race([
+      once(child, 'message', { signal }),
+      exited.then(() => Promise.reject(new Error('the bare loader failed'))),
+    ]);
   try {
-    await atOnce(services, concurrency, ({ body }) => post('/microservices', body));
-    await atOnce(instances, concurrency, ({ serviceId, body }) =>
-      post(`/microservices/${serviceId}/instances`, body),
-    );
+    await answer();
+    child.send(order);
+    const [load] = (await answer()) as [Load];
+    return { ...load, rssPeakMb: memoryMb(child.pid ?? 0).peak };
   } finally {
-    await pool.destroy();
+    child.kill('SIGTERM');
+    await exited;
   }
 }
 
@@ -71,7 +86,7 @@ async function get(pool: Pool, path: string): Promise<unknown> {
 }
 
 /** Calls `run` for all items, `concurrency` at a time. Rejects with the first error. */
-async function atOnce<T>(
+export async function atOnce<T>(
   items: readonly T[],
   concurrency: number,
   run: (item: T) => Promise<void>,

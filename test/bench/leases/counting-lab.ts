@@ -21,6 +21,7 @@ export async function startCountingLab() {
   ])) as [string];
   return {
     url,
+    pid: child.pid ?? 0,
     async count(): Promise<LeaseCount> {
       const answer = once(child, 'message') as Promise<[LeaseCount]>;
       child.send('count');
@@ -36,7 +37,7 @@ export async function startCountingLab() {
 if (import.meta.main) {
   const lab = await startLabRegistry({
     // High enough for the benchmark. Quotas are tested elsewhere.
-    quotas: { instance: 1_000_000 },
+    quotas: { service: 100_000, instance: 1_000_000 },
     historyLimit: 1_000,
   });
   process.on('message', () => {
