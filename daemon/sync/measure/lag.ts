@@ -154,9 +154,12 @@ export function orderStatistic(spans: readonly Span[], share: number): Estimate 
   const level = rank / (count + 1);
   const ms = Math.min(maxMs, Math.max(minMs, quantile(spans, level)));
   const margin = 2 * Math.sqrt((level * (1 - level)) / count);
-  const likelyMs =
-    quantile(spans, Math.min(1, level + margin)) - quantile(spans, Math.max(0, level - margin));
-  return { ms, errorMs: Math.min(Math.max(ms - minMs, maxMs - ms), likelyMs / 2) };
+  // The interval is not symmetric: above a high quantile, it reaches to the end of the longest span.
+  const likelyMs = Math.max(
+    quantile(spans, Math.min(1, level + margin)) - ms,
+    ms - quantile(spans, Math.max(0, level - margin)),
+  );
+  return { ms, errorMs: Math.min(Math.max(ms - minMs, maxMs - ms), likelyMs) };
 }
 
 /** Returns the value below which a share of `level` of the combined spans lies. */

@@ -1,5 +1,5 @@
-// Benchmark: the processor time that an idle syncer with one peer takes from its ServiceCenter. The limit is the
-// release 7c3f1171 beside the same registry. All sites are measured at the same time.
+// Benchmark: the processor time that an idle syncer with one peer takes from its ServiceCenter. The limits are the
+// release 7c3f1171, and the same registry without a syncer. All sites are measured at the same time.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startLoad } from '../../../daemon/lab/load.ts';
@@ -18,92 +18,102 @@ import { startServer } from './servers.ts';
 
 const services = 500;
 const instancesPerService = 2;
-const readLimitMs = 60_000;
-/** The registry is quiet after this time, and the start of other benchmarks is over. */
-const calmMs = 35_000;
-/** The applications renew their leases every 30 s, so a window has a whole number of renewals. */
-const seconds = { full: 60, quick: 30 };
+const readLimitMs = 120_000;
+/** The registry is quiet after this time. */
+const calmMs = 30_000;
+/** The applications renew their leases every 30 s, so every window has as many renewals. */
+const windowSeconds = 30;
 
 interface Site {
+  readonly name: string;
   readonly server?: ServiceCenterSettings;
-  /** The daemon: this version with the way in which it must notice changes, or the release. Default: none. */
-  readonly syncer?: 'polling' | 'etcd' | 'metrics' | 'released';
+  /** How this version must notice changes there. Without it, the release runs. */
+  readonly feed?: 'polling' | 'etcd' | 'metrics';
+  readonly timesRelease?: number;
 }
 
-export const registryLoadStep: Step = async (context) => {
-  const { signal, say, quick } = context;
-  if (serviceCenter2Missing !== undefined) say(`LEFT OUT: 2.x (${serviceCenter2Missing})`);
-  const second = { binary: serviceCenter2Binary };
-  const sites: Readonly<Record<string, Site>> = {
-    released: { syncer: 'released' },
-    nobody: {},
-    polling: { syncer: 'polling' },
-    etcdAlone: { server: { etcdBeside: true } },
-    etcd: { server: { etcdBeside: true }, syncer: 'etcd' },
-    ...(serviceCenter2Missing === undefined && {
-      secondAlone: { server: second },
-      metrics: { server: second, syncer: 'metrics' },
-    }),
-  };
-  await using stack = new AsyncDisposableStack();
-  const pids = new Map<string, readonly number[]>();
-  for (const [name, site] of Object.entries(sites)) {
-    pids.set(name, await startSite(site, stack, context));
-  }
-  say(`measuring ${pids.size} registries`);
-  await wait(calmMs, undefined, { signal });
-  const window = quick ? seconds.quick : seconds.full;
-  const measured = [...pids].map(async ([name, own]) => {
-    const loads = await Promise.all(own.map((pid) => processLoad(pid, window, signal)));
-    return [name, round(100 * loads.reduce((sum, { cores }) => sum + cores, 0), 2)] as const;
-  });
-  const percent = new Map(await Promise.all(measured));
+const sites: readonly Site[] = [
+  { name: '7c3f1171' },
+  { name: 'polled', feed: 'polling', timesRelease: 0.5 },
+  { name: 'its etcd watched', server: { etcdBeside: true }, feed: 'etcd', timesRelease: 0.2 },
+  {
+    name: '2.x with metrics',
+    server: { binary: serviceCenter2Binary },
+    feed: 'metrics',
+    timesRelease: 0.2,
+  },
+];
 
-  const figures = (name: string, site: string, alone: string, timesLimit: number): Figure[] => {
-    const [measured, without] = [percent.get(site), percent.get(alone) ?? NaN];
-    if (measured === undefined) return [];
-    const shared = { name: `registry with an idle syncer, ${name}`, unit: '% of a core', measured };
-    const released = { of: '7c3f1171 at 1.4.8', value: percent.get('released') ?? NaN };
+export const registryLoadStep: Step = async (context) => {
+  const { signal, say } = context;
+  if (serviceCenter2Missing !== undefined) say(`LEFT OUT: 2.x (${serviceCenter2Missing})`);
+  const chosen = sites.filter(
+    ({ feed }) => feed !== 'metrics' || serviceCenter2Missing === undefined,
+  );
+  await using registries = new AsyncDisposableStack();
+  await using syncers = new AsyncDisposableStack();
+  const starting = chosen.map((site) => startSite(site, registries, syncers, context));
+  // Whatever has started must be on a stack before an error ends it.
+  await Promise.allSettled(starting);
+  const pids = await Promise.all(starting);
+  const measure = (): Promise<number[]> =>
+    Promise.all(
+      pids.map(async (own) => {
+        const loads = await Promise.all(own.map((pid) => processLoad(pid, windowSeconds, signal)));
+        return round(100 * loads.reduce((sum, { cores }) => sum + cores, 0), 2);
+      }),
+    );
+  await wait(calmMs, undefined, { signal });
+  say('measuring with the syncers, then without');
+  const withSyncer = await measure();
+  await syncers.disposeAsync();
+  const without = await measure();
+  return chosen.flatMap(({ name, timesRelease }, index): Figure[] => {
+    if (timesRelease === undefined) return [];
+    const figure = {
+      name: `registry with an idle syncer, ${name}`,
+      unit: '% of a core',
+      measured: withSyncer[index] ?? NaN,
+    };
     return [
-      { ...shared, limit: released, goal: { timesLimit } },
-      { ...shared, limit: { of: 'no syncer', value: without } },
+      {
+        ...figure,
+        limit: { of: '7c3f1171 at 1.4.8', value: withSyncer[0] ?? NaN },
+        goal: { timesLimit: timesRelease },
+      },
+      { ...figure, limit: { of: 'no syncer', value: without[index] ?? NaN } },
     ];
-  };
-  return [
-    ...figures('polled', 'polling', 'nobody', 0.5),
-    ...figures('its etcd watched', 'etcd', 'etcdAlone', 0.2),
-    ...figures('2.x with metrics', 'metrics', 'secondAlone', 0.2),
-  ];
+  });
 };
 
 /** Returns the processes of the site's registry, once its syncer has nothing left to do. */
 async function startSite(
-  { server: settings, syncer }: Site,
-  stack: AsyncDisposableStack,
+  { server, feed }: Site,
+  registries: AsyncDisposableStack,
+  syncers: AsyncDisposableStack,
   context: BenchContext,
 ): Promise<readonly number[]> {
-  const { url, pids, flags } = stack.use(await startServer(settings));
+  const { url, pids, flags } = registries.use(await startServer(server));
   const load = await startLoad(url, { services, instancesPerService, prefix: 'idle' });
-  stack.defer(() => load.stop());
-  if (syncer === undefined) return pids;
+  registries.defer(() => load.stop());
   const order = { cluster: 'shanghai', services: 1, instancesPerService };
-  const peer = stack.use(await startGeneratedPeer(order));
-  const isReleased = syncer === 'released';
-  const { until } = stack.use(
+  const peer = syncers.use(await startGeneratedPeer(order));
+  const { until } = syncers.use(
     await startMeasuredDaemon(context, {
       cluster: 'beijing',
       registries: [url],
       join: [peer.gossip],
       flags,
-      ...(isReleased && { program: releasedProgram(withClosedPools) }),
+      ...(feed === undefined && { program: releasedProgram(withClosedPools) }),
     }),
   );
   await until(
     ({ figures, peers, registry }) =>
       figures?.nativeInstances === services * instancesPerService &&
       isImported(peers?.peers[0], peer.instances) &&
-      (isReleased || registry?.findings['change-feed'] === syncer),
+      (feed === undefined || registry?.findings['change-feed'] === feed),
     readLimitMs,
+    500,
   );
   return pids;
 }

@@ -22,7 +22,7 @@ export async function startServer(settings: ServiceCenterSettings = {}): Promise
   const etcdPids =
     etcd === undefined
       ? []
-      : [Number.parseInt(readFileSync(join(server.home, 'etcd', 'etcd.pid'), 'utf8'))];
+      : [Number.parseInt(readFileSync(join(server.home, 'data', 'etcd.pid'), 'utf8'))];
   const owned = stack.move();
   return {
     url: server.address,
