@@ -266,9 +266,10 @@ export class Informer<Data = undefined> {
     return {
       lookUp: async (missing, isFinal) => {
         const nowMs = this.#clock.monotonicMs();
-        const all = await lookUp(missing, output);
         const { lagMs = 0 } = source.status();
-        if (isFinal || lagMs === 0) return all;
+        if (isFinal || lagMs === 0) return lookUp(missing, output);
+        const settled = this.#lag.settled(missing, nowMs, lagMs);
+        const all = settled.length === 0 ? { absent: [] } : await lookUp(settled, output);
         const { found, isLagging } = this.#lag.filter(
           all,
           (each) => removals.isConfirmed(each),

@@ -260,6 +260,7 @@ describe('in a registry that only knows instances', () => {
     const registry = new ScriptedRegistry().add(ten);
     registry.status = { lagMs: 5_000 };
     await registry.start();
+    await registry.pass(5_000);
     await registry.add(['a/new']).pass();
     registry.remove('a/new', 'a/3');
     registry.elsewhere.add('a/3');

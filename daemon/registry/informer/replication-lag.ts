@@ -23,16 +23,24 @@ export class ReplicationLag {
     }
   }
 
-  /** Returns the findings that lag cannot explain, and whether any other had to be left undecided. */
+  /** Returns those whose absence lag cannot explain. A lookup of the others would decide nothing. */
+  settled<Data>(
+    missing: readonly Cached<Data>[],
+    nowMs: number,
+    lagMs: number,
+  ): readonly Cached<Data>[] {
+    return missing.filter(
+      (each) => nowMs - (this.#changedMs.get(instanceKey(each)) ?? -Infinity) >= lagMs,
+    );
+  }
+
+  /** Returns the findings that lag cannot explain, and whether an instance at another server was left undecided. */
   filter<Data>(
     found: Lookup<Data>,
     isConfirmed: (instance: Cached<Data>) => boolean,
     nowMs: number,
     lagMs: number,
   ): { readonly found: Lookup<Data>; readonly isLagging: boolean } {
-    const absent = found.absent.filter(
-      (each) => nowMs - (this.#changedMs.get(instanceKey(each)) ?? -Infinity) >= lagMs,
-    );
     const lagging = new Map<string, number>();
     const elsewhere = (found.elsewhere ?? []).filter((each) => {
       const sinceMs = this.#elsewhereMs.get(each.key) ?? nowMs;
@@ -41,7 +49,6 @@ export class ReplicationLag {
       return false;
     });
     this.#elsewhereMs = lagging;
-    const isLagging = lagging.size > 0 || absent.length < found.absent.length;
-    return { found: { ...found, absent, elsewhere }, isLagging };
+    return { found: { ...found, elsewhere }, isLagging: lagging.size > 0 };
   }
 }

@@ -13,6 +13,7 @@ import {
 } from './read-dialects.ts';
 import type { Call, NacosClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
+import { readServices } from './service-filter.ts';
 import {
   type Address,
   type NacosInstance,
@@ -36,6 +37,11 @@ export interface NacosApi {
   /** Returns the instances of one service as the server lists them, half a second late. */
   service(
     location: ServiceLocation,
+    options?: ReadOptions,
+  ): Promise<Result<readonly NacosInstance[]>>;
+  /** The same for several services, with few requests. */
+  services(
+    locations: readonly ServiceLocation[],
     options?: ReadOptions,
   ): Promise<Result<readonly NacosInstance[]>>;
   /** Returns the applications that subscribe to a service. Those that only ask over HTTP are not recorded. */
@@ -145,6 +151,11 @@ export function createApi(
     return { ok: false, error: error };
   };
 
+  const services: NacosApi['services'] = (locations, options) =>
+    readServices(locations, (filter) =>
+      pages(filter.project, filter, (dialect, query) => dialect.instances(query), options),
+    );
+
   const known = new Set(['public']);
   /**
    * Returns why an empty namespace is invalid. Returns `undefined` if it exists, or if the server
@@ -181,20 +192,8 @@ export function createApi(
     },
     counts: (project, options) =>
       pages(project, allServices, (dialect, query) => dialect.counts(query), options),
-
-    async service(location, options) {
-      const { project, group, name } = location;
-      const filter = { name: patternOf(name), group: patternOf(group) };
-      const found = await pages(
-        project,
-        filter,
-        (dialect, query) => dialect.instances(query),
-        options,
-      );
-      if (!found.ok) return found;
-      const own = found.value.filter((each) => each.name === name && each.group === group);
-      return { ok: true, value: own };
-    },
+    services,
+    service: (location, options) => services([location], options),
 
     subscribers: (location, signal) =>
       ask((dialect) => dialect.subscribers(location, namespaceOf(location.project)), { signal }),
@@ -304,12 +303,4 @@ function notNacos(error: RegistryError): { readonly ok: false; readonly error: R
  */
 function isMissing(error: RegistryError): boolean {
   return error.kind === 'refused' && [404, 410, 501].includes(error.status);
-}
-
-/**
- * The filter treats a name as a pattern, which also matches parts of names. So a name with brackets
- * would not be found.
- */
-function patternOf(name: string): string {
-  return name.replace(/[^\w-]/gu, '.');
 }

@@ -9,6 +9,7 @@ import type { NacosApi } from './api.ts';
 import { encodeInstance } from './codec.ts';
 import { WriteHistory } from './write-history.ts';
 import { identityFor } from './service-id.ts';
+import { ServiceLists } from './service-lists.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
 import type { NacosInstance } from './wire.ts';
 
@@ -37,6 +38,7 @@ function setUp(listed: readonly NacosInstance[]) {
   const registrar = createRegistrar({
     api,
     history,
+    lists: new ServiceLists(api, history, clock),
     clock,
     background,
     hasNativeAt: () => false,

@@ -1,7 +1,7 @@
 // Reads a cluster as one registry. The server in use does not know every application: one that registers over HTTP
 // with `/v2` or `/v3` may be listed only by the server that it has called, for as long as it runs.
 
-import type { Clock, Timer } from '../../../support/clock.ts';
+import type { Clock } from '../../../support/clock.ts';
 import type { Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import { isCopy, keyOf } from './codec.ts';
@@ -41,12 +41,12 @@ interface Other {
 }
 
 export interface ClusterReaderOptions {
-  readonly api: Pick<NacosApi, 'all' | 'counts' | 'service'>;
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services'>;
   readonly clock: Clock;
   /** Returns the servers of the cluster that are not in use. */
   others(): Promise<readonly NacosAddress[]>;
-  /** Called if a service has to be read again. */
-  changed(location: ServiceLocation): void;
+  /** Called if a service has to be read again within this time. */
+  readAgain(location: ServiceLocation, withinMs: number): void;
   /**
    * Gets a copy that another server lists, and the one in use does not. The copy is in no result. Resolves with false
    * if its service should be read again.
@@ -60,8 +60,6 @@ export class ClusterReader {
   readonly #others = new Map<NacosAddress, Other>();
   /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
   readonly #onlyHere = new Map<string, NacosInstance>();
-  /** By `locationKey`. */
-  readonly #timers = new Map<string, Timer>();
 
   constructor(options: ClusterReaderOptions) {
     this.#options = options;
@@ -81,10 +79,11 @@ export class ClusterReader {
     );
   }
 
-  service(location: ServiceLocation): Promise<Result<readonly NacosInstance[]>> {
+  services(locations: readonly ServiceLocation[]): Promise<Result<readonly NacosInstance[]>> {
+    const keys = new Set(locations.map(locationKey));
     return this.#instances(
-      (target) => this.#options.api.service(location, target),
-      (instance) => locationKey(instance) === locationKey(location),
+      (target) => this.#options.api.services(locations, target),
+      (instance) => keys.has(locationKey(instance)),
     );
   }
 
@@ -100,10 +99,6 @@ export class ClusterReader {
       }
     }
     return { ok: true, value: [...counts.values()] };
-  }
-
-  stop(): void {
-    for (const timer of this.#timers.values()) timer.cancel();
   }
 
   /** `covers` returns whether an instance is part of what `read` returns. */
@@ -140,7 +135,7 @@ export class ClusterReader {
         value.push(instance);
         // No push reports when another server catches up, or a lease ends.
         if (isKept || nowMs - sinceMs < replicationLagMs)
-          this.#readAgain(instance, retryIntervalMs);
+          this.#options.readAgain(instance, retryIntervalMs);
       }
     }
     return { ok: true, value };
@@ -218,18 +213,7 @@ export class ClusterReader {
   }
 
   async #reportStray(copy: NacosInstance): Promise<void> {
-    if (!(await this.#options.onStray(copy))) this.#readAgain(copy, strayRetryMs);
-  }
-
-  #readAgain({ project, group, name }: ServiceLocation, afterMs: number): void {
-    const location = { project, group, name };
-    const key = locationKey(location);
-    if (this.#timers.has(key)) return;
-    const timer = this.#options.clock.after(afterMs, () => {
-      this.#timers.delete(key);
-      this.#options.changed(location);
-    });
-    this.#timers.set(key, timer);
+    if (!(await this.#options.onStray(copy))) this.#options.readAgain(copy, strayRetryMs);
   }
 }
 

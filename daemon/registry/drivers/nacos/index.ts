@@ -8,8 +8,6 @@ import {
   type BuiltInEnvironment,
   type OptionValues,
 } from '../../plugin/definition.ts';
-import { createApi } from './api.ts';
-import { createNacosClient } from './client.ts';
 import { encodeInstance, idOf, normaliseInstance, refOf, stampIn } from './codec.ts';
 import { consumerViewAt } from './consumer-view.ts';
 import { Converter } from './conversion.ts';
@@ -18,10 +16,11 @@ import * as fieldRows from './field-table.ts';
 import { Observations } from './observations.ts';
 import { nacos, nacosSettings } from './options.ts';
 import { persistenceWarnings } from './persistence.ts';
-import { createSubscriptions } from './push/subscriptions.ts';
 import { createRegistrar } from './registrar.ts';
+import { connect } from './servers.ts';
 import { carriedContent } from './service-content.ts';
 import { identityFor, parseServiceId } from './service-id.ts';
+import { ServiceLists } from './service-lists.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
 import { withoutToolCopies } from './tool-copies.ts';
@@ -34,7 +33,7 @@ export const driver = defineDriver({
   version: '1.0.0',
   // A server needs about a second for this many.
   renewBatchSize: 200,
-  create,
+  create: (options, environment) => createDriver(options, environment, connect),
 });
 
 const losses = (projects: readonly string[]) =>
@@ -44,9 +43,14 @@ const losses = (projects: readonly string[]) =>
       carriedContent(encodeInstance(copy, identityFor(service, projects), content)),
   });
 
-function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
+/** Tests that count calls pass simulated servers. */
+export function createDriver(
+  options: OptionValues,
+  environment: BuiltInEnvironment,
+  connectTo: typeof connect,
+): BuiltInDriver {
   const settings = nacosSettings({ ...options, ...environment.registry });
-  const { clock, random, logger, background } = environment;
+  const { clock, background } = environment;
   const placeOf = (service: Parameters<typeof identityFor>[0]): string =>
     locationKey(identityFor(service, settings.projects).location);
 
@@ -56,7 +60,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     (context) => {
       const { informer, writer, tools, consumerViewChanged } = context;
       const closing = new AbortController();
-      const client = createNacosClient(settings, {
+      const servers = connectTo(settings, environment, {
         answered: () => informer.answered(),
         interrupted(detail) {
           informer.interrupted(detail);
@@ -64,8 +68,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           if (informer.answering) informer.hint();
         },
       });
-      const api = createApi(client, settings);
+      const { api, address, subscribe } = servers;
       const history = new WriteHistory(clock);
+      const ownApi = withoutToolCopies(api, tools);
+      const lists = new ServiceLists(ownApi, history, clock);
       const observations = new Observations({ api, clock, informer, consumerViewChanged });
       const { states, levels } = observations;
       const source: NacosSource = new NacosSource({
@@ -75,27 +81,21 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         settings,
         clock,
         observations,
+        history,
+        lists,
         warnings: () =>
           persistenceWarnings(settings, () => observations.nativeServices(), converter.unconverted),
-        address: () => client.address,
-        subscribe: (events) =>
-          createSubscriptions({
-            settings,
-            clock,
-            random,
-            logger,
-            events,
-            address: () => client.address,
-            token: (address) => client.token(address),
-          }),
+        address,
+        subscribe,
         onStray: (copy) => writer.foundElsewhere(refOf(copy), { instance: copy, siblings: [] }),
         // The next renewal tries again.
         onFreed: (copy) =>
           void registrar.tryUnpark(copy, idOf(copy), closing.signal).catch(() => undefined),
       });
       const registrar = createRegistrar({
-        api: withoutToolCopies(api, tools),
+        api: ownApi,
         history,
+        lists,
         background,
         clock,
         hasNativeAt: (target) => source.hasNativeAt(target),
@@ -109,7 +109,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       const observed = { settings, states, levels };
       return {
         source,
-        sink: createSink({ api, registrar, history, settings, states, converter, context }),
+        sink: createSink({ api, registrar, history, lists, settings, states, converter, context }),
         traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
         normalise: normaliseInstance,
         losses: losses(settings.projects),
@@ -122,7 +122,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         },
         close() {
           closing.abort(new Error('the driver stops'));
-          return client.close();
+          return servers.close();
         },
       };
     },

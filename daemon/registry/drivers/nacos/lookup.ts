@@ -1,81 +1,85 @@
 // The confirmation read: looks for instances that are no longer listed, at every server that answers.
 
 import type { Cached, Lookup, PageOutput } from '../../assemble.ts';
-import { eachLimited } from '../../each-limited.ts';
 import { askAllBackends } from '../../http/load-balancer.ts';
-import type { RegistryError, Result } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
-import { idOf } from './codec.ts';
+import { keyOf } from './codec.ts';
 import { entriesOf, withoutShadowed, type Listing } from './entries.ts';
 import type { NacosAddress } from './options.ts';
-import { locationOf, type NacosInstance, type ServiceLocation } from './wire.ts';
-
-/** Services that are looked up in parallel. */
-const concurrency = 6;
+import { locationKey, locationOf, type NacosInstance } from './wire.ts';
+import type { WriteHistory } from './write-history.ts';
 
 export interface LookupServers {
-  readonly api: Pick<NacosApi, 'service'>;
+  readonly api: Pick<NacosApi, 'services'>;
+  readonly history: Pick<WriteHistory, 'isRemoved'>;
   /** The servers that are not in use. */
   readonly others: readonly NacosAddress[];
   /** Whether several servers may answer at the address in use. */
   readonly isBalanced: boolean;
 }
 
-type ById = ReadonlyMap<string, NacosInstance>;
+/** By `keyOf`. */
+type ByKey = ReadonlyMap<string, NacosInstance>;
 
 export async function lookUp(
   servers: LookupServers,
   missing: readonly Cached<Listing>[],
   output: PageOutput<Listing>,
 ): Promise<Lookup<Listing>> {
-  const absent: Cached<Listing>[] = [];
+  // We know why our own removals are missing. The writer removes them again at a server that has missed one.
+  const { absent = [], sought = [] } = Object.groupBy(
+    missing,
+    ({ origin, group, data, instanceId }) =>
+      origin !== undefined && servers.history.isRemoved(locationOf(group), data, instanceId)
+        ? 'absent'
+        : 'sought',
+  );
+  if (sought.length === 0) return { absent };
+  const lists = await search(servers, sought);
+  if (!lists.ok) return { absent, error: lists.error };
   const elsewhere: Cached<Listing>[] = [];
-  let error: RegistryError | undefined;
-  const groups = Map.groupBy(missing, ({ group }) => group);
-  await eachLimited([...groups], concurrency, async ([group, members]) => {
-    const lists = await search(servers, locationOf(group), members);
-    if (!lists.ok) {
-      error = lists.error;
-      return;
-    }
-    const present: NacosInstance[] = [];
-    for (const member of members) {
-      const { instanceId } = member;
-      const found = lists.value.here.find((list) => list.has(instanceId))?.get(instanceId);
-      if (found !== undefined) present.push(found);
-      else if (lists.value.others.some((list) => list.has(instanceId))) elsewhere.push(member);
-      else absent.push(member);
-    }
-    if (present.length > 0) output.emit({ group, entries: entriesOf(present), unlisted: true });
-  });
-  return { absent, elsewhere, error };
+  const present: NacosInstance[] = [];
+  for (const member of sought) {
+    const found = lists.value.here.find((list) => list.has(member.key))?.get(member.key);
+    if (found !== undefined) present.push(found);
+    else if (lists.value.others.some((list) => list.has(member.key))) elsewhere.push(member);
+    else absent.push(member);
+  }
+  for (const [group, instances] of Map.groupBy(present, locationKey)) {
+    output.emit({ group, entries: entriesOf(instances), unlisted: true });
+  }
+  return { absent, elsewhere };
 }
 
-/** Returns lists of one service from the address in use, and from the other servers if that lacks a member. */
+/** Returns lists of the members' services from the address in use, and from the other servers if that lacks a member. */
 async function search(
   { api, others, isBalanced }: LookupServers,
-  location: ServiceLocation,
   members: readonly Cached<Listing>[],
-): Promise<Result<{ readonly here: readonly ById[]; readonly others: readonly ById[] }>> {
-  const list = async (options?: { readonly address: NacosAddress }): Promise<Result<ById>> => {
-    const listed = await api.service(location, options);
+): Promise<Result<{ readonly here: readonly ByKey[]; readonly others: readonly ByKey[] }>> {
+  const list = async (
+    of: readonly Cached<Listing>[],
+    options?: { readonly address: NacosAddress },
+  ): Promise<Result<ByKey>> => {
+    const groups = new Set(of.map(({ group }) => group));
+    const listed = await api.services(Array.from(groups, locationOf), options);
     if (!listed.ok) return listed;
-    const own = withoutShadowed(listed.value).map((each) => [idOf(each), each] as const);
-    return { ok: true, value: new Map(own) };
+    const own = [...Map.groupBy(listed.value, locationKey).values()].flatMap(withoutShadowed);
+    return { ok: true, value: new Map(own.map((each) => [keyOf(each), each])) };
   };
-  const first = await list();
+  const first = await list(members);
   if (!first.ok) return first;
-  const unseen = members.filter(({ instanceId }) => !first.value.has(instanceId));
-  const otherLists: ById[] = [];
+  const unseen = members.filter(({ key }) => !first.value.has(key));
+  const otherLists: ByKey[] = [];
   for (const address of unseen.length === 0 ? [] : others) {
-    const other = await list({ address });
+    const other = await list(unseen, { address });
     if (other.ok) otherLists.push(other.value);
   }
   // Every server learns of a copy, so only applications can hide behind a load balancer.
   const sought = isBalanced ? unseen.filter(({ origin }) => origin === undefined) : [];
   const repeated = await askAllBackends(
-    () => list(),
-    (lists) => sought.every(({ instanceId }) => lists.some((each) => each.has(instanceId))),
+    () => list(sought),
+    (lists) => sought.every(({ key }) => lists.some((each) => each.has(key))),
   );
   if (!repeated.ok) return repeated;
   return { ok: true, value: { here: [first.value, ...repeated.value], others: otherLists } };

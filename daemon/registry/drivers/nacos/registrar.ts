@@ -13,7 +13,7 @@ import type { NacosApi } from './api.ts';
 import { unpark, idOf, isCopy, keyOf, sameRegistration, stampIn, isParked } from './codec.ts';
 import { isParkingAddress, sameAddress } from './endpoints.ts';
 import { replicationLagMs } from './cluster-reader.ts';
-import { createServiceLists } from './service-lists.ts';
+import type { ServiceLists } from './service-lists.ts';
 import type { Address, NacosInstance, ServiceLocation } from './wire.ts';
 import type { Occupant } from './write-dialects.ts';
 import type { WriteHistory } from './write-history.ts';
@@ -76,6 +76,7 @@ const maxUnknown = 10_000;
 export interface RegistrarOptions {
   readonly api: NacosApi;
   readonly history: WriteHistory;
+  readonly lists: ServiceLists;
   readonly background: BuiltInEnvironment['background'];
   readonly clock: Clock;
   /** Returns whether the registry lists an application at this address. */
@@ -87,8 +88,7 @@ export interface RegistrarOptions {
 }
 
 export function createRegistrar(options: RegistrarOptions): Registrar {
-  const { api, history, background, clock } = options;
-  const serviceList = createServiceLists(api);
+  const { api, history, lists, background, clock } = options;
   const lock = createKeyedLock();
   /** When we first noticed that a copy is listed although its own server does not know it. */
   const unknownSince = boundedMap<string, number>(maxUnknown);
@@ -105,7 +105,7 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     isParkingAddress(copy) ? (history.recentById(copy, idOf(copy)) ?? copy) : copy;
 
   const list: Registrar['list'] = async (location, signal) => {
-    const listed = await serviceList(location, signal);
+    const listed = await lists.read(location, signal);
     return listed.ok ? { ok: true, value: history.applyTo(location, listed.value) } : listed;
   };
 
@@ -155,7 +155,7 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
         return occupant;
     }
     for (;;) {
-      const listed = await serviceList(copy, signal);
+      const listed = await lists.read(copy, signal);
       if (!listed.ok) return listed;
       const isOurs = listed.value.some(
         (each) => sameAddress(each, copy) && idOf(each) === idOf(copy),
@@ -310,10 +310,11 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
       }),
 
     async listVisible(location, ids, signal) {
-      for (;;) {
-        const listed = await serviceList(location, signal);
+      const isRecent = [...ids].some((id) => history.recentById(location, id) !== undefined);
+      let isDue = !isRecent || history.areVisible(location, ids, lists.recent(location) ?? []);
+      for (; ; isDue = false) {
+        const listed = await (isDue ? lists.read(location, signal) : lists.next(location, signal));
         if (!listed.ok || history.areVisible(location, ids, listed.value)) return listed;
-        await sleep(clock, listRetryMs, signal);
       }
     },
 
@@ -349,10 +350,15 @@ function addressLockOf(copy: NacosInstance): string {
 
 /** The caller tries again. By then, the copy is no longer listed, or its server knows it. */
 function notReplicatedYet(copy: NacosInstance): Failed {
-  return failedAs(
-    'server-error',
-    `${idOf(copy)} is listed, and the server that is responsible for it does not know it yet`,
-  );
+  return failedAs('server-error', `${idOf(copy)} ${unknownAtItsServer}`);
+}
+
+const unknownAtItsServer =
+  'is listed, and the server that is responsible for it does not know it yet';
+
+/** Returns whether a removal failed because nothing is registered where the list has the copy. */
+export function isNotReplicated(result: WriteResult<void>): boolean {
+  return !result.ok && result.failure.detail.endsWith(unknownAtItsServer);
 }
 
 /**

@@ -30,8 +30,9 @@ import {
   wantedType,
   type PersistenceSettings,
 } from './persistence.ts';
-import { isMarked, isOtherType, type Registrar } from './registrar.ts';
+import { isMarked, isNotReplicated, isOtherType, type Registrar } from './registrar.ts';
 import { identityFor, locate, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
+import type { ServiceLists } from './service-lists.ts';
 import type { ServiceStates } from './service-states.ts';
 import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
 import type { WriteHistory } from './write-history.ts';
@@ -43,12 +44,15 @@ export interface Found {
   readonly instance: NacosInstance;
   /** The list that it was found in. A removal needs it to find a parked successor. */
   readonly siblings: readonly NacosInstance[];
+  /** That list was not read for this write. */
+  readonly isRemembered?: boolean;
 }
 
 export interface SinkOptions {
   readonly api: Pick<NacosApi, 'renew'>;
   readonly registrar: Registrar;
   readonly history: WriteHistory;
+  readonly lists: Pick<ServiceLists, 'recent'>;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'> &
     PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
@@ -68,6 +72,7 @@ export function createSink(options: SinkOptions): Sink<Found> {
     },
 
     peek(ref, intent) {
+      if (intent === 'delete') return recentlyListed(options, ref);
       if (intent !== 'put') return undefined;
       const { location } = locate(ref.serviceId);
       const instance = history.recentById(location, ref.instanceId);
@@ -89,7 +94,10 @@ export function createSink(options: SinkOptions): Sink<Found> {
     },
 
     put: (put, signal) => putCopy(options, put, signal),
-    delete: ({ instance, siblings }, _ref, signal) => registrar.remove(instance, siblings, signal),
+    async delete({ instance, siblings, isRemembered = false }, _ref, signal) {
+      const result = await registrar.remove(instance, siblings, signal);
+      return isRemembered && isNotReplicated(result) ? 'overtaken' : result;
+    },
     renew: (refs, signal) => renewAll(options, refs, signal),
     services: impliedServices(options),
     // The fence lets only the leader sweep, and a new term starts all leases anew.
@@ -101,6 +109,20 @@ export function createSink(options: SinkOptions): Sink<Found> {
       : undefined,
     replicas: settings.addresses.length > 1 ? replicas(options) : undefined,
   };
+}
+
+/** A list only has to tell a removal where the copy is. The registrar proves whose that address is now. */
+function recentlyListed(
+  { lists, history }: SinkOptions,
+  { serviceId, instanceId }: InstanceRef,
+): readonly Found[] | undefined {
+  const { location } = locate(serviceId);
+  const listed = lists.recent(location);
+  if (listed === undefined) return undefined;
+  const siblings = history.applyTo(location, listed);
+  const found = withId(siblings, instanceId);
+  if (found.length === 0 || found.some(({ ephemeral }) => !ephemeral)) return undefined;
+  return found.map((instance) => ({ instance, siblings, isRemembered: true }));
 }
 
 async function putCopy(

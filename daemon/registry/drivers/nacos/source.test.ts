@@ -41,11 +41,11 @@ async function setUp() {
   const api: SourceOptions['api'] = {
     state: () => Promise.resolve({ version: '3.1.0', isClustered: false }),
     all: () => answer('all', [...server.instances]),
-    service: ({ name }) =>
-      answer(
-        name,
-        server.instances.filter((each) => each.name === name),
-      ),
+    services(locations) {
+      const names = locations.map(({ name }) => name);
+      const value = server.instances.filter(({ name }) => names.includes(name));
+      return answer(names.join(' '), value);
+    },
     async counts() {
       const value = [...Map.groupBy(server.instances, ({ name }) => name)].map(([name, all]) => ({
         location: { ...location, name },
@@ -69,6 +69,8 @@ async function setUp() {
         tools: new ToolFilter({}),
         onFreed: () => undefined,
         observations: { listed: () => undefined, afterRead: () => undefined },
+        history: { isRemoved: () => false },
+        lists: { listed: () => undefined },
         warnings: () => [],
         onStray: () => Promise.resolve(true),
         subscribe(events) {

@@ -19,10 +19,10 @@ import type {
   Step,
   Tools,
 } from '../../assemble.ts';
-import { eachLimited } from '../../each-limited.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
 import { keyOf } from './codec.ts';
+import { DeferredHints } from './deferred-hints.ts';
 import { sameAddress } from './endpoints.ts';
 import { addressKey, entriesOf, type Listing } from './entries.ts';
 import { lookUp } from './lookup.ts';
@@ -30,6 +30,7 @@ import type { Observations } from './observations.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
 import { parseServiceId } from './service-id.ts';
+import type { ServiceLists } from './service-lists.ts';
 import { freedCopies, toolEntryOf, toolIn, withoutToolCopies } from './tool-copies.ts';
 import {
   locationKey,
@@ -38,6 +39,7 @@ import {
   type NacosInstance,
   type ServiceLocation,
 } from './wire.ts';
+import type { WriteHistory } from './write-history.ts';
 
 /** While the registry pushes, the counts find new services, and a full read repairs what the pushes missed. */
 const pushed = { minIntervalMs: 500, fullReadMs: 30_000 };
@@ -46,17 +48,20 @@ const polled = { minIntervalMs: 0, fullReadMs: 0 };
 const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
 /** If more services have changed, a full read costs less than reading each. */
 const maxChangedGroups = 32;
-const concurrency = 4;
+/** Services without applications are read at most this often, because their changes are our own as a rule. */
+const copiesIntervalMs = 500;
 /** After a push, the other servers of a cluster list the change within this time. */
 const pushReplicationMs = 2_000;
 
 export interface SourceOptions {
-  readonly api: Pick<NacosApi, 'all' | 'counts' | 'service' | 'state'>;
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state'>;
   readonly informer: InformerContext<Listing>;
   readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
   readonly observations: Pick<Observations, 'listed' | 'afterRead'>;
+  readonly history: Pick<WriteHistory, 'isRemoved'>;
+  readonly lists: Pick<ServiceLists, 'listed'>;
   warnings(): readonly Reason[];
   /** Returns the server in use. */
   address(): NacosAddress;
@@ -74,6 +79,9 @@ export class NacosSource implements Source<Listing> {
   /** The cursor: the last counts, and the groups that are known to have changed but were not read yet. */
   #counts: ReadonlyMap<Group, string> | undefined;
   readonly #changed = new Set<Group>();
+  readonly #deferred: DeferredHints;
+  /** When a service without applications may next be read at once. */
+  #copiesDueMs = -Infinity;
   /** The addresses of applications in the groups that were written to since their last page. */
   readonly #nativeAddresses = new Map<Group, ReadonlySet<string>>();
   /** How long the requests of the last read took, and how much of that can have been the server's work. */
@@ -87,11 +95,12 @@ export class NacosSource implements Source<Listing> {
   constructor(options: SourceOptions) {
     const { api, informer, clock } = options;
     this.#options = options;
+    this.#deferred = new DeferredHints(clock, (group) => informer.hint(group));
     this.#servers = new ClusterReader({
       api,
       clock,
       others: () => this.#peers(),
-      changed: (location) => informer.hint(locationKey(location)),
+      readAgain: (location, withinMs) => this.#deferred.add(locationKey(location), withinMs),
       onStray: (copy) => options.onStray(copy),
     });
     this.#subscriptions = options.subscribe({
@@ -109,7 +118,7 @@ export class NacosSource implements Source<Listing> {
   }
 
   async stop(): Promise<void> {
-    this.#servers.stop();
+    this.#deferred.take();
     await this.#subscriptions.stop();
   }
 
@@ -123,6 +132,7 @@ export class NacosSource implements Source<Listing> {
   ): Promise<Lookup<Listing>> {
     const servers = {
       api: withoutToolCopies(this.#options.api, this.#options.tools),
+      history: this.#options.history,
       others: this.#others(),
       isBalanced: this.#isBalanced(),
     };
@@ -184,15 +194,7 @@ export class NacosSource implements Source<Listing> {
 
   /** Returns whether the registry lists an application at this address in the service. */
   hasNativeAt(target: ServiceLocation & Address): boolean {
-    const group = locationKey(target);
-    let addresses = this.#nativeAddresses.get(group);
-    if (addresses === undefined) {
-      const entries = [...this.#options.informer.cache.entries(group)];
-      const natives = entries.filter(({ origin, listed }) => origin === undefined && listed);
-      addresses = new Set(natives.map(({ data }) => addressKey(data)));
-      this.#nativeAddresses.set(group, addresses);
-    }
-    return addresses.has(addressKey(target));
+    return this.#nativeAddressesIn(locationKey(target)).has(addressKey(target));
   }
 
   /**
@@ -213,6 +215,7 @@ export class NacosSource implements Source<Listing> {
     if (informer.afterGap) this.#version = undefined;
     this.#isStateDue = true;
     this.#changed.clear();
+    this.#deferred.take();
     // Counting first makes the next poll find what changes during this read.
     this.#counts = this.#subscriptions.covers ? await this.#count() : undefined;
     const beganMs = clock.monotonicMs();
@@ -228,7 +231,7 @@ export class NacosSource implements Source<Listing> {
     for (const group of [...informer.cache.groups(), ...tools.groups.keys()]) {
       if (!groups.has(group)) groups.set(group, []);
     }
-    for (const [group, instances] of groups) this.#emit(output, group, instances);
+    for (const [group, instances] of groups) this.#emit(output, group, instances, beganMs);
     this.#nativeAddresses.clear();
     return { ok: true };
   }
@@ -241,9 +244,7 @@ export class NacosSource implements Source<Listing> {
     this.#cost = { costMs: 0, maxCostMs: 0 };
     if (!isPoll) for (const group of read.scope) this.#changed.add(group);
     const isComplete =
-      (!isPoll || (await this.#compareCounts())) &&
-      this.#changed.size <= maxChangedGroups &&
-      (await this.#readChanged(output));
+      (!isPoll || (await this.#compareCounts())) && (await this.#readChanged(output));
     this.#cost.costMs = clock.monotonicMs() - beganMs;
     if (!isComplete) read.requestAll(earlyFullReads);
     return { ok: true, coverage: 'partial', exhaustive: isPoll && isComplete };
@@ -273,17 +274,25 @@ export class NacosSource implements Source<Listing> {
 
   /** Returns whether every changed group was read. */
   async #readChanged(output: PageOutput<Listing>): Promise<boolean> {
-    await eachLimited([...this.#changed], concurrency, async (group) => {
-      const listed = await this.#servers.service(locationOf(group));
-      if (!listed.ok) return;
-      this.#cost.maxCostMs += maxWorkMs(1, listed.value.length);
-      this.#changed.delete(group);
-      this.#emit(output, group, listed.value);
-    });
-    return this.#changed.size === 0;
+    if (this.#changed.size === 0) return true;
+    for (const group of this.#deferred.take()) this.#changed.add(group);
+    if (this.#changed.size > maxChangedGroups) return false;
+    const beganMs = this.#options.clock.monotonicMs();
+    const listed = await this.#servers.services(Array.from(this.#changed, locationOf));
+    if (!listed.ok) return false;
+    this.#cost.maxCostMs += maxWorkMs(this.#changed.size, listed.value.length);
+    const groups = Map.groupBy(listed.value, locationKey);
+    for (const group of this.#changed) this.#emit(output, group, groups.get(group) ?? [], beganMs);
+    this.#changed.clear();
+    return true;
   }
 
-  #emit(output: PageOutput<Listing>, group: Group, instances: readonly NacosInstance[]): void {
+  #emit(
+    output: PageOutput<Listing>,
+    group: Group,
+    instances: readonly NacosInstance[],
+    beganMs: number,
+  ): void {
     const { tools } = this.#options;
     const hadToolCopies = tools.groups.has(group);
     const own: NacosInstance[] = [];
@@ -299,9 +308,21 @@ export class NacosSource implements Source<Listing> {
     }
     output.emit({ group, entries: entries(), complete: true });
     this.#options.observations.listed(group, own, [...ofTools.keys()]);
+    this.#options.lists.listed(group, own, beganMs);
     this.#haveToolGroupsChanged ||= hadToolCopies !== tools.groups.has(group);
     if (hadToolCopies) for (const copy of freedCopies(instances)) this.#options.onFreed(copy);
     this.#nativeAddresses.delete(group);
+  }
+
+  #nativeAddressesIn(group: Group): ReadonlySet<string> {
+    let addresses = this.#nativeAddresses.get(group);
+    if (addresses === undefined) {
+      const entries = [...this.#options.informer.cache.entries(group)];
+      const natives = entries.filter(({ origin, listed }) => origin === undefined && listed);
+      addresses = new Set(natives.map(({ data }) => addressKey(data)));
+      this.#nativeAddresses.set(group, addresses);
+    }
+    return addresses;
   }
 
   #onPush(group: Group): void {
@@ -311,9 +332,16 @@ export class NacosSource implements Source<Listing> {
 
   #hint(group: Group): void {
     const { informer, clock } = this.#options;
-    informer.hint(group);
+    const nowMs = clock.monotonicMs();
+    if (this.#nativeAddressesIn(group).size > 0) informer.hint(group);
+    else if (nowMs < this.#copiesDueMs) this.#deferred.add(group, this.#copiesDueMs - nowMs);
+    else {
+      this.#copiesDueMs = nowMs + copiesIntervalMs;
+      informer.hint(group);
+    }
     // The read may reach a server that does not know the change yet.
-    if (this.#isBalanced()) clock.after(pushReplicationMs, () => informer.hint(group));
+    if (this.#isBalanced())
+      clock.after(pushReplicationMs, () => this.#deferred.add(group, copiesIntervalMs));
   }
 
   /** Returns the other servers of the cluster. Those beside a standalone server are other registries. */

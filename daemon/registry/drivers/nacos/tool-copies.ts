@@ -23,17 +23,18 @@ export function toolEntryOf(from: NacosInstance, tool: string): Entry<never> {
   };
 }
 
-/** Returns the API for lookups and writes, whose list of a service omits these instances. */
-export function withoutToolCopies<Api extends Pick<NacosApi, 'service'>>(
+/** Returns the API for lookups and writes, whose lists of services omit these instances. */
+export function withoutToolCopies<Api extends Pick<NacosApi, 'services'>>(
   api: Api,
   tools: Tools,
-): Api {
-  const service: NacosApi['service'] = async (location, options) => {
-    const listed = await api.service(location, options);
+): Api & Pick<NacosApi, 'service'> {
+  const services: NacosApi['services'] = async (locations, options) => {
+    const listed = await api.services(locations, options);
     if (!listed.ok) return listed;
     return { ok: true, value: listed.value.filter((each) => toolIn(each, tools) === undefined) };
   };
-  return { ...api, service };
+  const service: NacosApi['service'] = (location, options) => services([location], options);
+  return { ...api, services, service };
 }
 
 /** Returns the parked copies of a service whose own address is free. */

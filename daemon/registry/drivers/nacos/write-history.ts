@@ -77,6 +77,18 @@ export class WriteHistory {
     return this.#recent.get(locationKey(target), exactAddress(target)) !== undefined;
   }
 
+  /** Returns whether something was recently registered or removed in a service, by its `locationKey`. */
+  hasRecentIn(key: string): boolean {
+    return this.#recent.inGroup(key).size > 0;
+  }
+
+  /** Returns whether we have recently removed the copy `id` from this address, and not written it again. */
+  isRemoved(location: ServiceLocation, address: Address, id: string): boolean {
+    const write = this.#recent.get(locationKey(location), exactAddress(address));
+    if (write === undefined || write.value !== undefined) return false;
+    return this.recentById(location, id) === undefined;
+  }
+
   /** Returns whether our last write to this address, however long ago, was a registration. */
   isRegistered(target: Target): boolean {
     return this.#registered.has(targetKey(target));

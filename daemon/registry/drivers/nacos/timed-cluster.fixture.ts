@@ -1,0 +1,131 @@
+// The driver on the virtual clock, at servers with the delays of a real Nacos: the first lists and pushes a write after
+// half a second, and the second lists it after one. Every call is counted.
+
+import { sleep } from '../../../support/clock.ts';
+import { silentLogger } from '../../../support/logger.ts';
+import { seededRandom } from '../../../support/random.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { fenced } from '../../background-writes.fixture.ts';
+import type { RegistryChange } from '../../driver.ts';
+import type { FailoverEvents } from '../../http/failover.ts';
+import type { NacosApi } from './api.ts';
+import { createDriver } from './index.ts';
+import type { NacosAddress } from './options.ts';
+import type { PushEvents } from './push/subscriptions.ts';
+import type { Servers } from './servers.ts';
+import { locationKey, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
+
+const listDelayMs = 500;
+const callMs = 2;
+
+type Target = ServiceLocation & Address;
+type At = { readonly address?: NacosAddress | undefined } | undefined;
+
+export function application(name: string, ip: string): NacosInstance {
+  const location = { project: 'default', group: 'DEFAULT_GROUP', name, ip, port: 80 };
+  const state = { cluster: 'DEFAULT', weight: 1, healthy: true, enabled: true, ephemeral: true };
+  return { ...location, ...state, metadata: {}, intervalMs: 5_000, leaseMs: 30_000 };
+}
+
+export function timedCluster(count: number) {
+  const clock = new VirtualClock();
+  const addresses = Array.from({ length: count }, (_, at) => `http://127.0.0.1:${8_848 + at}`);
+  const registered = new Map<string, NacosInstance>();
+  const lists = addresses.map(() => new Map<string, NacosInstance>());
+  const keyOf = (target: Target): string => `${locationKey(target)}\n${target.ip}`;
+  let calls: Record<string, number> = {};
+  let failover: FailoverEvents | undefined;
+  let push: PushEvents | undefined;
+  let subscribed = new Set<string>();
+
+  /** Registers an instance, or removes what is at its address. */
+  const write = (target: Target, instance?: NacosInstance): void => {
+    const apply = (to: Map<string, NacosInstance>): unknown =>
+      instance === undefined ? to.delete(keyOf(target)) : to.set(keyOf(target), instance);
+    apply(registered);
+    lists.forEach((list, at) => clock.after(listDelayMs * (at + 1), () => void apply(list)));
+    clock.after(listDelayMs, () => {
+      if (subscribed.has(locationKey(target))) push?.changed(target);
+    });
+  };
+  const call = async <T>(name: string, answer: () => T) => {
+    calls[name] = (calls[name] ?? 0) + 1;
+    await sleep(clock, callMs);
+    failover?.answered();
+    return { ok: true, value: answer() } as const;
+  };
+  const listAt = (at: At): NacosInstance[] => [
+    ...lists[at?.address === undefined ? 0 : addresses.indexOf(at.address.origin)]!.values(),
+  ];
+  const services = (locations: readonly ServiceLocation[], at?: At) => {
+    const keys = new Set(locations.map(locationKey));
+    return call('lists', () => listAt(at).filter((each) => keys.has(locationKey(each))));
+  };
+  const api = {
+    state: () => Promise.resolve({ version: '3.1.0', isClustered: count > 1 }),
+    all: (_project: string, at: At) => call('polls', () => listAt(at)),
+    counts: (_project: string, at: At) =>
+      call('polls', () =>
+        Array.from(Map.groupBy(listAt(at), locationKey).values(), (all) => ({
+          location: all[0]!,
+          text: String(all.length),
+        })),
+      ),
+    services,
+    renew: (target: Target) => call('heartbeats', () => registered.get(keyOf(target))),
+    claim: (copy: NacosInstance) =>
+      call('writes', () => {
+        if (!registered.has(keyOf(copy))) write(copy, copy);
+        return registered.get(keyOf(copy));
+      }),
+    register: (copy: NacosInstance) => call('writes', () => write(copy, copy)),
+    deregister: (copy: NacosInstance) => call('writes', () => write(copy)),
+    hasOverlay: async () => (await call('heartbeats', () => false)).value,
+  } as unknown as NacosApi;
+
+  const { background } = fenced();
+  const environment = { clock, random: seededRandom(1), logger: silentLogger, background };
+  const driver = createDriver(
+    {},
+    { ...environment, registry: { addresses } },
+    (settings, _environment, events): Servers => {
+      failover = events;
+      return {
+        api,
+        address: () => settings.addresses[0]!,
+        subscribe(listener) {
+          push = listener;
+          return {
+            covers: true,
+            state: '',
+            start: () => undefined,
+            want: (locations) => void (subscribed = new Set(locations.map(locationKey))),
+            stop: () => Promise.resolve(),
+          };
+        },
+        close: () => Promise.resolve(),
+      };
+    },
+  );
+  const changes: RegistryChange[] = [];
+  driver.start(
+    { changed: (change) => changes.push(change), condition: () => undefined },
+    { known: 0 },
+  );
+
+  return {
+    clock,
+    driver,
+    changes,
+    write,
+    registered,
+    /** Loses the pushes from now on. */
+    unsubscribe: () => subscribed.clear(),
+    /** Lets time pass, and returns the calls of that time by their kind. */
+    callsIn: async (ms: number, meanwhile?: () => unknown) => {
+      calls = {};
+      await Promise.all([meanwhile?.(), clock.advanceAsync(ms)]);
+      return calls;
+    },
+  };
+}
