@@ -5,7 +5,10 @@ import { followParent, followParentVariable } from '../proto/follow-parent.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions.node)) {
-  if (process.argv.includes('daemon')) (await import('./support/heap.ts')).keepHeapSmall();
+  if (process.argv.includes('daemon')) {
+    (await import('./support/heap.ts')).keepHeapSmall();
+    (await import('./app/idle-mode.ts')).followIdleness();
+  }
   if (process.env[followParentVariable] !== undefined) await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();

@@ -22,6 +22,8 @@ export interface ProcessLoad {
   readonly rssWorstMb: number;
   /** The part that only this process uses (without the mapped program file). */
   readonly anonymousMb: number;
+  /** What the file system has to write, in whole pages. */
+  readonly diskKbPerMinute: number;
 }
 
 /** Returns the processor time of a process so far, in milliseconds. Throws if it has ended. */
@@ -67,6 +69,7 @@ export async function processLoad(
   const startMs = performance.now();
   const startCpuMs = processorMs(pid);
   const before = threadsOf(pid);
+  const startDiskKb = diskKb(pid);
   const rss: number[] = [];
   while (performance.now() - startMs < seconds * 1000) {
     await wait(Math.min(sampleMs, seconds * 1000), undefined, { signal });
@@ -85,7 +88,12 @@ export async function processLoad(
     rssMb: round(rss.reduce((sum, value) => sum + value, 0) / rss.length),
     rssWorstMb: round(Math.max(...rss)),
     anonymousMb: round(memoryMb(pid).anonymous),
+    diskKbPerMinute: round((diskKb(pid) - startDiskKb) / (elapsedMs / 60_000)),
   };
+}
+
+function diskKb(pid: number): number {
+  return Number(/^write_bytes: (\d+)/m.exec(readProc(pid, 'io'))?.[1]) / 1024;
 }
 
 interface ThreadLoad {

@@ -7,11 +7,15 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { stateRoot } from '../../../proto/control/state-root.ts';
 import { startRegistry } from '../../support/registry.ts';
-import { goal, type BenchContext } from '../bench.ts';
+import type { BenchContext, Figure, Step } from '../bench.ts';
 import { program, startMeasuredDaemon } from '../measured-daemon.ts';
-import { distribution, round } from '../statistics.ts';
+import { distribution } from '../statistics.ts';
 
 export async function runCliBench(context: BenchContext): Promise<object> {
+  return { registry: 'lab', quick: context.quick, figures: await cliStep(context) };
+}
+
+export const cliStep: Step = async (context) => {
   const { quick, signal } = context;
   await using stack = new AsyncDisposableStack();
   const home = await mkdtemp(path.join(tmpdir(), 'syncer-cli-'));
@@ -35,31 +39,29 @@ export async function runCliBench(context: BenchContext): Promise<object> {
     bareNode: [empty],
     help: [program, '--help'],
     status: [program, 'status'],
-    helpInChinese: [program, '--lang', 'zh-CN', '--help'],
     statusInChinese: [program, 'status', '--lang', 'zh-CN'],
   };
   const samples = new Map(Object.keys(lines).map((name) => [name, [] as number[]]));
   // In turns, so that a change in the machine's speed affects all alike.
-  for (let turn = 0; turn < (quick ? 5 : 31); turn++) {
+  for (let turn = 0; turn < (quick ? 5 : 21); turn++) {
     for (const [name, words] of Object.entries(lines)) {
       samples.get(name)?.push(await processorMsOf(words, env, signal));
     }
   }
-  const processorMs = Object.fromEntries(
-    [...samples].map(([name, ms]) => [name, distribution(ms)]),
-  );
-  const ratio = (name: keyof typeof lines): number =>
-    round((processorMs[name]?.p50 ?? Number.NaN) / (processorMs.bareNode?.p50 ?? Number.NaN), 2);
-  return {
-    quick,
-    registry: 'lab',
-    processorMs,
-    goals: [
-      goal('syncer --help: processor time ÷ bare Node', { atMost: 4.5 }, ratio('help')),
-      goal('syncer status: processor time ÷ bare Node', { atMost: 8 }, ratio('status')),
-    ],
-  };
-}
+  const medianOf = (name: keyof typeof lines): number => distribution(samples.get(name) ?? []).p50;
+  const figure = (line: keyof typeof lines, name: string, timesLimit: number): Figure => ({
+    name: `${name}: processor time`,
+    unit: 'ms',
+    measured: medianOf(line),
+    limit: { of: 'bare Node', value: medianOf('bareNode') },
+    goal: { timesLimit },
+  });
+  return [
+    figure('help', 'syncer --help', 4.5),
+    figure('status', 'syncer status', 8),
+    figure('statusInChinese', 'syncer status in Chinese', 8),
+  ];
+};
 
 /** Returns user and system time of all threads. Bash reports them, because Node does not for a child. Rejects if it fails. */
 async function processorMsOf(

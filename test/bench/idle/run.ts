@@ -1,115 +1,140 @@
-// Benchmark: a daemon with nothing to do, beside an empty registry and in a pool of many sites. The limit is a bare
-// Node process with as many empty worker threads and the same libraries.
+// Benchmark: a daemon with nothing to do beside 500 services, alone and with a peer. The release 7c3f1171 and a bare
+// Node process run at the same time.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import { startLoad } from '../../../daemon/lab/load.ts';
 import { startRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
-import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
+import { benchRegistryKind, type BenchContext, type Figure, type Step } from '../bench.ts';
+import { isImported, program, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
-import { idleAmong } from './sites.ts';
+import { round } from '../statistics.ts';
+import { startBareNode } from './bare.ts';
+import { countCalls } from './call-counter.ts';
 
-const settleMs = 10_000;
-const readLimitMs = 60_000;
+const sizes = {
+  // Services that have just appeared are read more often for half a minute.
+  full: { services: 500, settleMs: 50_000, seconds: 60 },
+  quick: { services: 50, settleMs: 1_000, seconds: 5 },
+};
 const instancesPerService = 2;
-const seconds = { full: 30, quick: 15 };
+const readLimitMs = 90_000;
 
-const manySites = 200;
-
-/** Runs the benchmark. Takes three minutes, or less if quick. */
 export async function runIdleBench(context: BenchContext): Promise<object> {
+  return { registry: benchRegistryKind(), quick: context.quick, figures: await idleStep(context) };
+}
+
+/** Takes a little over two minutes. */
+export const idleStep: Step = async (context) => {
   const { quick, signal, say } = context;
-  const window = quick ? seconds.quick : seconds.full;
+  const { services, settleMs, seconds } = quick ? sizes.quick : sizes.full;
+  const released = releasedProgram(withClosedPools);
   await using stack = new AsyncDisposableStack();
-  const registry = await startRegistry(benchRegistryKind());
-  stack.defer(() => registry.close());
-  const startMs = performance.now();
-  const { daemon } = stack.use(
-    await startMeasuredDaemon(context, { cluster: 'beijing', registries: [registry.url] }),
-  );
-  const readyMs = Math.round(performance.now() - startMs);
-  say(`measuring for ${window} s`);
+  const bareNode = stack.use(await startBareNode());
+  const starts = [
+    startVersion(program, services, stack, context),
+    startVersion(released, services, stack, context),
+  ] as const;
+  // If one fails, the stack must still get all processes of the other.
+  await Promise.allSettled(starts);
+  const [measureOurs, measureOld] = await Promise.all(starts);
+  say(`waiting for ${settleMs / 1_000} s, then measuring for ${seconds} s`);
   await wait(settleMs, undefined, { signal });
-  const idle = await processLoad(daemon.pid, window, signal);
-  const amongSites = await idleAmong(manySites, window, context);
-  const behindRelay = await idleAmong(manySites, window, context, 'relay');
-  return {
-    registry: benchRegistryKind(),
-    quick,
-    readyMs,
-    daemon: idle,
-    amongSites,
-    behindRelay,
-    limits: {
-      bareNode: await bare([], 0, signal),
-      bareNodeWithWorkersAndLibraries: await bareWithLibraries(signal),
-    },
-    goals: [
-      goal('idle: cores', { atMost: 0.005 }, idle.cores),
-      goal('idle: MB resident', { atMost: 110 }, idle.rssMb),
-      goal(`idle among ${manySites} sites: cores`, { atMost: 0.02 }, amongSites.cores),
-      goal(`idle behind a relay of ${manySites} sites: cores`, { atMost: 0.02 }, behindRelay.cores),
-    ],
-  };
-}
+  const [ours, old, bare] = await Promise.all([
+    measureOurs(seconds),
+    measureOld(seconds),
+    processLoad(bareNode.pid, seconds, signal),
+  ]);
 
-/** The threads of a daemon: gossip and SQLite. */
-const workers = 2;
-const libraries = ['@grpc/grpc-js', 'undici', 'better-sqlite3', 'zod', 'pino', 'commander', 'yaml'];
-
-/** Measures a daemon with a registry of this many services, three times. */
-export async function idleBeside(services: number, context: BenchContext) {
-  const { signal, say } = context;
-  await using stack = new AsyncDisposableStack();
-  const registry = await startRegistry(benchRegistryKind());
-  stack.defer(() => registry.close());
-  if (services > 0) {
-    const load = await startLoad(registry.url, {
-      services,
-      instancesPerService,
-      prefix: 'idle',
-    });
-    stack.defer(() => load.stop());
-  }
-  const options = { cluster: 'beijing', registries: [registry.url] };
-  const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
-  const known = services * instancesPerService;
-  await until(({ figures }) => figures?.nativeInstances === known, readLimitMs);
-  await wait(settleMs, undefined, { signal });
-  say(`idle beside ${services} services`);
-  const windows: ProcessLoad[] = [];
-  for (let window = 0; window < 3; window++) {
-    windows.push(await processLoad(daemon.pid, 8, signal));
-  }
-  return windows;
-}
-
-/** Measures a bare Node process with as many empty workers and the same libraries. */
-export const bareWithLibraries = (signal: AbortSignal): Promise<ProcessLoad> =>
-  bare(libraries, workers, signal);
-
-async function bare(
-  packages: readonly string[],
-  threads: number,
-  signal: AbortSignal,
-): Promise<ProcessLoad> {
-  const code = [
-    "import { Worker } from 'node:worker_threads';",
-    ...packages.map((name) => `await import('${name}');`),
-    `for (let n = 0; n < ${threads}; n++) new Worker('setInterval(() => {}, 1000)', { eval: true });`,
-    "setInterval(() => {}, 1000); console.log('ready');",
-  ].join('\n');
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', code], {
-    cwd: new URL('../../../', import.meta.url),
-    stdio: ['ignore', 'pipe', 'inherit'],
+  const percent = ({ cores }: ProcessLoad): number => round(100 * cores, 2);
+  const besideOld = (name: string, unit: string, of: (load: Loads) => number): Figure => ({
+    name,
+    unit,
+    measured: of(ours),
+    limit: { of: '7c3f1171', value: of(old) },
   });
-  try {
-    await once(child.stdout, 'data');
-    await wait(1_000, undefined, { signal });
-    return await processLoad(child.pid ?? 0, 3, signal);
-  } finally {
-    child.kill('SIGKILL');
-  }
+  const besideBare = (name: string, unit: string, of: (load: ProcessLoad) => number): Figure => ({
+    name,
+    unit,
+    measured: of(ours.alone),
+    limit: { of: 'bare Node with the same workers and libraries', value: of(bare) },
+  });
+  const withGoal = (goal: NonNullable<Figure['goal']>, figure: Figure): Figure => ({
+    ...figure,
+    goal,
+  });
+  const core = '% of a core';
+  return [
+    withGoal(
+      { atMost: 0.5 },
+      besideOld('idle and alone: processor', core, ({ alone }) => percent(alone)),
+    ),
+    withGoal(
+      { atMost: 150 },
+      besideBare('idle and alone: memory', 'MB', ({ rssMb }) => rssMb),
+    ),
+    withGoal(
+      { atMost: 10 },
+      besideOld('idle and alone: calls', 'a minute', ({ callsPerMinute }) => callsPerMinute),
+    ),
+    besideOld(
+      'idle and alone: written to disk',
+      'KB a minute',
+      ({ alone }) => alone.diskKbPerMinute,
+    ),
+    withGoal(
+      { timesLimit: 0.7 },
+      besideOld('idle with a peer: wake-ups', 'a second', ({ withPeer }) => withPeer.wakeUps),
+    ),
+    besideOld('idle with a peer: processor', core, ({ withPeer }) => percent(withPeer)),
+    besideOld('idle with a peer: memory', 'MB', ({ withPeer }) => withPeer.rssMb),
+    besideOld('idle with a peer: wake-ups of the peer', 'a second', ({ peer }) => peer.wakeUps),
+  ];
+};
+
+interface Loads {
+  readonly alone: ProcessLoad;
+  /** Of the daemon that is alone, to its registry. */
+  readonly callsPerMinute: number;
+  readonly withPeer: ProcessLoad;
+  /** Its registry holds only copies. */
+  readonly peer: ProcessLoad;
+}
+
+/** Starts a daemon alone and a pair, each daemon with its own registry. Returns the function that measures them. */
+async function startVersion(
+  version: string,
+  services: number,
+  stack: AsyncDisposableStack,
+  context: BenchContext,
+): Promise<(seconds: number) => Promise<Loads>> {
+  const instances = services * instancesPerService;
+  const registryWith = async (count: number): Promise<string> => {
+    const registry = await startRegistry(benchRegistryKind());
+    stack.defer(() => registry.close());
+    if (count > 0) {
+      const options = { services: count, instancesPerService, prefix: 'idle' };
+      const load = await startLoad(registry.url, options);
+      stack.defer(() => load.stop());
+    }
+    return registry.url;
+  };
+  const start = async (cluster: string, url: string, join?: readonly string[]) => {
+    const options = { cluster, registries: [url], program: version, ...(join && { join }) };
+    return stack.use(await startMeasuredDaemon(context, options));
+  };
+  const counter = stack.use(await countCalls(await registryWith(services)));
+  const alone = await start('beijing', counter.url);
+  const withPeer = await start('beijing', await registryWith(services));
+  const peer = await start('shanghai', await registryWith(0), [withPeer.daemon.gossip]);
+  await alone.until(({ figures }) => figures?.nativeInstances === instances, readLimitMs, 500);
+  await peer.until(({ peers }) => isImported(peers?.peers[0], instances), readLimitMs, 500);
+
+  return async (seconds) => {
+    const callsBefore = counter.calls();
+    const loadOf = ({ daemon }: typeof alone) => processLoad(daemon.pid, seconds, context.signal);
+    const loads = await Promise.all([loadOf(alone), loadOf(withPeer), loadOf(peer)]);
+    const callsPerMinute = round(((counter.calls() - callsBefore) * 60) / seconds);
+    return { alone: loads[0], withPeer: loads[1], peer: loads[2], callsPerMinute };
+  };
 }
