@@ -30,7 +30,8 @@ export function heapLimitBytes(
 export function keepHeapSmall(): void {
   setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);
   // Optimising the HTTP parser takes 11 MB that are never given back, and saves next to nothing.
-  setFlagsFromString('--liftoff-only');
+  // `--liftoff-only` stands for these two flags only on the command line.
+  setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
   // The size of that space cannot be set any more, but whether it grows can.
   const letGrow = (grows: boolean): void =>
     setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
