@@ -91,6 +91,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const goSites: GoAdapter = createGoAdapter(context, parts, claim, streams);
   const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
+  context.onStop('news for peers', engine.onChange(streams.review));
   let stopped: Promise<void> | undefined;
   /** Only the first call counts. */
   const stopReplication = (isLast: boolean, awayForMs?: number): Promise<void> =>

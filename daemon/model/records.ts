@@ -181,6 +181,8 @@ export interface PeerHeartbeat {
   readonly receivedAtMs: number;
   /** Only set on a quiet stream, which passes on one change of the canary in this time. */
   readonly quietMs?: number | undefined;
+  /** In a large pool: how long the peer need not be heard from now on. */
+  readonly intervalMs?: number | undefined;
 }
 
 /** Longest absence that a site may announce: a year. */

@@ -1,6 +1,7 @@
 // Builds the parts of an engine, layer by layer. Each layer takes what it needs from those before it. The only way
 // back up is through `Events`.
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Objective } from '../model/objective.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
@@ -89,8 +90,10 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
 }
 
 /** Brings the incidents, and what other sites are told about held removals, up to date. */
-function keepRecords({ state, dirty, held, log, decisions, downWatch }: Writing): void {
-  log.updateHealth({ held: Object.fromEntries(held.waiting) });
+function keepRecords({ state, dirty, held, log, decisions, downWatch, changed }: Writing): void {
+  const waiting = Object.fromEntries(held.waiting);
+  if (!isDeepStrictEqual(waiting, log.health.held ?? {})) changed();
+  log.updateHealth({ held: waiting });
   decisions.held(held.waiting);
   if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
   // No event tells which natives go missing or return while the driver waits for proof.

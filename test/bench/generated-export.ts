@@ -49,7 +49,7 @@ function makeService(number: number): Service {
 }
 
 /** About 200 bytes of properties. */
-function makeInstance(serviceId: string, number: number): Instance {
+export function makeInstance(serviceId: string, number: number): Instance {
   const host = `10.${(number >> 16) & 255}.${(number >> 8) & 255}.${number & 255}`;
   return {
     serviceId,

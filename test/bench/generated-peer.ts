@@ -9,8 +9,8 @@ export interface PeerOrder {
   readonly services: number;
   readonly instancesPerService: number;
   /**
-   * How many clusters there are, each with as many services of its own (`NAME-0`, `NAME-1`, …). They also import from
-   * the daemons in the pool. Missing: one, which only exports.
+   * How many clusters there are, each with as many services of its own (`NAME-0`, `NAME-1`, …; a single one is `NAME`).
+   * They also import from the daemons in the pool. Missing: one, which only exports.
    */
   readonly sites?: number;
   /** The site of the daemon. With it, each reports that it has the copies of that site and of all the played ones. */

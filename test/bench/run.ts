@@ -39,6 +39,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./idle/run.ts')).runIdleBench(context),
     hasQuick: true,
   },
+  sites: {
+    run: async (context) => (await import('./idle/sites.ts')).runSitesBench(context),
+    hasQuick: true,
+  },
   cli: {
     run: async (context) => (await import('./cli/run.ts')).runCliBench(context),
     hasQuick: true,

@@ -7,7 +7,7 @@ import { hashesIn, likenessOf } from '../../model/registry-sample.ts';
 import { hostPort } from '../../support/address.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { readTags, type ClaimTag, type SyncerTags } from './tags.ts';
+import { hasCluster, readTags, type ClaimTag, type SyncerTags } from './tags.ts';
 
 /** What the data directory remembers (claim-file.ts). Writes may throw. */
 export interface ClaimStore {
@@ -193,7 +193,7 @@ export class Claim {
     if (pool === undefined) return [];
     const others = pool
       .members()
-      .filter(({ name, tags }) => name !== pool.node && Object.values(tags).includes(own.cluster));
+      .filter((member) => member.name !== pool.node && hasCluster(member, own.cluster));
     return [...others, ...this.#namesakes.values()].flatMap((member) => {
       const tags = readTags(member);
       const isOurSite = tags?.cluster === own.cluster && tags.api > 0 && isAlive(member);

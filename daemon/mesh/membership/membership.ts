@@ -22,6 +22,7 @@ export interface PeerConnector {
     readonly addresses: readonly string[];
     readonly tls: boolean;
     readonly registry: string;
+    readonly liveNodes: readonly string[];
   }): void;
   /** `left` is true if the cluster has announced its departure. */
   disconnect(cluster: string, left: boolean): void;
@@ -105,7 +106,8 @@ export function createMembership(options: MembershipOptions): Membership {
         cluster,
         syncers.map(({ name }) => name),
       );
-      connector.connect({ cluster, addresses, tls, registry });
+      const liveNodes = syncers.filter(({ status }) => status === 'alive').map(({ name }) => name);
+      connector.connect({ cluster, addresses, tls, registry, liveNodes });
     }
     for (const [cluster, syncers] of connected) {
       if (present.has(cluster)) continue;

@@ -112,6 +112,11 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   };
 }
 
+/** Returns whether a member has this cluster name, without the cost of reading all its tags. */
+export function hasCluster({ tags }: Pick<PoolMember, 'tags'>, cluster: string): boolean {
+  return tags[keys.cluster] === cluster;
+}
+
 export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {
   return { ...tags, [keys.dialsOut]: 'true' };
 }

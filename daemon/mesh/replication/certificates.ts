@@ -43,10 +43,12 @@ export interface CertificateFacts {
   readonly loadError: string;
 }
 
-/** The same services twice, because a connection in a tunnel needs no pings. */
+/** The same services several times, because a connection in a tunnel needs no pings, and one in a large pool few. */
 export interface Servers {
   readonly direct: Server;
   readonly tunnelled: Server;
+  /** Takes the place of `direct` for new connections while the pool is large. */
+  readonly inLargePool?: { readonly server: Server; readonly isInUse: () => boolean };
 }
 
 /** Listens instead of gRPC, and identifies the cluster behind each connection. */

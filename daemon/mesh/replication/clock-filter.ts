@@ -7,19 +7,15 @@ interface Sample {
 }
 
 /** Number of echoes that are kept: those of 16 seconds, or of up to three minutes in a large pool. */
-const usualSamples = 16;
-/** The same on a quiet stream, whose echoes are an hour apart. */
+export const usualSamples = 16;
+/** The same on a quiet stream, whose echoes are up to an hour apart. */
 export const quietSamples = 4;
 /** Clocks drift, so a smaller gap between two intervals does not mean that a clock was set. */
 const driftMs = 2;
 
 export class ClockFilter {
-  readonly #maxSamples: number;
+  maxSamples = usualSamples;
   #samples: Sample[] = [];
-
-  constructor(maxSamples = usualSamples) {
-    this.#maxSamples = maxSamples;
-  }
 
   /**
    * Adds an echo. `sentMs` and `receivedMs` are the times of the heartbeat and its echo by our
@@ -33,8 +29,7 @@ export class ClockFilter {
     const apartMs = best === undefined ? 0 : Math.abs(sample.offsetMs - best.offsetMs);
     const allowedMs = (roundTripMs + (best?.roundTripMs ?? 0)) / 2 + driftMs;
     if (apartMs > allowedMs) this.#samples = [];
-    this.#samples.push(sample);
-    if (this.#samples.length > this.#maxSamples) this.#samples.shift();
+    this.#samples = [...this.#samples, sample].slice(-this.maxSamples);
   }
 
   /**

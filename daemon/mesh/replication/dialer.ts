@@ -15,6 +15,8 @@ export interface DialerOptions {
   readonly addresses: readonly string[];
   /** Opens a stream to an address and runs it. Resolves with the reason of its end. */
   attempt(address: string, signal: AbortSignal): Promise<StreamEnd>;
+  /** Returns whether a stream that the other side has opened does the job. Then the dialer rests until `resume`. */
+  isRedundant?(): boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -26,6 +28,8 @@ const waits = { initialMs: 100, maxMs: 10_000, factor: 2 } as const;
 const provenMs = 5_000;
 /** Pause after an error that an early retry would not change. */
 const slowMs = 5_000;
+/** Longest rest of a redundant dialer. */
+const restMs = 3_600_000;
 
 export class Dialer {
   readonly #options: DialerOptions;
@@ -36,6 +40,8 @@ export class Dialer {
   #wake = new AbortController();
   #lastReason = '';
   #hurriedMs = -Infinity;
+  /** Set while the dialer rests, monotonic. */
+  #restingSinceMs: number | undefined;
 
   constructor(options: DialerOptions) {
     this.#options = options;
@@ -71,6 +77,16 @@ export class Dialer {
     this.#wake.abort();
   }
 
+  /** Ends a rest. The next attempt is as late as if there had been one every `slowMs`, so the other side can go first. */
+  resume(): void {
+    if (this.#restingSinceMs === undefined) return;
+    const { clock } = this.#options;
+    const wake = this.#wake;
+    const restedMs = clock.monotonicMs() - this.#restingSinceMs;
+    this.#restingSinceMs = undefined;
+    clock.after(slowMs - (restedMs % slowMs), () => wake.abort());
+  }
+
   stop(): void {
     this.#stop.abort();
     this.#wake.abort();
@@ -98,7 +114,10 @@ export class Dialer {
         this.#backoff.reset();
         this.#lastReason = '';
       }
-      await this.#pause(this.#waitMs(end));
+      const isResting = end.code === 'duplicate' && this.#options.isRedundant?.() === true;
+      if (isResting) this.#restingSinceMs = clock.monotonicMs();
+      await this.#pause(isResting ? restMs : this.#waitMs(end));
+      this.#restingSinceMs = undefined;
     }
   }
 
@@ -107,7 +126,7 @@ export class Dialer {
     const waitMs = this.#backoff.nextMs();
     switch (end.code) {
       case 'duplicate':
-        // This repeats for as long as the other stream works, and for each site of a large pool.
+        // Behind a relay, this repeats for each site of a large pool.
         return onGrid(slowMs, largePoolGridMs, this.#options.clock.nowMs());
       case 'version':
       case 'wrong-cluster':

@@ -34,6 +34,8 @@ export interface ExportEdgesOptions {
   readonly relay?: Relay | undefined;
   /** Called when a member of `cluster` begins to receive the export. */
   onImporter?(cluster: string): void;
+  /** Called when a member of `cluster` no longer receives it. */
+  onEnded?(cluster: string): void;
   onChange(): void;
 }
 
@@ -84,12 +86,17 @@ export class ExportEdges {
 
   /** Returns whether a member of `cluster` receives our export now without a tunnel, from us or through another site. */
   isImportedBy(cluster: string): boolean {
+    return this.hasStreamTo(cluster) || this.#followers.includes(cluster);
+  }
+
+  /** Returns whether a member of `cluster` receives our export from us, without a tunnel. */
+  hasStreamTo(cluster: string): boolean {
     this.#importers ??= new Set(
       [...this.#edges.values()].flatMap(({ cluster: name, session, isTunnelled }) =>
         session === undefined || isTunnelled ? [] : name,
       ),
     );
-    return this.#importers.has(cluster) || this.#followers.includes(cluster);
+    return this.#importers.has(cluster);
   }
 
   /** The clusters that receive our export through another site. */
@@ -142,6 +149,11 @@ export class ExportEdges {
     });
     this.#sessions.add(session);
     return { session, figures };
+  }
+
+  /** See `ExporterSession`. */
+  review(): void {
+    for (const session of this.#sessions) session.review();
   }
 
   /** Sends a goodbye on all streams. */
@@ -222,6 +234,7 @@ export class ExportEdges {
     edge.state = end.code === 'left' ? 'left' : end.code === 'silent' ? 'silent' : 'connecting';
     edge.reason = end.reason;
     edge.sinceMs = this.#options.clock.nowMs();
+    this.#options.onEnded?.(edge.cluster);
     this.#options.onChange();
   }
 }

@@ -2,15 +2,16 @@
 // export-feed.ts while the peer's window is open, so that a slow peer needs no more memory than its
 // window.
 
+import { bucketOf } from '../../model/digest.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { ClockFilter, quietSamples } from './clock-filter.ts';
+import { ClockFilter, quietSamples, usualSamples } from './clock-filter.ts';
 import type { Echo, ExporterContent, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
 import type { ExporterFrame, HeartbeatContent, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
-import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
+import { canaryQuietMs, onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietHeartbeats } from './quiet-heartbeats.ts';
 import type { RelayedStreams } from './relayed-streams.ts';
@@ -52,8 +53,8 @@ export interface ExporterSessionOptions {
 export class ExporterSession {
   #options: ExporterSessionOptions;
   readonly #versions: VersionRange;
-  readonly #filter: ClockFilter;
-  /** Only set on a quiet stream, after the Hello. */
+  readonly #filter = new ClockFilter();
+  /** Only set while the stream is quiet. */
   #quiet: QuietHeartbeats | undefined;
   #state: 'waiting' | 'streaming' | 'ended' = 'waiting';
   #peer: ImporterHello | undefined;
@@ -64,7 +65,7 @@ export class ExporterSession {
   #isFull = false;
   #isDirty = false;
   #coalesce: Timer | undefined;
-  #beat: Timer | undefined;
+  #beat: { readonly timer: Timer; readonly atMs: number } | undefined;
   #beats = 0;
   #sentHealth: ExportHealth | undefined;
   #lastBeat: { readonly wallMs: number; readonly monotonicMs: number } | undefined;
@@ -77,7 +78,6 @@ export class ExporterSession {
   constructor(options: ExporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
-    this.#filter = new ClockFilter(options.limits.quietMs === undefined ? undefined : quietSamples);
     this.#heardMs = options.clock.monotonicMs();
   }
 
@@ -128,6 +128,7 @@ export class ExporterSession {
         break;
       case 'echo':
         this.#receiveEcho(frame);
+        this.#followRhythm(frame.intervalMs);
         break;
       case 'relayed':
         this.#options.relayed?.receive(frame);
@@ -143,6 +144,11 @@ export class ExporterSession {
     if (this.#quiet !== undefined && this.#hasUrgentChange) this.#sendHeartbeat();
     this.#pump();
     this.#options.relayed?.drained();
+  }
+
+  /** Sends a heartbeat if the health has changed, which a quiet stream with a rhythm does not check by itself. */
+  review(): void {
+    if (this.#quiet?.rhythm !== undefined && this.#quiet.isDue(this.#health)) this.#sendHeartbeat();
   }
 
   /** Sends a part of a stream inside this one. Returns false if the transport is full. */
@@ -246,12 +252,29 @@ export class ExporterSession {
     const isFirst = this.#filter.best === undefined;
     const roundTripMs = clock.monotonicMs() - this.#lastBeat.monotonicMs;
     this.#lastBeat = undefined;
+    this.#filter.maxSamples = this.#quiet === undefined ? usualSamples : quietSamples;
     this.#filter.add(sentMs, peerMs, clock.nowMs(), roundTripMs);
     figures.roundTripMs = this.#filter.best?.roundTripMs;
     figures.clockOffsetMs = this.#filter.best?.offsetMs;
     this.#quiet?.measured(figures.clockOffsetMs ?? 0);
     // Send the first figures now, so that the importer does not have to wait a second for them.
     if (isFirst) this.#sendHeartbeat();
+  }
+
+  /** Makes the stream quiet, or regular again, as the importer asks. A stream in a tunnel is always quiet. */
+  #followRhythm(intervalMs: number | undefined): void {
+    const { clock, limits, source } = this.#options;
+    if (limits.quietMs !== undefined || (intervalMs ?? this.#quiet) === undefined) return;
+    if (intervalMs !== this.#quiet?.rhythm?.intervalMs) {
+      if (intervalMs === undefined) this.#quiet = undefined;
+      else {
+        this.#quiet ??= new QuietHeartbeats(clock, canaryQuietMs, source.health);
+        const slot = bucketOf(`${source.cluster} ${this.#peer?.cluster ?? ''}`);
+        this.#quiet.rhythm = { intervalMs, slot };
+      }
+      this.#sendHeartbeat();
+    }
+    this.#awaitBeat();
   }
 
   /** The health that the heartbeats carry. */
@@ -283,20 +306,29 @@ export class ExporterSession {
   #onBeat(): void {
     const { clock, limits, figures } = this.#options;
     const unheardMs = clock.monotonicMs() - this.#heardMs;
-    if (this.#quiet !== undefined) figures.report = this.#quiet.aged(figures.report);
-    else if (unheardMs > limits.deafAfterMs) {
+    const intervalMs = this.#quiet?.rhythm?.intervalMs ?? 0;
+    this.#beat = undefined;
+    if (limits.quietMs !== undefined) figures.report = this.#quiet?.aged(figures.report);
+    else if (unheardMs > Math.max(limits.deafAfterMs, 1.5 * intervalMs)) {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(unheardMs / 1_000)} s` });
       return;
     }
-    this.#awaitBeat();
     if (this.#quiet?.isDue(this.#health) !== false) this.#sendHeartbeat();
+    this.#awaitBeat();
     this.#pump();
   }
 
+  /** Sets the timer for the next heartbeat, unless it ends sooner anyway. */
   #awaitBeat(): void {
+    if (this.#state !== 'streaming') return;
     const { clock, limits, streams } = this.#options;
     const { heartbeatMs, gridMs } = heartbeatScheduleOf(limits, streams());
-    this.#beat = clock.after(onGrid(heartbeatMs, gridMs, clock.nowMs()), () => this.#onBeat());
+    const restMs = this.#quiet?.rhythm === undefined ? 0 : Math.ceil(this.#quiet.restMs);
+    const delayMs = restMs > 0 ? restMs : onGrid(heartbeatMs, gridMs, clock.nowMs());
+    const atMs = clock.monotonicMs() + delayMs;
+    if (this.#beat !== undefined && this.#beat.atMs <= atMs) return;
+    this.#beat?.timer.cancel();
+    this.#beat = { timer: clock.after(delayMs, () => this.#onBeat()), atMs };
   }
 
   #sendHeartbeat(): void {
@@ -314,6 +346,7 @@ export class ExporterSession {
       senderTimeMs: this.#lastBeat.wallMs,
       health,
       ...this.#proof(),
+      intervalMs: this.#quiet?.rhythm?.intervalMs,
       roundTripMs: sum(best?.roundTripMs, origin.roundTripMs),
       clockOffsetMs: sum(best?.offsetMs, origin.clockOffsetMs),
     };
@@ -373,7 +406,10 @@ export class ExporterSession {
       content.type === 'heartbeat' || content.type === 'relayed'
         ? 0
         : this.#window.sent(bytes + frameOverheadBytes, revisionAfter(content));
-    if (sequence !== 0) this.#quiet?.sentContent();
+    if (sequence !== 0 && this.#quiet !== undefined) {
+      this.#quiet.sentContent();
+      this.#awaitBeat();
+    }
     if (!port.send({ sequence, ...content })) this.#isFull = true;
   }
 
@@ -381,7 +417,7 @@ export class ExporterSession {
     if (this.#state === 'ended') return;
     this.#state = 'ended';
     this.#helloTimer?.cancel();
-    this.#beat?.cancel();
+    this.#beat?.timer.cancel();
     this.#coalesce?.cancel();
     this.#unsubscribe?.();
     this.#feed = undefined;

@@ -29,7 +29,7 @@ import type {
   Relayed,
 } from './frames.ts';
 import { endCode } from './grpc-service.ts';
-import { maxNameLength, maxReasonLength } from './limits.ts';
+import { maxNameLength, maxReasonLength, quietGridMs } from './limits.ts';
 import { decodeRecordFrame, encodeRecordFrame, FrameError } from './record-frames.ts';
 import { unexportedMessage, unexportedOf } from './unexported.ts';
 
@@ -99,6 +99,7 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
         ...(frame.echo.wantsDigests === true ? { wantsDigests: true } : {}),
         ...(frame.echo.wantsHeartbeats === true ? { wantsHeartbeats: true } : {}),
         ...(frame.echo.sameCoverage === true ? { sameCoverage: true } : {}),
+        ...intervalOf(frame.echo),
       };
     case 'relayed':
       return relayedPart(frame.relayed);
@@ -197,6 +198,7 @@ function exporterUnion(frame: Plain): ExporterUnion['frame'] {
           health: healthMessage(frame.health),
           digests: [...(frame.digests ?? [])],
           checksum: frame.checksum,
+          intervalMs: frame.intervalMs,
           roundTripMs: frame.roundTripMs,
           clockOffsetMs: frame.clockOffsetMs,
         },
@@ -272,9 +274,20 @@ function heartbeatContent(beat: HeartbeatMessage): HeartbeatContent {
     health: healthOf(beat.health),
     digests: beat.digests.length === 0 ? undefined : digestList(beat.digests),
     ...(beat.checksum === undefined ? {} : { checksum: beat.checksum }),
+    ...intervalOf(beat),
     roundTripMs: optionalTime('round_trip_ms', beat.roundTripMs),
     clockOffsetMs: optionalTime('clock_offset_ms', beat.clockOffsetMs),
   };
+}
+
+function intervalOf({ intervalMs }: Pick<HeartbeatMessage, 'intervalMs'>): {
+  readonly intervalMs?: number;
+} {
+  if (intervalMs === undefined) return {};
+  if (intervalMs < quietGridMs) {
+    throw new FrameError(`'interval_ms' is ${intervalMs}; at least ${quietGridMs} are needed`);
+  }
+  return { intervalMs };
 }
 
 function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {

@@ -43,6 +43,8 @@ export interface Echo {
   readonly wantsHeartbeats?: boolean;
   /** Only on a quiet stream: the coverage of the report is that of the previous echo. */
   readonly sameCoverage?: boolean;
+  /** Asks for a quiet stream with a heartbeat at least this often (`quietIntervalOf`). */
+  readonly intervalMs?: number | undefined;
 }
 
 /** A site that follows an export through another one. */
@@ -130,6 +132,8 @@ export interface HeartbeatContent {
   readonly digests: readonly number[] | undefined;
   /** Sent on a quiet stream instead of the digests (`checksumOf`). */
   readonly checksum?: number;
+  /** The stream is quiet, as an echo has asked: the next heartbeat follows within this time. */
+  readonly intervalMs?: number | undefined;
   readonly roundTripMs: number | undefined;
   /** The exporter's clock minus the importer's. */
   readonly clockOffsetMs: number | undefined;

@@ -36,6 +36,9 @@ export const pingOptions = {
   'grpc.keepalive_permit_without_calls': 1,
 } as const;
 
+/** In a large pool, pings would cost more than the heartbeats. There they only clear away dead connections. */
+export const rarePingOptions = { ...pingOptions, 'grpc.keepalive_time_ms': 300_000 } as const;
+
 /** Returns the channel options of both sides. README.md explains the sizes. */
 export function channelOptions(limits: ReplicationLimits): Record<string, number | string> {
   return {

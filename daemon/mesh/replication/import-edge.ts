@@ -8,7 +8,7 @@ import type { ExporterFrame, Follower, ImporterFrame, StreamEnd } from './frames
 import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
 import { ImporterSession } from './importer-session.ts';
 import type { ImporterPort } from './importer-session.ts';
-import type { ReplicationLimits } from './limits.ts';
+import { quietIntervalOf, type ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { Detour } from './paths.ts';
 import { RelayedStreams } from './relayed-streams.ts';
@@ -30,6 +30,8 @@ export interface ImportEdgeOptions {
   readonly relay?: string | undefined;
   /** How many peers share the echoes of this syncer. */
   readonly streams: () => number;
+  /** Returns whether gossip lists this member as alive, and so would notice its failure. */
+  isWatched?(node: string): boolean;
   /** Called when the replica at the other end has been unsure of its registry for too long. */
   onUnsure?(): void;
   /** Called when the state or the member at the other end has changed. */
@@ -142,6 +144,12 @@ export class ImportEdge {
           port.end(end);
         },
       },
+      intervalMs: () => {
+        // The heartbeats of a relay count for all the streams that it relays.
+        const isPlain = detour === undefined && this.#relayed === undefined;
+        if (!isPlain || this.#options.isWatched?.(this.#node) !== true) return undefined;
+        return quietIntervalOf(limits, this.#options.streams());
+      },
       onSnapshot: (records) => {
         this.#isRefused = false;
         const { cluster } = this.#options.sink;
@@ -194,6 +202,11 @@ export class ImportEdge {
         return true;
       },
     });
+  }
+
+  /** See `ImporterSession`. */
+  review(): void {
+    this.#session?.review();
   }
 
   /** Records that a stream could not be opened. */

@@ -10,7 +10,7 @@ import { BucketRepair } from './bucket-repair.ts';
 import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
-import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
+import { canaryQuietMs, onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietEchoes } from './quiet-echoes.ts';
 import { FrameError } from './record-frames.ts';
@@ -42,9 +42,11 @@ export interface ImporterSessionOptions {
   readonly port: ImporterPort;
   /** How many streams share the echoes of this syncer. */
   readonly streams: () => number;
+  /** Returns the interval of heartbeats to ask for, if the stream may be quiet. */
+  intervalMs?(): number | undefined;
   /** Called when the peer is the wanted one and the stream is in use. */
   onConnected?(hello: ExporterHello): void;
-  /** Called with each heartbeat, and as often on a quiet stream: whether the peer trusts its own registry. */
+  /** Called with each heartbeat, and as often in a tunnel: whether the peer trusts its own registry. */
   onHealth?(isHealthy: boolean): void;
   /** Called when a whole snapshot was applied, with its number of records. */
   onSnapshot?(records: number): void;
@@ -81,15 +83,17 @@ export class ImporterSession {
   #lastBeat: PeerHeartbeat | undefined;
   /** Whether a snapshot has begun or ended since that heartbeat, whose position and health may then be outdated. */
   #isBeatOutdated = false;
-  /** Only set on a quiet stream. */
-  readonly #quiet: QuietEchoes | undefined;
+  /** Only set while the stream is quiet. */
+  #quiet: QuietEchoes | undefined;
+  /** How long a quiet stream outside a tunnel may be without a frame before its silence begins. */
+  #pauseMs = 0;
   #watch: Timer | undefined;
 
   constructor(options: ImporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
     this.#repairs = new BucketRepair(options);
-    if (options.limits.quietMs !== undefined) this.#quiet = new QuietEchoes(options.clock);
+    if (options.limits.quietMs !== undefined) this.#quiet = new QuietEchoes(options.clock, true);
     this.#state = options.via === 'push' ? 'announced' : 'greeting';
     this.#heardMs = options.clock.monotonicMs();
   }
@@ -100,11 +104,12 @@ export class ImporterSession {
   }
 
   /**
-   * When the last frame arrived, or a quiet stream was last open, monotonic. `undefined` before the peer was accepted, because
+   * When the last frame arrived, or until when a quiet stream needed none, monotonic. `undefined` before the peer was accepted, because
    * neither our own attempt to connect nor the answer of another cluster shows that it is alive.
    */
   get heardMs(): number | undefined {
-    return this.#isAccepted ? this.#heardMs : undefined;
+    if (!this.#isAccepted) return undefined;
+    return Math.min(this.#options.clock.monotonicMs(), this.#heardMs + this.#pauseMs);
   }
 
   /** Sends the Hello, or waits for the announcement of a Push. */
@@ -119,6 +124,16 @@ export class ImporterSession {
     if (this.#state !== 'streaming' || this.#lastBeat === undefined) return;
     this.#heardMs = clock.monotonicMs();
     sink.heartbeat({ ...this.#lastBeat, provenEqual: false, receivedAtMs: clock.nowMs() });
+  }
+
+  /** Sends an echo if there is news, which a quiet stream outside a tunnel does not check by itself. */
+  review(): void {
+    if (this.#state !== 'streaming' || this.#quiet === undefined || this.#pauseMs === 0) return;
+    const echo = this.#echoOf(0, this.#options.clock.nowMs(), false);
+    this.#sendNews(this.#quiet, echo);
+    // The exporter confirms a shorter interval at once.
+    const waitedMs = this.#options.clock.monotonicMs() - this.#heardMs;
+    if ((echo.intervalMs ?? 0) < this.#pauseMs) this.#allowPause(Math.min(waitedMs, this.#pauseMs));
   }
 
   /** Handles a frame of the exporter. A frame that violates the protocol is not applied at all. */
@@ -339,7 +354,14 @@ export class ImporterSession {
     const { position, clockOffsetMs, roundTripMs } = beat;
     const health = withRepeated(beat.health, this.#lastBeat?.health);
     const measured = { clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
-    this.#lastBeat = { position, health, ...measured, quietMs: limits.quietMs };
+    if (limits.quietMs === undefined) {
+      if (beat.intervalMs === undefined) this.#quiet = undefined;
+      else this.#quiet ??= new QuietEchoes(clock, false);
+    }
+    const quietMs = this.#quiet && (limits.quietMs ?? canaryQuietMs);
+    const intervalMs = Math.min(beat.intervalMs ?? 0, this.#options.intervalMs?.() ?? 0);
+    this.#allowPause(intervalMs);
+    this.#lastBeat = { position, health, ...measured, quietMs, intervalMs };
     this.#isBeatOutdated = false;
     sink.heartbeat(this.#lastBeat);
     this.#options.onHealth?.(health.state === 'healthy');
@@ -351,12 +373,24 @@ export class ImporterSession {
   #echoOf(senderTimeMs: number, receiverTimeMs: number, provenEqual: boolean): Echo {
     const report = this.#options.sink.report();
     const followers = this.#options.followers?.() ?? [];
-    return { type: 'echo', senderTimeMs, receiverTimeMs, provenEqual, report, followers };
+    const times = { senderTimeMs, receiverTimeMs };
+    // Regular heartbeats measure how long a replica is unsure, and how long an export is refused.
+    const isSettled = this.#lastBeat?.health.state === 'healthy' && this.#refusedMs === undefined;
+    const intervalMs = isSettled ? this.#options.intervalMs?.() : undefined;
+    return { type: 'echo', ...times, provenEqual, report, followers, intervalMs };
+  }
+
+  #allowPause(pauseMs: number): void {
+    const isShorter = pauseMs < this.#pauseMs;
+    this.#pauseMs = pauseMs;
+    if (!isShorter) return;
+    this.#watch?.cancel();
+    this.#watchSilence();
   }
 
   #answer(echo: Echo): void {
     const { clock, limits, port, streams } = this.#options;
-    const reported = [echo.report, echo.followers];
+    const reported = [echo.report, echo.followers, echo.intervalMs];
     // The echo also tells the exporter that we are alive, so some are sent without any change.
     const atMs = clock.monotonicMs();
     const isDue =
@@ -383,14 +417,18 @@ export class ImporterSession {
     });
   }
 
-  /** Does what a heartbeat without changes would cause, because a quiet stream is only open while the peer lives. */
+  /** Does what a heartbeat without changes would cause, because a tunnel is only open while the peer lives. */
   #onQuietBeat(quiet: QuietEchoes): void {
-    const { sink, clock, port } = this.#options;
+    const { clock } = this.#options;
     this.#heardMs = clock.monotonicMs();
     if (this.#endsRefusal() || this.#lastBeat === undefined) return;
     if (!this.#isBeatOutdated) this.renew();
     this.#options.onHealth?.(this.#lastBeat.health.state === 'healthy');
-    const echo = this.#echoOf(0, clock.nowMs(), false);
+    this.#sendNews(quiet, this.#echoOf(0, clock.nowMs(), false));
+  }
+
+  #sendNews(quiet: QuietEchoes, echo: Echo): void {
+    const { sink, port } = this.#options;
     const wantsHeartbeats = quiet.wantsHeartbeats(sink.isAnswering?.() !== false);
     if (wantsHeartbeats) port.send(quiet.sent({ ...echo, wantsHeartbeats }));
     else if (quiet.hasNews(echo)) port.send(quiet.sent(echo));
@@ -413,7 +451,8 @@ export class ImporterSession {
 
   #watchSilence(): void {
     const { clock, limits, streams } = this.#options;
-    const limitMs = this.#state === 'streaming' ? limits.silentAfterMs : limits.helloTimeoutMs;
+    const limitMs =
+      this.#state === 'streaming' ? this.#pauseMs + limits.silentAfterMs : limits.helloTimeoutMs;
     const quietMs = clock.monotonicMs() - this.#heardMs;
     if (quietMs >= limitMs) {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
@@ -429,7 +468,8 @@ export class ImporterSession {
 
   #end(end: StreamEnd): void {
     if (this.#state === 'ended') return;
-    if (this.#quiet !== undefined) this.#heardMs = this.#options.clock.monotonicMs();
+    const { clock, limits } = this.#options;
+    if (limits.quietMs !== undefined) this.#heardMs = clock.monotonicMs();
     this.#state = 'ended';
     this.#watch?.cancel();
     this.#snapshot = undefined;

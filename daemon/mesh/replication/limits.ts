@@ -33,7 +33,7 @@ export interface ReplicationLimits {
   readonly heartbeatMs: number;
   /**
    * Most heartbeats, and most echoes, that one syncer sends while all its peers hear it often enough. Each costs both
-   * ends about 0.1 ms, which is most of what an idle syncer does in a pool of hundreds of sites.
+   * ends about 0.1 ms. A pool that would need more is large (`isLargePool`).
    */
   readonly beatsPerSecond: number;
   /**
@@ -65,7 +65,7 @@ export interface ReplicationLimits {
   /** The largest message. This limits the memory that a hostile message can take. */
   readonly messageBytes: number;
   /**
-   * Only set for a quiet stream (`tunnelLimits`): about how often it has a heartbeat while it is idle. With a higher
+   * Only set in a tunnel (`tunnelLimits`): about how often the stream has a heartbeat while it is idle. With a higher
    * value, its delay, clock offset and proof of equality are older.
    */
   readonly quietMs?: number;
@@ -88,6 +88,31 @@ export const defaultLimits: ReplicationLimits = {
   messageBytes: 64 * 1024 * 1024,
 };
 
+/** Returns whether a syncer with `streams` in each direction has too many for a heartbeat every `heartbeatMs`. */
+export function isLargePool(limits: ReplicationLimits, streams: number): boolean {
+  return sizeOf(limits, streams) > 1;
+}
+
+/** Returns the size of a pool as a multiple of the largest small one. */
+function sizeOf({ beatsPerSecond, heartbeatMs }: ReplicationLimits, streams: number): number {
+  return (streams * 1_000) / (beatsPerSecond * heartbeatMs);
+}
+
+/** A quiet stream passes on one change of the canary in this time. */
+export const canaryQuietMs = 3_600_000;
+
+/** The quiet streams of a large pool send their heartbeats together, on multiples of this time. */
+export const quietGridMs = 5_000;
+
+/**
+ * Returns the interval of heartbeats that an importer asks for while gossip watches the exporter: none in a small pool,
+ * then 10, 20 and 30 s. With a higher value, a stalled stream of a living site is noticed later.
+ */
+export function quietIntervalOf(limits: ReplicationLimits, streams: number): number | undefined {
+  if (!isLargePool(limits, streams)) return undefined;
+  return Math.min(3, Math.ceil(sizeOf(limits, streams)) - 1) * 2 * quietGridMs;
+}
+
 export interface HeartbeatSchedule {
   readonly heartbeatMs: number;
   /** After this long, a heartbeat is answered even if the answer contains nothing new. */
@@ -103,7 +128,7 @@ export interface HeartbeatSchedule {
 export const largePoolGridMs = 200;
 
 /**
- * Returns how often the streams of one syncer send heartbeats and echoes, if it has `streams` in each direction. One
+ * Returns how often the streams of one syncer that are not quiet send heartbeats and echoes, if it has `streams` in each direction. One
  * that stalls for 3 s, as a busy machine may, is still not called silent.
  */
 export function heartbeatScheduleOf(
@@ -147,7 +172,7 @@ export function relayedLimits(limits: ReplicationLimits): ReplicationLimits {
  */
 export function tunnelLimits(limits: ReplicationLimits): ReplicationLimits {
   // The Hello may cross two links with a round trip of 300 ms and 5 % loss each.
-  return { ...limits, helloTimeoutMs: 3 * limits.helloTimeoutMs, quietMs: 3_600_000 };
+  return { ...limits, helloTimeoutMs: 3 * limits.helloTimeoutMs, quietMs: canaryQuietMs };
 }
 
 /** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */

@@ -19,6 +19,8 @@ export interface ReplicationPeer {
   readonly tls: boolean;
   /** Identity of its registry according to the pool. Another one is refused. Empty if unknown. */
   readonly registry?: string;
+  /** The names of its members that gossip lists as alive. Missing if it is in no pool. */
+  readonly liveNodes?: readonly string[];
   /** Set for the leader of our own cluster, because followers only pull. */
   readonly push?: 'never';
 }

@@ -1,4 +1,4 @@
-// Decides when the importer of a quiet stream (`tunnelLimits`) sends an echo without a heartbeat to answer.
+// Decides when the importer of a quiet stream sends an echo without a heartbeat to answer.
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ImportReport } from '../../model/import-report.ts';
@@ -12,13 +12,15 @@ const backlogGrowth = 1.1;
 
 export class QuietEchoes {
   readonly #clock: Clock;
+  readonly #isTunnelled: boolean;
   readonly #clockWatch: ClockWatch;
   #last: { readonly report: ImportReport | undefined; readonly news: unknown } | undefined;
   #recordsMs = -Infinity;
   #wasAnswering = true;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, isTunnelled: boolean) {
     this.#clock = clock;
+    this.#isTunnelled = isTunnelled;
     this.#clockWatch = new ClockWatch(clock);
   }
 
@@ -46,19 +48,21 @@ export class QuietEchoes {
     const { report } = echo;
     const before = this.#last?.report?.coverage;
     this.#last = { report, news: newsOf(echo) };
+    // Outside a tunnel, the exporter forgets the coverage whenever the stream stops being quiet.
+    if (!this.#isTunnelled) return echo;
     if (report?.coverage === undefined || !isDeepStrictEqual(report.coverage, before)) return echo;
     return { ...echo, report: { ...report, coverage: undefined }, sameCoverage: true };
   }
 }
 
-function newsOf({ report, followers }: Echo): unknown {
+function newsOf({ report, followers, intervalMs }: Echo): unknown {
   const others = followers.map(({ cluster, node, report: theirs, provenEqualMs }) => [
     cluster,
     node,
     provenEqualMs !== undefined,
     theirs && stablePartOf(theirs),
   ]);
-  return [report && stablePartOf(report), others];
+  return [report && stablePartOf(report), others, intervalMs];
 }
 
 /** Returns a report without the figures that change while nothing happens. */

@@ -1,4 +1,4 @@
-// Decides when the exporter of a quiet stream (`tunnelLimits`) sends a heartbeat, and what the heartbeat carries.
+// Decides when the exporter of a quiet stream (`tunnelLimits`, `quietIntervalOf`) sends a heartbeat, and what the heartbeat carries.
 
 import { isDeepStrictEqual } from 'node:util';
 import { checksumOf } from '../../model/digest.ts';
@@ -6,6 +6,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { CanaryChange, ExportHealth, ExportSource } from '../../model/records.ts';
 import { ClockWatch, setByMs, type Clock } from '../../support/clock.ts';
 import type { Echo, HeartbeatContent } from './frames.ts';
+import { quietGridMs } from './limits.ts';
 
 /** The intervals between the heartbeats that measure the clocks, at the beginning and after a clock was set. */
 const measuringMs = [1_000, 4_000, 16_000, 32_000];
@@ -13,12 +14,25 @@ const measuringMs = [1_000, 4_000, 16_000, 32_000];
 const canaryShare = 1.25;
 /** The digests of all buckets take 2 KB. While they repair nothing, the pause between them grows from this. */
 const firstDigestPauseMs = 1_000;
+/** A timer may end a little early by the wall clock. Its heartbeat still counts for the slot. */
+const earlyMs = 100;
+
+/** The heartbeats that the importer has asked for. */
+interface Rhythm {
+  readonly intervalMs: number;
+  /** Any integer that differs between streams. It spreads their heartbeats over the interval. */
+  readonly slot: number;
+}
 
 export class QuietHeartbeats {
+  /** `undefined` in a tunnel. */
+  rhythm: Rhythm | undefined;
   readonly #clock: Clock;
   readonly #quietMs: number;
   readonly #clockWatch: ClockWatch;
   #last: { readonly beat: HeartbeatContent; readonly atMs: number } | undefined;
+  /** When the rhythm demands the next heartbeat, monotonic. */
+  #dueMs = Infinity;
   /** Whether something has happened that the last heartbeat does not cover. */
   #isOutdated = false;
   #intervalsMs = [0, ...measuringMs];
@@ -66,16 +80,21 @@ export class QuietHeartbeats {
   /** Returns whether a heartbeat with this health is to be sent now. */
   isDue(health: ExportHealth): boolean {
     if (this.#clockWatch.wasSet()) this.#measure();
-    if (this.#last === undefined || this.#isOutdated || this.#areDigestsDue) return true;
+    return this.restMs <= 0 || !isDeepStrictEqual(health, this.#last?.beat.health);
+  }
+
+  /** The time until the next heartbeat, unless the health changes. */
+  get restMs(): number {
+    if (this.#last === undefined || this.#isOutdated) return 0;
     const intervalMs = this.#intervalsMs[0] ?? this.#quietMs * canaryShare;
-    if (this.#clock.monotonicMs() - this.#last.atMs >= intervalMs) return true;
-    return !isDeepStrictEqual(health, this.#last.beat.health);
+    const dueMs = Math.min(this.#last.atMs + intervalMs, this.#dueMs, this.#digestsDueMs);
+    return dueMs - this.#clock.monotonicMs();
   }
 
   /** Returns what proves that both sides are equal: one checksum, or all digests if the importer wants them. */
   proofOf(source: ExportSource): Pick<HeartbeatContent, 'digests' | 'checksum'> {
     const digests = source.digests();
-    return this.#areDigestsDue
+    return this.#digestsDueMs <= this.#clock.monotonicMs()
       ? { digests }
       : { digests: undefined, checksum: checksumOf(digests) };
   }
@@ -88,6 +107,11 @@ export class QuietHeartbeats {
     if (atMs - (this.#last?.atMs ?? atMs) >= (this.#intervalsMs[0] ?? 0)) this.#intervalsMs.shift();
     this.#last = { beat, atMs };
     this.#isOutdated = false;
+    if (this.rhythm !== undefined) {
+      const { intervalMs, slot } = this.rhythm;
+      const phaseMs = this.#clock.nowMs() + earlyMs + slot * quietGridMs;
+      this.#dueMs = atMs + earlyMs + intervalMs - (phaseMs % intervalMs);
+    }
     if (beat.digests === undefined) return;
     this.#wantsDigests = false;
     this.#digestsMs = atMs;
@@ -129,9 +153,8 @@ export class QuietHeartbeats {
     return { ...report, lag: { ...report.lag, windowSeconds } };
   }
 
-  get #areDigestsDue(): boolean {
-    const pauseMs = this.#clock.monotonicMs() - this.#digestsMs;
-    return this.#wantsDigests && pauseMs >= this.#digestPauseMs;
+  get #digestsDueMs(): number {
+    return this.#wantsDigests ? this.#digestsMs + this.#digestPauseMs : Infinity;
   }
 
   #measure(): void {

@@ -1,6 +1,7 @@
 // Replication between clusters. Connects the server, the dialers and the edges.
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
+import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../proto/emitter.ts';
 import type {
   GossipAddress,
@@ -8,7 +9,7 @@ import type {
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
-import type { Clock } from '../../support/clock.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import { plainCertificates, watchCertificates } from './certificates.ts';
@@ -18,7 +19,7 @@ import { ExportEdges } from './export-edges.ts';
 import type { ExporterFrame, StreamEnd } from './frames.ts';
 import { ImportEdge, openImport } from './import-edge.ts';
 import type { ImporterPort } from './importer-session.ts';
-import { defaultLimits } from './limits.ts';
+import { defaultLimits, heartbeatScheduleOf, isLargePool } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
@@ -86,6 +87,8 @@ export interface Replication {
   usePaths(paths: Paths): void;
   /** Skips the back-off of a peer that is not connected, because there is a new path to it. */
   hurry(cluster: string): void;
+  /** Notes that the health of the export or a report of a sink may have changed. Quiet streams then pass that on. */
+  readonly review: () => void;
   links(): readonly LinkStatus[];
   /** Our certificate. `undefined` without TLS. */
   certificate(): CertificateFacts | undefined;
@@ -150,6 +153,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     impostor,
     relay,
     onImporter: hurry,
+    onEnded: (name) => peers.get(name)?.pusher?.resume(),
   });
   const peers = new Map<string, Peer>();
   let paths = directPaths;
@@ -157,6 +161,15 @@ export function createReplication(options: ReplicationOptions): Replication {
   let unlisten = (): void => undefined;
   const parts = { cluster, through, peers, exports, certificates, limits, mayExport };
   const calls = createPeerCalls({ ...parts, paths: () => paths });
+
+  let reviewTimer: Timer | undefined;
+  const review = (): void => {
+    reviewTimer ??= clock.after(heartbeatScheduleOf(limits, streams()).heartbeatMs, () => {
+      reviewTimer = undefined;
+      exports.review();
+      for (const { edge } of peers.values()) edge.review();
+    });
+  };
 
   const openPushed = (
     announced: string,
@@ -195,7 +208,12 @@ export function createReplication(options: ReplicationOptions): Replication {
       logger,
       relay: calls.relayOf(peer),
       onUnsure: () => void calls.changeReplica(added),
-      onEnded: (end) => relay?.lost(peer.cluster, end),
+      // The sites behind a relay rely on its heartbeats for all others.
+      isWatched: (name) => relay === undefined && added.peer.liveNodes?.includes(name) === true,
+      onEnded: (end) => {
+        relay?.lost(peer.cluster, end);
+        puller.resume();
+      },
       followers: () => relay?.followersOf(peer.cluster) ?? [],
     });
     const dial = { addresses: peer.addresses, clock, random: options.random };
@@ -204,6 +222,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       ...dial,
       logger: log.child({ stream: 'pull' }),
       attempt: (address, signal) => calls.pull(added, address, signal),
+      isRedundant: () => edge.isConnected,
     });
     const pusher =
       mode === 'never'
@@ -212,6 +231,7 @@ export function createReplication(options: ReplicationOptions): Replication {
             ...dial,
             logger: log.child({ stream: 'push' }),
             attempt: (address) => calls.bring(added.peer, address),
+            isRedundant: () => exports.hasStreamTo(peer.cluster),
           });
     const added: Peer = { peer, edge, puller, pusher };
     peers.set(peer.cluster, added);
@@ -243,6 +263,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         credentials: certificates.server,
         gate: certificates.gate,
         limits,
+        isLargePool: () => isLargePool(limits, streams()),
         lookup: options.lookup,
         moveFacts: options.moveFacts,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
@@ -278,7 +299,9 @@ export function createReplication(options: ReplicationOptions): Replication {
         add(peer);
         return;
       }
+      const hasOtherNodes = !isDeepStrictEqual(known.peer.liveNodes, peer.liveNodes);
       known.peer = peer;
+      if (hasOtherNodes) known.edge.review();
       known.puller.update(peer.addresses);
       known.pusher?.update(peer.addresses);
     },
@@ -297,6 +320,8 @@ export function createReplication(options: ReplicationOptions): Replication {
 
     hurry,
 
+    review,
+
     links: () => [...[...peers.values()].map(({ edge }) => edge.status), ...exports.statuses],
 
     certificate: () => certificates.facts,
@@ -311,6 +336,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     onChange: changes.on,
 
     async stop(leaving, awayForMs) {
+      reviewTimer?.cancel();
       for (const known of peers.values()) {
         remove(known);
         known.edge.stop('this syncer stops');

@@ -24,7 +24,12 @@ import {
   encodeImporterFrame,
 } from './frame-codec.ts';
 import type { ExporterPort } from './exporter-session.ts';
-import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
+import {
+  channelOptions,
+  pingOptions,
+  rarePingOptions,
+  replicationService,
+} from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import { maxConnections, type ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
@@ -39,6 +44,8 @@ export interface ReplicationServerOptions {
   readonly credentials: ServerCredentials;
   readonly gate?: Gate | undefined;
   readonly limits: ReplicationLimits;
+  /** Asked for each new connection. */
+  readonly isLargePool: () => boolean;
   readonly lookup: LookupSource;
   /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
@@ -114,20 +121,29 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     made.addService(replicationService, service);
     return made;
   };
-  const server = serverWith(pingOptions);
-  options.extend?.(server);
+  // gRPC sets the interval of pings for a whole server.
+  const [direct, inLargePool] = [serverWith(pingOptions), serverWith(rarePingOptions)];
+  options.extend?.(direct);
+  options.extend?.(inLargePool);
+  const { isLargePool } = options;
   if (options.gate !== undefined) {
     const tunnelled = serverWith({});
-    const taken = await options.gate.listen({ direct: server, tunnelled }, { host, port });
-    return { servers: [server, tunnelled], port: taken, unlisten: () => undefined };
+    const servers = {
+      direct,
+      tunnelled,
+      inLargePool: { server: inLargePool, isInUse: isLargePool },
+    };
+    const taken = await options.gate.listen(servers, { host, port });
+    return { servers: [direct, inLargePool, tunnelled], port: taken, unlisten: () => undefined };
   }
-  const injector = server.createConnectionInjector(credentials);
+  const usual = direct.createConnectionInjector(credentials);
+  const rare = inLargePool.createConnectionInjector(credentials);
   const places = new ConnectionLimiter(maxConnections);
   // We listen ourselves, because gRPC would accept any number of connections.
   const listener = createServer({ noDelay: true }, (socket) => {
     socket.on('error', () => socket.destroy());
-    if (places.take(socket)) injector.injectConnection(socket);
+    if (places.take(socket)) (isLargePool() ? rare : usual).injectConnection(socket);
   });
   const { port: bound } = await listenOn(listener, { host, port }, '--rpc-addr');
-  return { servers: [server], port: bound, unlisten: () => void listener.close() };
+  return { servers: [direct, inLargePool], port: bound, unlisten: () => void listener.close() };
 }

@@ -93,7 +93,10 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
         serveMembers(server, parts);
         return server.createConnectionInjector(ServerCredentials.createInsecure());
       };
-      const [members, tunnelled] = [injectorOf(servers.direct), injectorOf(servers.tunnelled)];
+      const [direct, tunnelled] = [injectorOf(servers.direct), injectorOf(servers.tunnelled)];
+      const { inLargePool } = servers;
+      const large = inLargePool === undefined ? direct : injectorOf(inLargePool.server);
+      const members = (): typeof direct => (inLargePool?.isInUse() === true ? large : direct);
       tls.on('secureConnection', (socket: TLSSocket) => {
         const caller = identifyCaller(pool, socket, clock.nowMs());
         const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -114,7 +117,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           void pool.located.then(() => pool.linkService?.accept(socket, caller));
         } else if (caller.site === undefined) inside.injectConnection(socket);
         else if (pool.linkService?.isTunnel(address) === true) tunnelled.injectConnection(socket);
-        else members.injectConnection(socket);
+        else members().injectConnection(socket);
       });
       tls.on('tlsClientError', (error: NodeJS.ErrnoException) => {
         // Replicas check like this, several times a second, that we are alive (ha/failure-detector/tcp-probe.ts).
@@ -142,7 +145,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           else {
             open.set(socket, undefined);
             socket.once('close', () => open.delete(socket));
-            members.injectConnection(socket);
+            members().injectConnection(socket);
           }
         });
       });

@@ -150,12 +150,16 @@ function linkConditions(
       ];
     case 'left':
       return [departure(peer, expelled)];
-    case 'connected': {
-      const heardMs = peer.lastHeardMs ?? peer.sinceMs;
-      if (nowMs - heardMs <= staleAfterMs) return [];
-      return [condition('peer-stale', { subject, sinceMs: heardMs })];
-    }
+    case 'connected':
+      if (!isStale(peer, nowMs)) return [];
+      return [condition('peer-stale', { subject, sinceMs: peer.lastHeardMs ?? peer.sinceMs })];
   }
+}
+
+/** Whether the heartbeat of a connected site is overdue. */
+export function isStale(peer: PeerStatus, nowMs: number): boolean {
+  const { sinceMs, lastHeardMs = sinceMs, intervalMs = 0 } = peer;
+  return nowMs - lastHeardMs > intervalMs + staleAfterMs;
 }
 
 /** Whether a site was stopped on purpose. After our own start, nobody tries to reach it, and we know it from before. */

@@ -6,7 +6,7 @@ import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { goCutOffCodes, stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
 import type { Condition } from './condition.ts';
-import { hasLeft, staleAfterMs } from './peer-conditions.ts';
+import { hasLeft, isStale } from './peer-conditions.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
 const clauseLimit = 2;
@@ -74,7 +74,7 @@ function isInSync(peer: PeerStatus, nowMs: number): boolean {
   return (
     peer.link === 'connected' &&
     peer.lastHeardMs !== undefined &&
-    nowMs - peer.lastHeardMs <= staleAfterMs &&
+    !isStale(peer, nowMs) &&
     peer.originHealth === 'healthy' &&
     !isCatchingUp(peer) &&
     peer.held === 0 &&

@@ -3,7 +3,7 @@
 import type { ImportReport } from '../../model/import-report.ts';
 import type { Observation, ObservedSite } from '../../sync/measure/site-history.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
-import { hasLeft, isRefused, staleAfterMs } from '../health/peer-conditions.ts';
+import { hasLeft, isRefused, isStale } from '../health/peer-conditions.ts';
 
 interface Export {
   readonly cluster: string;
@@ -65,7 +65,7 @@ function peerState(peer: PeerStatus, sync: SyncStatus, nowMs: number): Stated {
     // Silence starts at the last message, not when it was noticed.
     return { state: 'silent', sinceMs: peer.awayUntilMs ?? peer.lastHeardMs ?? peer.sinceMs };
   }
-  if (nowMs - (peer.lastHeardMs ?? peer.sinceMs) > staleAfterMs) return { state: undefined };
+  if (isStale(peer, nowMs)) return { state: undefined };
   if (sync.condition.state !== 'answering') return { state: 'local-registry' };
   if (peer.originHealth === 'unknown') {
     return { state: peer.originReason.startsWith('starting') ? undefined : 'registry' };

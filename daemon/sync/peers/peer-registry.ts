@@ -12,6 +12,8 @@ const { retired: retiredPrefix, withdrawn: withdrawnKey } = overrideKeys;
 
 /** How often the last contact is stored. After a restart, we assume that it was this much later. */
 const saveIntervalMs = 10_000;
+/** With a higher value, a large pool is stored less often, but a grace that began during our absence lasts longer. */
+const heartbeatsAhead = 3;
 
 export class PeerRegistry {
   readonly #store: StateStore;
@@ -98,13 +100,17 @@ export class PeerRegistry {
   /** Stores when each peer was last heard from, and which are away. */
   saveLastHeard(): void {
     this.#forgetReopened();
-    for (const [cluster, { lastHeardMs, awayUntilMs }] of this.#peers) {
+    for (const [cluster, { lastHeardMs, intervalMs, awayUntilMs }] of this.#peers) {
       this.#saveAway(cluster, awayUntilMs);
-      const kept = this.#heard.get(cluster);
-      if (lastHeardMs === undefined || lastHeardMs === kept) continue;
-      if (kept !== undefined && Math.abs(lastHeardMs - kept) < saveIntervalMs) continue;
-      this.#heard.set(cluster, lastHeardMs);
-      this.#store.putState(heardPrefix + cluster, String(lastHeardMs));
+      if (lastHeardMs === undefined) continue;
+      // In a large pool, a peer counts as heard until its next heartbeat is due. The stored time is further ahead
+      // than that, so that it lasts for several heartbeats.
+      const heardMs = lastHeardMs + intervalMs;
+      const aheadMs = intervalMs * heartbeatsAhead;
+      const kept = this.#heard.get(cluster) ?? -Infinity;
+      if (kept > heardMs - saveIntervalMs && kept < heardMs + aheadMs + saveIntervalMs) continue;
+      this.#heard.set(cluster, heardMs + aheadMs);
+      this.#store.putState(heardPrefix + cluster, String(heardMs + aheadMs));
     }
   }
 

@@ -63,6 +63,7 @@ export class PeerState implements ImportSink {
   /** Whether our wall clock was set since that was measured. */
   readonly #clockWatch: ClockWatch;
   #quietMs: number | undefined;
+  #intervalMs = 0;
   #roundTripMs: number | undefined;
   #provenEqualMs: number | undefined;
   /** Time of its canary's last change, as reported on this link; `undefined` before the first report. */
@@ -133,6 +134,10 @@ export class PeerState implements ImportSink {
   /** See `PeerHeartbeat`. */
   get quietMs(): number | undefined {
     return this.#quietMs;
+  }
+  /** See `PeerHeartbeat`. 0 while it is not connected. */
+  get intervalMs(): number {
+    return this.#intervalMs;
   }
   get provenEqualMs(): number | undefined {
     return this.#provenEqualMs;
@@ -261,7 +266,10 @@ export class PeerState implements ImportSink {
       this.#clockWatch.reset();
     }
     this.#roundTripMs = beat.roundTripMs ?? this.#roundTripMs;
+    // A stream that stops being quiet shows a change of the canary that it had left out.
+    if (beat.quietMs !== this.#quietMs) this.#canaryMs = undefined;
     this.#quietMs = beat.quietMs;
+    this.#intervalMs = beat.intervalMs ?? 0;
     if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
     const healthChanged = this.#setHealth(beat.health);
     const { canary } = beat.health;
@@ -286,6 +294,8 @@ export class PeerState implements ImportSink {
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
     if (state === 'connected') this.#silence.heard(this.#clock.nowMs());
     else {
+      this.#silence.excused(this.#intervalMs);
+      this.#intervalMs = 0;
       this.#announced = 0;
       this.#catchUp.fallBehind();
     }

@@ -60,6 +60,14 @@ export class SilenceClock {
     this.#heardAtMs = Math.min(this.#clock.monotonicMs(), this.#heardAtMs + forMs);
   }
 
+  /** Notes that the peer did not have to be heard for this long after the last contact: silence counts from then. */
+  excused(forMs: number): void {
+    const beforeMs = this.#heardAtMs;
+    this.frozen(forMs);
+    if (this.#lastHeardMs !== undefined)
+      this.#lastHeardMs += Math.round(this.#heardAtMs - beforeMs);
+  }
+
   /** Notes an announced absence of this length: silence counts from its end. */
   away(forMs: number): void {
     this.#awayUntilMs = this.#clock.nowMs() + forMs;

@@ -38,6 +38,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly sinceMs: number;
   /** Last heartbeat or record, milliseconds since 1970; `undefined` if there was none in this process. */
   readonly lastHeardMs: number | undefined;
+  /** In a large pool: how long it need not be heard after `lastHeardMs`. */
+  readonly intervalMs?: number;
   /** False if it did not connect to an earlier process here either. */
   readonly wasHeard?: boolean;
   /** Only in views, for a site that is in the member list of the pool and unknown to the engine. */

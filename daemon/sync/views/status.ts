@@ -117,6 +117,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     linkReason: peer.linkReason,
     sinceMs: peer.sinceMs,
     lastHeardMs: peer.heardHere ? peer.lastHeardMs : undefined,
+    intervalMs: peer.intervalMs,
     wasHeard: peer.lastHeardMs !== undefined,
     absence: absence && { sinceMs: absence.fromMs, isMeant: absence.kind === 'away' },
     originHealth: peer.health.state,

@@ -1,17 +1,113 @@
-// Benchmark: a daemon with nothing to do in a pool of many sites.
+// Benchmark: a daemon with nothing to do in a pool of many sites, and at the same time another one with a single peer.
+// The limit of the difference is a bare program with the same heartbeats and gossip.
 
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
+import { startLoad } from '../../../daemon/lab/load.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, type BenchContext } from '../bench.ts';
+import { benchRegistryKind, type BenchContext, type Figure, type Step } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
 import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
+import { round } from '../statistics.ts';
 
 const readLimitMs = 60_000;
 const instancesPerService = 2;
 /** Services that have just appeared are read more often for half a minute. */
 const calmMs = 35_000;
+
+/** A daemon's start is over after a minute (`startGraceMs`). */
+const plans = {
+  full: { sites: 200, services: 500, settleMs: 63_000, seconds: 50 },
+  quick: { sites: 60, services: 50, settleMs: 25_000, seconds: 10 },
+};
+
+/** Runs the benchmark. Takes a little over two minutes, or less if quick. */
+export async function runSitesBench(context: BenchContext): Promise<object> {
+  const { quick } = context;
+  return { registry: benchRegistryKind(), quick, ...(await measure(context)) };
+}
+
+export const sitesStep: Step = async (context) => (await measure(context)).figures;
+
+async function measure(context: BenchContext) {
+  const { quick, signal, say } = context;
+  const { sites, services, settleMs, seconds } = quick ? plans.quick : plans.full;
+  await using stack = new AsyncDisposableStack();
+  const one = await startAmong(1, services, stack, context);
+  const many = await startAmong(sites, services, stack, context);
+  const settled = wait(settleMs, undefined, { signal }).catch(() => undefined);
+  const bareOne = await startBare(1, stack, signal);
+  const bareMany = await startBare(sites, stack, signal);
+  await many.until(many.isInSync, readLimitMs, 2_000);
+  await settled;
+  say(`measuring for ${seconds} s`);
+  const loadOf = (pid: number): Promise<ProcessLoad> => processLoad(pid, seconds, signal);
+  const [withOnePeer, amongSites, bareWithOnePeer, bareAmongSites] = await Promise.all([
+    loadOf(one.pid),
+    loadOf(many.pid),
+    loadOf(bareOne),
+    loadOf(bareMany),
+  ]);
+  // A daemon that has lost its peers would cost less.
+  for (const { until, isInSync } of [one, many]) await until(isInSync, 0);
+  const percent = ({ cores }: ProcessLoad): number => round(cores * 100, 3);
+  const figures: readonly Figure[] = [
+    {
+      name: `idle among ${sites} sites`,
+      unit: '% of a core',
+      measured: percent(amongSites),
+      limit: { of: 'the same with one peer', value: percent(withOnePeer) },
+      goal: { timesLimit: 1.5 },
+    },
+  ];
+  const bareCores = bareAmongSites.cores - bareWithOnePeer.cores;
+  const limits = {
+    bareWithOnePeer,
+    bareAmongSites,
+    /** The ratio of a daemon that pays no more for its sites than the bare program does. */
+    lowestRatio: round(1 + bareCores / withOnePeer.cores, 2),
+  };
+  return { withOnePeer, amongSites, limits, figures };
+}
+
+/** Starts a daemon beside a registry with this many services, in a pool with this many other sites. */
+async function startAmong(
+  sites: number,
+  services: number,
+  stack: AsyncDisposableStack,
+  context: BenchContext,
+) {
+  const registry = await startRegistry(benchRegistryKind());
+  stack.defer(() => registry.close());
+  const load = await startLoad(registry.url, { services, instancesPerService, prefix: 'idle' });
+  stack.defer(() => load.stop());
+  const order = { cluster: 'site', services: 1, instancesPerService, sites };
+  const peers = stack.use(await startGeneratedPeer(order));
+  const options = { cluster: 'beijing', registries: [registry.url], join: [peers.gossip] };
+  const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
+  const isInSync = (state: State): boolean =>
+    state.figures?.foreignInstances === peers.instances &&
+    state.peers.filter(({ link }) => link === 'connected').length === sites;
+  return { pid: daemon.pid, until, isInSync };
+}
+
+/** Starts two bare programs, of which one plays all the other sites. Returns the process id of the other one. */
+async function startBare(sites: number, stack: AsyncDisposableStack, signal: AbortSignal) {
+  const start = async () => {
+    const child = fork(new URL('./bare-site.ts', import.meta.url), [String(sites)]);
+    stack.defer(() => void child.kill('SIGKILL'));
+    const patience = AbortSignal.any([signal, AbortSignal.timeout(readLimitMs)]);
+    const [ports] = (await once(child, 'message', { signal: patience })) as [object];
+    return { child, ports };
+  };
+  const [own, others] = [await start(), await start()];
+  own.child.send(others.ports);
+  others.child.send(own.ports);
+  return own.child.pid ?? 0;
+}
 
 /**
  * Measures a daemon in a pool with this many other sites, which have one service with two instances each. With a relay,

@@ -29,6 +29,8 @@ export interface MemoryLinkOptions {
   readonly limits?: Partial<ReplicationLimits>;
   /** How many streams both ends seem to have. */
   readonly streams?: number;
+  /** Whether gossip lists the exporter as alive. Default: false. */
+  readonly isWatched?: () => boolean;
   readonly importerLogger?: Logger;
   readonly importerVersions?: VersionRange;
   readonly exporterVersions?: VersionRange;
@@ -67,6 +69,7 @@ export class MemoryLink {
       clock: options.importerClock ?? clock,
       cluster: options.importer ?? 'importer',
       node: 'importer-1',
+      isWatched: () => options.isWatched?.() === true,
       ...(options.importerVersions === undefined ? {} : { versions: options.importerVersions }),
     });
     this.exportEdges = new ExportEdges({

@@ -40,6 +40,10 @@ export class Prober {
 
   stop(): void {
     this.#stopped = true;
+    this.#cancelTimers();
+  }
+
+  #cancelTimers(): void {
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
   }
@@ -59,6 +63,7 @@ export class Prober {
     const finish = (healthDelta: number): void => {
       done = true;
       this.#probing = false;
+      this.#cancelTimers();
       acks.forget(seqNo);
       awareness.applyDelta(healthDelta);
     };

@@ -10,6 +10,8 @@ const maxJump = 2 ** 32;
 
 /** A counter that only grows, and follows the counters of the other members. */
 export class LamportClock {
+  /** Called whenever the time has grown. */
+  onAdvance: (() => void) | undefined;
   #time = 1;
 
   /** The time for the next event. */
@@ -20,6 +22,7 @@ export class LamportClock {
   /** Adds one and returns the new time. */
   increment(): number {
     this.#time += 1;
+    this.onAdvance?.();
     return this.#time;
   }
 
@@ -36,7 +39,9 @@ export class LamportClock {
    */
   witness(time: number): boolean {
     if (!this.accepts(time)) return false;
-    if (time >= this.#time) this.#time = time + 1;
+    if (time < this.#time) return true;
+    this.#time = time + 1;
+    this.onAdvance?.();
     return true;
   }
 }

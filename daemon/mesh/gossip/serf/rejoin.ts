@@ -30,6 +30,9 @@ export async function restore(
   clocks.member.witness(found.clock);
   clocks.event.witness(found.eventClock);
   clocks.query.witness(found.queryClock);
+  for (const clock of [clocks.member, clocks.event, clocks.query]) {
+    clock.onAdvance = () => snapshot.changed();
+  }
   if (found.eventClock > 0) events.raiseMinTime(found.eventClock + 1);
   if (found.queryClock > 0) queries.raiseMinTime(found.queryClock + 1);
   return { snapshot, alive: found.alive };

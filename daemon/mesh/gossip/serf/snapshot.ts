@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { isPlainName } from './node-name.ts';
 
-/** How often lines are written. A higher value writes less often, but a crash loses more. */
+/** How long lines wait before they are written. A higher value writes less often, but a crash loses more. */
 const flushIntervalMs = 500;
 /**
  * The file is rewritten when it is larger than this and than twice the size that its members need.
@@ -101,6 +101,8 @@ export class Snapshot {
   #waiting: string[] = [];
   #overflowed = false;
   #written: ClockTimes = { clock: 0, eventClock: 0, queryClock: 0 };
+  #isChanged = false;
+  /** Stays set until its flush has ended. */
   #timer: Timer | undefined;
   #flushing: Promise<void> | undefined;
   #failures = 0;
@@ -162,6 +164,12 @@ export class Snapshot {
     this.#line('leave');
   }
 
+  /** Notes that there is something to write, such as a new time of a clock. */
+  changed(): void {
+    this.#isChanged = true;
+    if (this.#timer === undefined && !this.#closed) this.#schedule(flushIntervalMs);
+  }
+
   /** Writes the waiting lines and closes the file. */
   async close(): Promise<void> {
     if (this.#closed) return;
@@ -176,6 +184,7 @@ export class Snapshot {
   #line(line: string): void {
     if (this.#waiting.length < maxWaitingLines) this.#waiting.push(line);
     else this.#overflowed = true;
+    this.changed();
   }
 
   #schedule(delayMs: number): void {
@@ -188,6 +197,7 @@ export class Snapshot {
     let nextMs = flushIntervalMs;
     try {
       this.#clockLines();
+      this.#isChanged = false;
       const limit = Math.max(minCompactBytes, 2 * this.#alive.size * bytesPerMember);
       if (this.#overflowed || this.#size > limit) await this.#compact();
       else await this.#append();
@@ -201,7 +211,8 @@ export class Snapshot {
         'the snapshot of the pool cannot be written',
       );
     }
-    if (!this.#closed) this.#schedule(nextMs);
+    this.#timer = undefined;
+    if (!this.#closed && (this.#isChanged || this.#overflowed)) this.#schedule(nextMs);
   }
 
   #clockLines(): void {

@@ -114,6 +114,8 @@ export interface Echo {
   wantsHeartbeats?: boolean | undefined;
   /** Only on a quiet stream: the coverage of the report is left out, because it has not changed. */
   sameCoverage?: boolean | undefined;
+  /** Asks for a quiet stream with a heartbeat at least this often. An echo without it asks for regular heartbeats. */
+  intervalMs?: number | undefined;
 }
 
 /** A site that follows an export through another one. */
@@ -376,6 +378,8 @@ export interface Heartbeat {
   clockOffsetMs?: number | undefined;
   /** Only on a quiet stream, instead of `digests`: the exclusive or of them all. */
   checksum?: number | undefined;
+  /** The stream is quiet, as an echo has asked: the next heartbeat follows within this time. */
+  intervalMs?: number | undefined;
 }
 
 export interface BucketContent {
@@ -1086,6 +1090,7 @@ function createBaseEcho(): Echo {
     wantsDigests: undefined,
     wantsHeartbeats: undefined,
     sameCoverage: undefined,
+    intervalMs: undefined,
   };
 }
 
@@ -1114,6 +1119,9 @@ export const Echo: MessageFns<Echo> = {
     }
     if (message.sameCoverage !== undefined) {
       writer.uint32(64).bool(message.sameCoverage);
+    }
+    if (message.intervalMs !== undefined) {
+      writer.uint32(72).uint32(message.intervalMs);
     }
     return writer;
   },
@@ -1195,6 +1203,14 @@ export const Echo: MessageFns<Echo> = {
             message.sameCoverage = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.intervalMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1223,6 +1239,7 @@ export const Echo: MessageFns<Echo> = {
     message.wantsDigests = object.wantsDigests ?? undefined;
     message.wantsHeartbeats = object.wantsHeartbeats ?? undefined;
     message.sameCoverage = object.sameCoverage ?? undefined;
+    message.intervalMs = object.intervalMs ?? undefined;
     return message;
   },
 };
@@ -3752,6 +3769,7 @@ function createBaseHeartbeat(): Heartbeat {
     roundTripMs: undefined,
     clockOffsetMs: undefined,
     checksum: undefined,
+    intervalMs: undefined,
   };
 }
 
@@ -3784,6 +3802,9 @@ export const Heartbeat: MessageFns<Heartbeat> = {
     }
     if (message.checksum !== undefined) {
       writer.uint32(65).fixed64(message.checksum);
+    }
+    if (message.intervalMs !== undefined) {
+      writer.uint32(72).uint32(message.intervalMs);
     }
     return writer;
   },
@@ -3875,6 +3896,14 @@ export const Heartbeat: MessageFns<Heartbeat> = {
             message.checksum = longToNumber(reader.fixed64());
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.intervalMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3903,6 +3932,7 @@ export const Heartbeat: MessageFns<Heartbeat> = {
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.clockOffsetMs = object.clockOffsetMs ?? undefined;
     message.checksum = object.checksum ?? undefined;
+    message.intervalMs = object.intervalMs ?? undefined;
     return message;
   },
 };
