@@ -2,34 +2,31 @@
 // to its parent, and ends on SIGTERM or when its parent is gone.
 
 import { sampleOf } from '../../daemon/model/registry-sample.ts';
-import { netTransport } from '../../daemon/mesh/gossip/transport/net-transport.ts';
-import { createInProcessPool } from '../../daemon/mesh/gossip/worker/in-process-pool.ts';
+import type { PoolEvent, PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
 import { createGossipPool } from '../../daemon/mesh/gossip/worker/worker-pool.ts';
 import { hostPort } from '../../daemon/support/address.ts';
 import { readTags, writeTags } from '../../daemon/mesh/membership/tags.ts';
 import { defaultLimits } from '../../daemon/mesh/replication/limits.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
-import { systemRandom } from '../../daemon/support/random.ts';
 import { MemoryImport } from '../replication/models/memory-import.ts';
 import { startSite } from '../replication/models/site.ts';
 import { memberSettings } from '../support/member-settings.ts';
 import { generateExport, makeInstance } from './generated-export.ts';
+import { startMembers } from './generated-gossip.ts';
 import type { GeneratedPeer, PeerOrder } from './generated-peer.ts';
 
 const order = JSON.parse(process.argv[2] ?? '') as PeerOrder;
 const { sites = 1, through = [] } = order;
-const parts = { clock: systemClock, logger: silentLogger };
 const noDifferences = { differences: 0, leftOut: 0, unreachable: 0, impaired: 0, renamed: 0 };
 const played: GeneratedPeer['sites'][number][] = [];
-let first: string | undefined;
-for (let index = 0; index < sites; index++) {
-  const gossip = await play(sites === 1 ? order.cluster : `${order.cluster}-${index}`, index);
-  first ??= gossip;
-}
 process.once('SIGTERM', () => process.exit());
 process.once('disconnect', () => process.exit());
-process.send?.({ gossip: first, sites: played });
+const members: Awaited<ReturnType<typeof play>>[] = [];
+for (let index = 0; index < sites; index++) {
+  members.push(await play(sites === 1 ? order.cluster : `${order.cluster}-${index}`, index));
+}
+process.send?.({ gossip: order.pushedBy === undefined ? await startGossip() : '', sites: played });
 
 /** Returns a sink that reports, like a daemon, that it has all copies of its peer and of these other sites. */
 function withAllCopies(cluster: string, others: typeof played): MemoryImport {
@@ -43,8 +40,8 @@ function withAllCopies(cluster: string, others: typeof played): MemoryImport {
   return sink;
 }
 
-/** Starts one site. Returns its gossip address, if it has one. */
-async function play(cluster: string, index: number): Promise<string> {
+/** Starts the replication of one site. */
+async function play(cluster: string, index: number) {
   const registry = `registry-of-${cluster}`;
   const source = generateExport(cluster, index, order);
   source.health = {
@@ -56,14 +53,13 @@ async function play(cluster: string, index: number): Promise<string> {
   };
   // Each site behaves as if it were connected to all others, and not only to the daemon.
   const limits = { beatsPerSecond: defaultLimits.beatsPerSecond / sites };
-  const state = { source, sinks: new Map() };
+  const sinks = new Map<string, MemoryImport>();
   if (order.reportsTo !== undefined)
-    state.sinks.set(order.reportsTo, withAllCopies(order.reportsTo, played));
-  const site = await startSite(state, { push: 'never', registry, limits, through });
+    sinks.set(order.reportsTo, withAllCopies(order.reportsTo, played));
+  const site = await startSite({ source, sinks }, { push: 'never', registry, limits, through });
   played.push({ cluster, address: site.address });
   if (order.pushedBy !== undefined) {
     site.replication.connect({ cluster: order.pushedBy, addresses: [], tls: false });
-    return '';
   }
   const settings = memberSettings(`${cluster}-1`, {
     tags: writeTags({
@@ -76,29 +72,35 @@ async function play(cluster: string, index: number): Promise<string> {
       holds: sampleOf([makeInstance(cluster, index)]),
     }),
   });
-  // A large export would delay gossip in the same thread; hundreds of threads would be too many.
-  const pool =
-    sites === 1
-      ? createGossipPool(settings, parts)
-      : createInProcessPool(settings, {
-          ...parts,
-          random: systemRandom,
-          openTransport: netTransport(systemClock),
-        });
-  if (order.sites !== undefined) {
-    pool.onEvent((event) => {
-      if (!('member' in event) || event.member.name.startsWith(`${order.cluster}-`)) return;
-      const { name, address, status } = event.member;
-      const tags = readTags(event.member);
-      if (tags === undefined) return;
-      const { cluster: peer, rpcPort } = tags;
-      if (!state.sinks.has(peer)) state.sinks.set(peer, withAllCopies(peer, []));
-      const addresses = [hostPort(address, rpcPort)];
-      const liveNodes = status === 'alive' ? [name] : [];
-      site.replication.connect({ cluster: peer, addresses, tls: false, liveNodes });
-    });
-  }
+  /** Imports from the daemons in the pool. */
+  const follow = (event: PoolEvent): void => {
+    if (!('member' in event) || event.member.name.startsWith(`${order.cluster}-`)) return;
+    const { name, address, status } = event.member;
+    const tags = readTags(event.member);
+    if (tags === undefined) return;
+    const { cluster: peer, rpcPort } = tags;
+    if (!sinks.has(peer)) sinks.set(peer, withAllCopies(peer, []));
+    const addresses = [hostPort(address, rpcPort)];
+    const liveNodes = status === 'alive' ? [name] : [];
+    site.replication.connect({ cluster: peer, addresses, tls: false, liveNodes });
+  };
+  return { settings, follow };
+}
+
+/** Starts the gossip of the sites. Returns the address to join. */
+async function startGossip(): Promise<string> {
+  const all = members.map(({ settings }) => settings);
+  const [only] = all;
+  const { pools, address } =
+    only !== undefined && sites === 1 ? await startInThread(only) : await startMembers(all);
+  if (order.sites === undefined) return address;
+  for (const [index, { follow }] of members.entries()) pools[index]?.onEvent(follow);
+  return address;
+}
+
+/** A large export would delay gossip in the same thread. */
+async function startInThread(settings: PoolSettings) {
+  const pool = createGossipPool(settings, { clock: systemClock, logger: silentLogger });
   const { host, port } = await pool.start();
-  if (first !== undefined) await pool.join([first]);
-  return hostPort(host, port);
+  return { pools: [pool], address: hostPort(host, port) };
 }

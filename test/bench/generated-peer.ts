@@ -33,16 +33,19 @@ export interface GeneratedPeer extends AsyncDisposable {
   readonly pid: number | undefined;
 }
 
+const startLimitMs = 240_000;
+
 /** Starts a peer. Resolves when it can be joined. */
 export async function startGeneratedPeer(order: PeerOrder): Promise<GeneratedPeer> {
   const child = fork(new URL('./generated-peer-process.ts', import.meta.url), [
     JSON.stringify(order),
   ]);
   const exited = once(child, 'exit');
+  const deadline = setTimeout(() => child.kill('SIGKILL'), startLimitMs);
   const [addresses] = (await Promise.race([
     once(child, 'message'),
     exited.then(() => Promise.reject(new Error('the generated peer did not start'))),
-  ])) as [Pick<GeneratedPeer, 'gossip' | 'sites'>];
+  ]).finally(() => clearTimeout(deadline))) as [Pick<GeneratedPeer, 'gossip' | 'sites'>];
   return {
     ...addresses,
     pid: child.pid,

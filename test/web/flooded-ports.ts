@@ -45,6 +45,7 @@ const replication = await startReplicationServer({
   port: 0,
   credentials: ServerCredentials.createInsecure(),
   limits: defaultLimits,
+  isLargePool: () => false,
   lookup: { find: () => [], withholds: () => false },
   onSubscribe: () => refused,
   onPush: () => refused,

@@ -90,7 +90,7 @@ async function startAmong(
   const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
   const isInSync = (state: State): boolean =>
     state.figures?.foreignInstances === peers.instances &&
-    state.peers.filter(({ link }) => link === 'connected').length === sites;
+    state.peers?.peers.filter(({ link }) => link === 'connected').length === sites;
   return { pid: daemon.pid, until, isInSync };
 }
 
