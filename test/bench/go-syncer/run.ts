@@ -8,15 +8,19 @@ import { distribution } from '../statistics.ts';
 import { instancesPerService, startPair, tickMs, type Pair, type StartSyncer } from './pair.ts';
 
 const sizes = {
-  full: { services: 500, idleTicks: 2 },
-  quick: { services: 50, idleTicks: 1 },
+  // Our daemon's start is over after a minute.
+  full: { services: 500, settleTicks: 2, idleTicks: 2 },
+  quick: { services: 50, settleTicks: 1, idleTicks: 1 },
 };
 const changes = 30;
 
-/** Takes two and a half minutes, most of which it waits for the ticks of the Go syncer. */
-export async function goSyncerStep(context: BenchContext): Promise<readonly Figure[]> {
+/** Takes three minutes. Calls `onWaiting` after the imports, when it only waits for ticks of the Go syncer. */
+export async function goSyncerStep(
+  context: BenchContext,
+  onWaiting: () => void,
+): Promise<readonly Figure[]> {
   const { signal, say } = context;
-  const { services, idleTicks } = context.quick ? sizes.quick : sizes.full;
+  const { services, settleTicks, idleTicks } = context.quick ? sizes.quick : sizes.full;
   await using stack = new AsyncDisposableStack();
   say(`registering ${services} services for each pair`);
   const ourPair = await startPair(ourSyncer(context), services, stack, signal);
@@ -25,12 +29,13 @@ export async function goSyncerStep(context: BenchContext): Promise<readonly Figu
   const ourImport = await ourPair.firstImport();
   const goImport = await goPair.firstImport();
   say(`first import: ours ${Math.round(ourImport.ms)} ms, Go syncer ${Math.round(goImport.ms)} ms`);
+  onWaiting();
 
   const measure = async (pair: Pair, importMs: number): Promise<Measured> => {
     if (Number.isNaN(importMs)) return { failure: 'the first import did not finish' };
     // Whole ticks contain all periodic work of a Go syncer. Starting at a tick, all changes arrive with the next one.
-    const ticks = Math.ceil((performance.now() - goImport.startMs) / tickMs);
-    await wait(goImport.startMs + ticks * tickMs - performance.now(), undefined, { signal });
+    const settleMs = settleTicks * tickMs - ((performance.now() - goImport.startMs) % tickMs);
+    await wait(settleMs, undefined, { signal });
     const idle = await pair.idle((idleTicks * tickMs) / 1000);
     const lost = await pair.missing();
     if (lost > 0) return { importMs, ...idle, failure: `${lost} copies were missing` };

@@ -5,7 +5,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { benchRegistryKind, chosenParts, type BenchContext, type Figure } from '../bench.ts';
 import type { Order } from './step-process.ts';
-import { steps } from './steps.ts';
+import { steps, type StepEntry } from './steps.ts';
 
 /** Counts from the start of this process, and leaves time to clean up within the ten minutes. */
 const endMs = 580_000;
@@ -16,35 +16,39 @@ export async function runHeadline(context: BenchContext): Promise<object> {
   const { signal, say } = context;
   const parts = chosenParts(context, Object.keys(steps));
   const chosen = Object.entries(steps).filter(([name]) => parts.includes(name));
+  const measured = new Map<string, readonly Figure[]>();
   const leftOut: string[] = [];
   const failures: string[] = [];
 
-  const run = async ([name, step]: (typeof chosen)[number]): Promise<readonly Figure[]> => {
-    signal.throwIfAborted();
+  const run = async (name: string, step: StepEntry, onWaiting?: () => void): Promise<void> => {
+    if (signal.aborted) return;
     const startMs = performance.now();
     try {
       const reason = step.unavailable?.();
       if (reason !== undefined) {
         leftOut.push(`${name} (${reason})`);
         say(`LEFT OUT: ${name} (${reason})`);
-        return [];
+        return;
       }
-      const figures = await inProcess(name, step.limitSeconds * 1000, context);
+      measured.set(name, await inProcess(name, step.limitSeconds * 1000, context, onWaiting));
       say(`${name} took ${Math.round((performance.now() - startMs) / 1000)} s`);
-      if (figures.length === 0) leftOut.push(`${name} (it can measure nothing here)`);
-      return figures;
     } catch (error) {
       const failure = `${name} (${(error as Error).message})`;
       failures.push(failure);
       say(`FAILED: ${failure}`);
-      return [];
     }
   };
 
-  const figures = await Promise.all(chosen.filter(([, step]) => step.onlyWaits).map(run));
-  for (const entry of chosen.filter(([, step]) => !step.onlyWaits)) figures.push(await run(entry));
+  const running: Promise<void>[] = [];
+  const those = (runs: StepEntry['runs']) => chosen.filter(([, step]) => step.runs === runs);
+  for (const [name, step] of those('first')) {
+    await new Promise<void>((resolve) => void running.push(run(name, step, resolve).then(resolve)));
+  }
+  await Promise.all([...running, ...those('together').map(([name, step]) => run(name, step))]);
+  for (const [name, step] of those('alone')) await run(name, step);
   signal.throwIfAborted();
-  return { registry: benchRegistryKind(), figures: figures.flat(), leftOut, failures };
+  const figures = parts.flatMap((name) => measured.get(name) ?? []);
+  return { registry: benchRegistryKind(), figures, leftOut, failures };
 }
 
 /** Runs a step, and ends every process that it leaves behind. Rejects if the step gives no figures. */
@@ -52,6 +56,7 @@ async function inProcess(
   name: string,
   limitMs: number,
   { quick, nodeFlags, signal }: BenchContext,
+  onWaiting?: () => void,
 ): Promise<readonly Figure[]> {
   const allowedMs = Math.floor(Math.min(limitMs, endMs - performance.now()));
   if (allowedMs <= 0) throw new Error('the ten minutes were over');
@@ -73,7 +78,10 @@ async function inProcess(
   const timers = [setTimeout(stop, allowedMs), setTimeout(killAll, allowedMs + cleanUpMs + 2_000)];
   signal.addEventListener('abort', stop);
   let figures: readonly Figure[] | undefined;
-  child.once('message', (message) => (figures = message as readonly Figure[]));
+  child.on('message', (message: 'waiting' | readonly Figure[]) => {
+    if (message === 'waiting') onWaiting?.();
+    else figures = message;
+  });
   try {
     await once(child, 'close');
   } finally {

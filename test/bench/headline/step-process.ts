@@ -18,11 +18,12 @@ const stop = (): void => {
 process.on('SIGTERM', stop).on('disconnect', stop);
 
 const step = await steps[name]?.load();
-const figures = await step?.({
+const context: BenchContext = {
   quick,
   nodeFlags,
   parts: [],
   signal: stopped.signal,
   say: (text) => void process.stderr.write(`${name}: ${text}\n`),
-});
+};
+const figures = await step?.(context, () => void process.send?.('waiting'));
 process.send?.(figures, () => process.exit(0));

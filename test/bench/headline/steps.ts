@@ -2,37 +2,70 @@
 
 import { goSyncerUnavailable } from '../../support/go-syncer.ts';
 import { registryUnavailable } from '../../support/registry.ts';
-import type { Step } from '../bench.ts';
+import type { BenchContext, Figure } from '../bench.ts';
 
 export interface StepEntry {
-  readonly load: () => Promise<Step>;
+  readonly load: () => Promise<
+    (context: BenchContext, onWaiting: () => void) => Promise<readonly Figure[]>
+  >;
   /** The step is stopped after this time, which is about twice what it needs on two idle cores. */
   readonly limitSeconds: number;
-  /** The step only waits beside idle daemons. All such steps run first, and at the same time. */
-  readonly onlyWaits?: boolean;
+  /**
+   * The step that runs `first` has the machine until it calls `onWaiting`. Then all steps join it that only wait beside
+   * idle daemons (`together`). The others follow one by one (`alone`).
+   */
+  readonly runs: 'first' | 'together' | 'alone';
   /** Returns why the step cannot run here, or `undefined`. */
   readonly unavailable?: () => string | undefined;
 }
 
+/** In the order of the table. */
 export const steps: Readonly<Record<string, StepEntry>> = {
   'registry-load': {
     load: async () => (await import('../registry-load/run.ts')).registryLoadStep,
     limitSeconds: 260,
-    onlyWaits: true,
+    runs: 'together',
     unavailable: () => registryUnavailable('servicecenter'),
   },
   latency: {
     load: async () => (await import('../latency/run.ts')).latencyStep,
     limitSeconds: 140,
+    runs: 'alone',
   },
   many: {
     load: async () => (await import('../latency/run.ts')).manyServicesStep,
     limitSeconds: 180,
+    runs: 'alone',
   },
-  // STEPS
+  import: {
+    load: async () => (await import('../import/run.ts')).importStep,
+    limitSeconds: 140,
+    runs: 'alone',
+  },
+  storm: {
+    load: async () => (await import('../storm/run.ts')).stormStep,
+    limitSeconds: 120,
+    runs: 'alone',
+  },
+  idle: {
+    load: async () => (await import('../idle/run.ts')).idleStep,
+    limitSeconds: 260,
+    runs: 'together',
+  },
+  sites: {
+    load: async () => (await import('../idle/sites.ts')).sitesStep,
+    limitSeconds: 260,
+    runs: 'together',
+  },
+  cli: {
+    load: async () => (await import('../cli/run.ts')).cliStep,
+    limitSeconds: 60,
+    runs: 'alone',
+  },
   'go-syncer': {
     load: async () => (await import('../go-syncer/run.ts')).goSyncerStep,
     limitSeconds: 300,
+    runs: 'first',
     unavailable: () => goSyncerUnavailable() ?? registryUnavailable('servicecenter'),
   },
 };
