@@ -355,6 +355,17 @@ describe('in a registry with real services, totals and exact leases', () => {
     expect([registry.removed, registry.condition]).toEqual([as('tombstone', gone), 'answering']);
   });
 
+  it('a copy that we have deleted needs no lookup, but a native that has taken its id does', async () => {
+    const registry = await started([...ten, 'a/copy1', 'a/copy2']);
+    for (const name of ['a/copy1', 'a/copy2']) registry.informer.context.deleted(refOf(name));
+    registry.remove('a/copy1');
+    registry.add(['a/copy2'], { instance: { ...instanceOf('a/copy2'), properties: {} } });
+    await registry.pass();
+    registry.unlisted.add('a/copy2');
+    await registry.pass();
+    expect([registry.removed, registry.lookedUp]).toEqual([['a/copy1 tombstone'], ['a/copy2']]);
+  });
+
   it('copies that returned after our deletion, and disappear much later, are a loss', async () => {
     const copies = numbered('a/copy', 10);
     const registry = await started(copies);

@@ -24,6 +24,8 @@ const idleIntervalMs = 900;
 const contentShare = 0.05;
 /** Enough for the restart of a large application: 4,000 instances at a ServiceCenter. */
 const contentCapacityMs = 80;
+/** A small group that others have changed is charged less, so that 2,000 restarting instances wait half a second. */
+const smallGroup = { maxSize: 100, weight: 0.5 };
 const maxThrottleMs = 5_000;
 
 /** After a change by an application, changes of other groups are likely for this long. */
@@ -41,7 +43,7 @@ export interface GroupObservation {
   readonly size: number;
   /** Instances that are new, changed or missing. Canaries do not count, because they measure unexpected changes. */
   readonly changes: number;
-  /** How many of the changes are copies that were read for the first time. */
+  /** How many of the changes are copies that were read for the first time, or that we have deleted. */
   readonly newCopies: number;
 }
 
@@ -52,6 +54,8 @@ export class GroupSchedule {
   /** When groups last changed, oldest first. */
   readonly #changed = new Map<Group, number>();
   readonly #hot = new Map<Group, number>();
+  /** The small groups that were charged since content has used up its budget. */
+  readonly #charged = new Set<Group>();
   #nativeChangedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #groupCostMs = Infinity;
@@ -61,11 +65,13 @@ export class GroupSchedule {
   }
 
   observe(group: Group, seen: GroupObservation, pacing: PerGroupPacing, nowMs: number): void {
-    this.#content.spend(seen.size * pacing.instanceCostMs, nowMs);
-    if (seen.changes === 0) return;
-    touch(this.#changed, group, nowMs);
-    // Nobody waits for new copies to be read, and an import would crowd out the applications' groups.
-    if (seen.changes > seen.newCopies) touch(this.#hot, group, nowMs);
+    const costMs = seen.size * pacing.instanceCostMs;
+    // Nobody waits for our own writes to be read, and an import would crowd out the applications' groups.
+    const isAwaited = seen.changes > seen.newCopies;
+    if (isAwaited && seen.size <= smallGroup.maxSize) this.#chargeSmall(group, costMs, nowMs);
+    else this.#content.spend(costMs, nowMs);
+    if (seen.changes > 0) touch(this.#changed, group, nowMs);
+    if (isAwaited) touch(this.#hot, group, nowMs);
   }
 
   nativeChanged(nowMs: number): void {
@@ -118,6 +124,16 @@ export class GroupSchedule {
     const share = (this.#speed(nowMs) * pollShare) / totalShare;
     if (poll.isCheck) return { share, shortestMs: idleIntervalMs };
     return { share, shortestMs: hot > 0 ? 0 : quietIntervalMs };
+  }
+
+  /**
+   * Charges a group only once while the budget is used up. During a suspicious loss, every poll reads the throttled
+   * groups too, and that debt would delay the changes of the next minute.
+   */
+  #chargeSmall(group: Group, costMs: number, nowMs: number): void {
+    if (this.#content.balanceMs(nowMs) >= 0) this.#charged.clear();
+    if (!this.#charged.has(group)) this.#content.spend(costMs * smallGroup.weight, nowMs);
+    this.#charged.add(group);
   }
 
   #speed(nowMs: number): number {

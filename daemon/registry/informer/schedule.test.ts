@@ -374,6 +374,17 @@ describe('a source that polls group by group', () => {
     }
   });
 
+  it('throttles restarting applications for half a second, however often they were read meanwhile', async () => {
+    const { clock, schedule, reads } = startSite({ groups: 100 });
+    for (let index = 0; index < 30 * 100; index += 1) {
+      schedule.observe(`g${index % 100}`, { size: 20, changes: 2, newCopies: 0 });
+    }
+    await clock.advanceAsync(2_000);
+    const last = reads.findLast(({ read }) => read.throttled.size > 0);
+    expect(last?.atMs).toBeGreaterThan(300);
+    expect(last?.atMs).toBeLessThan(500);
+  });
+
   /** Runs with a change by an application every `everyMs`. Returns the server's share of the time. */
   async function shareOf(site: ReturnType<typeof startSite>, totalMs: number, everyMs = Infinity) {
     site.spent.ms = 0;

@@ -28,7 +28,7 @@ export interface Applied {
   readonly changed: readonly Instance[];
   /** The number of changed and newly missing instances, without canaries. */
   readonly changes: number;
-  /** How many of these are copies that were read for the first time. */
+  /** How many of these are copies that were read for the first time, or that we have deleted. */
   readonly newCopies: number;
   readonly nativeChanged: boolean;
   /** The last time at which the group was known not to have these changes. */
@@ -96,9 +96,17 @@ export class Tracker<Data> {
     };
     const unlist = (record: InstanceRecord<Data> | undefined, deregistered: boolean): void => {
       if (record?.listed !== true) return;
-      cache.setMissing(record, this.#missingOf(record, readMs, deregistered, lossless));
-      this.newlyMissing.instances += 1;
       tally.changes += 1;
+      const isDeleted = this.#isOurDeletion(instanceKey(record));
+      // Our deletion and this page agree, so a copy needs no confirmation read.
+      if (isDeleted && record.origin !== undefined) {
+        tally.newCopies += 1;
+        this.remove(record, 'tombstone');
+        return;
+      }
+      const missing = this.#missingOf(record, readMs, deregistered || isDeleted, lossless);
+      cache.setMissing(record, missing);
+      this.newlyMissing.instances += 1;
     };
 
     this.#applyServices(page, requestedMs);
@@ -298,15 +306,13 @@ export class Tracker<Data> {
   ): Missing<InstanceRecord<Data>> {
     const { key, origin, leaseMs } = item;
     const isJudgedCopy = origin !== undefined && this.#traits.judgesCopies === true;
-    const isExplained =
-      this.#isOurDeletion(instanceKey(item)) || (isJudgedCopy && this.cache.isCanary(item));
     return {
       item,
       key,
       leaseMs: isJudgedCopy ? Math.min(leaseMs, copyWaitMs) : leaseMs,
       from: isJudgedCopy ? undefined : origin,
       lastPresentMs,
-      deregistered: deregistered || isExplained,
+      deregistered: deregistered || (isJudgedCopy && this.cache.isCanary(item)),
       lossless,
       isYoung: false,
     };
