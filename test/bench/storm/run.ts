@@ -3,7 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, chosenParts, goal, type BenchContext } from '../bench.ts';
+import { benchRegistryKind, chosenParts, goal, type BenchContext, type Step } from '../bench.ts';
 import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { perInstance, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
@@ -21,18 +21,18 @@ import { mirror } from './bare-mirror.ts';
 import { Finder } from './finder.ts';
 
 /** Only the first restart stops instances whose age the syncer does not know, which makes their loss suspicious. */
-const order: readonly Restart[] = ['allStopFirst', 'rolling', 'rolling'];
+const eachKind: readonly Restart[] = ['allStopFirst', 'rolling'];
 /** The resolution, which counts against whatever is measured. */
 const lookEveryMs = 50;
-const limitMs = 30_000;
+const limitMs = 60_000;
 
 /** Runs the benchmark. Takes a minute. */
 export async function runStormBench(context: BenchContext): Promise<object> {
   const parts = chosenParts(context, ['syncers', 'bare']);
-  const restarts = order.slice(0, context.quick ? 2 : undefined);
+  const restarts = context.quick ? eachKind : [...eachKind, 'rolling' as const];
   const syncers = parts.includes('syncers') ? await withSyncers(context, restarts) : undefined;
-  const bare = parts.includes('bare') ? await withBareMirror(context) : undefined;
-  const worst = syncers && Math.max(...syncers.restarts.map((each) => each.secondsToLastState));
+  const bare = parts.includes('bare') ? await withBareMirror(context, eachKind) : undefined;
+  const worst = syncers && worstOf(syncers);
   return {
     registry: benchRegistryKind(),
     quick: context.quick,
@@ -45,6 +45,21 @@ export async function runStormBench(context: BenchContext): Promise<object> {
       goal('storm: writes per restarted instance', { atMost: 2 }, syncers?.writesPerInstance),
     ],
   };
+}
+
+/** The figure of the headline benchmark. */
+export const stormStep: Step = async (context) => [
+  {
+    name: 'rolling restart of 2,000 instances in 5 s: last state at the other site after',
+    unit: 's',
+    measured: worstOf(await withSyncers(context, ['rolling', 'rolling'])),
+    limit: { of: 'bare mirror', value: worstOf(await withBareMirror(context, ['rolling'])) },
+    goal: { atMost: 2 },
+  },
+];
+
+function worstOf({ restarts }: { restarts: readonly { secondsToLastState: number }[] }): number {
+  return Math.max(...restarts.map((each) => each.secondsToLastState));
 }
 
 async function withSyncers(context: BenchContext, restarts: readonly Restart[]) {
@@ -72,15 +87,15 @@ async function withSyncers(context: BenchContext, restarts: readonly Restart[]) 
   return { restarts: measured, writesPerInstance: round(writes / restarts.length / instances, 2) };
 }
 
-async function withBareMirror(context: BenchContext) {
+async function withBareMirror(context: BenchContext, restarts: readonly Restart[]) {
   await using stack = new AsyncDisposableStack();
   const sites = await startSites(context, stack);
   const ended = new AbortController();
-  const [restarts] = await Promise.all([
-    sites.measure('bare', [...new Set(order)], {}).finally(() => ended.abort()),
+  const [measured] = await Promise.all([
+    sites.measure('bare', restarts, {}).finally(() => ended.abort()),
     mirror(sites.origin.url, sites.other.url, ended.signal),
   ]);
-  return { restarts };
+  return { restarts: measured };
 }
 
 /** Starts two registries, with the applications in the first. */
