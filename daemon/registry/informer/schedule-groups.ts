@@ -25,7 +25,7 @@ const contentShare = 0.05;
 /** Enough for the restart of a large application: 4,000 instances at a ServiceCenter. */
 const contentCapacityMs = 80;
 /** A small group that others have changed is charged less, so that 2,000 restarting instances wait half a second. */
-const smallGroup = { maxSize: 100, weight: 0.5 };
+const smallGroup = { maxSize: 50, weight: 0.5 };
 const maxThrottleMs = 5_000;
 
 /** After a change by an application, changes of other groups are likely for this long. */
