@@ -34,6 +34,12 @@ describe('the delay', () => {
     }
   });
 
+  it('allows for a worst delay at the end of the longest span', () => {
+    const spans = Array.from({ length: 32 }, () => ({ fromMs: 10, toMs: 50 }));
+    const { ms, errorMs } = orderStatistic([...spans, { fromMs: 10, toMs: 290 }], 1)!;
+    expect(ms + errorMs).toBeGreaterThan(289);
+  });
+
   it('is exact if the samples are', () => {
     const values = fc.array(fc.integer({ min: 0, max: 10_000 }), { minLength: 1, maxLength: 60 });
     fc.assert(
