@@ -23,8 +23,8 @@ export async function mirror(from: string, to: string, signal: AbortSignal): Pro
       for (const instance of found) {
         if (!before.has(instance.instanceId)) writes.push(client.register(serviceId, instance));
       }
-      for (const instanceId of before.difference(now)) {
-        writes.push(client.unregister({ serviceId, instanceId }));
+      for (const instanceId of before) {
+        if (!now.has(instanceId)) writes.push(client.unregister({ serviceId, instanceId }));
       }
       written.set(index, now);
     }
