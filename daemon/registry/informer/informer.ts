@@ -266,9 +266,9 @@ export class Informer<Data = undefined> {
     return {
       lookUp: async (missing, isFinal) => {
         const nowMs = this.#clock.monotonicMs();
-        const { lagMs = 0 } = source.status();
+        const { lagMs = 0, asksEachServer = false } = source.status();
         if (isFinal || lagMs === 0) return lookUp(missing, output);
-        const settled = this.#lag.settled(missing, nowMs, lagMs);
+        const settled = asksEachServer ? missing : this.#lag.settled(missing, nowMs, lagMs);
         const all = settled.length === 0 ? { absent: [] } : await lookUp(settled, output);
         const { found, isLagging } = this.#lag.filter(
           all,

@@ -73,6 +73,8 @@ export interface SourceStatus {
    * instance nor its presence at another server only is a finding.
    */
   readonly lagMs?: number | undefined;
+  /** Every read asks the same servers. One of them has listed a changed instance, so lag does not explain its absence. */
+  readonly asksEachServer?: boolean | undefined;
 }
 
 /** Why a reading gave nothing. */

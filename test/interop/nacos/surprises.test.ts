@@ -77,6 +77,18 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     return ((await answer.json()) as { hosts: Host[] }).hosts.filter(({ enabled }) => enabled);
   };
 
+  it('the filter of the list takes alternatives', async () => {
+    const namespaceId = 'alternatives';
+    for (const serviceName of ['orders', 'billing', 'shipping']) {
+      await post({ namespaceId, serviceName, ip: '10.0.0.1', port: '80' });
+    }
+    const page = { namespaceId, pageNo: '1', pageSize: '10', withInstances: 'true' };
+    const filter = { serviceNameParam: '(orders|billing)', groupNameParam: 'DEFAULT_GROUP' };
+    const query = new URLSearchParams({ ...page, ...filter }).toString();
+    const answer = await fetch(`${server.url}/v3/admin/ns/service/list?${query}`);
+    expect(await answer.json()).toMatchObject({ data: { totalCount: 2 } });
+  });
+
   it('a copy is hidden again if its older content comes back a moment after the write', async () => {
     const { observed, native, namespace } = await world();
     const ref = await native.registerService(service);

@@ -72,6 +72,8 @@ export interface NacosApi {
   interfacesOf(project: string, application: string): Promise<Result<readonly string[]>>;
   /** Returns what the server reports about itself, or `undefined` if it reports nothing. */
   state(): Promise<ServerState | undefined>;
+  /** Returns the servers of the cluster as `host:port`. This needs an administrator. */
+  members(): Promise<Result<readonly string[]>>;
 }
 
 /** How many times all pages are read, at most, until they match each other. */
@@ -236,6 +238,7 @@ export function createApi(
       send(reads.current.isConfigured(location, namespaceOf(location.project)), { signal }),
     deleteService: (location, signal) =>
       send(reads.current.deleteService(location, namespaceOf(location.project)), { signal }),
+    members: () => send(reads.current.members()),
     async interfacesOf(project, application) {
       const namespace = namespaceOf(project);
       const listed = await send(reads.current.mappings(application, namespace));

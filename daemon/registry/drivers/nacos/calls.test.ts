@@ -6,8 +6,8 @@ import { copyOf, never, orders, refOf } from './site.fixture.ts';
 import { application, timedCluster } from './timed-cluster.fixture.ts';
 
 /** Starts a driver at servers with `steady` applications and one copy. */
-async function setUp(servers: number, steady = 1) {
-  const cluster = timedCluster(servers);
+async function setUp(servers: number, steady = 1, isDirect = true) {
+  const cluster = timedCluster(servers, isDirect);
   const { clock, driver } = cluster;
   onTestFinished(() => driver.stop());
   const register = (name: string, ip: string): (() => void) => {
@@ -74,6 +74,22 @@ it('restart loops take three calls per change at two servers, and leave nothing 
   expect(registered.size).toBe(41);
   const removed = changes.flatMap(({ removedInstances }) => removedInstances);
   expect(removed).toHaveLength(loops * rounds);
+});
+
+it.each([
+  ['at once at the servers themselves', true, 1],
+  ['only after the lag at what may be load balancers', false, 0],
+])('believes the end of a new application %s', async (_title, isDirect, early) => {
+  const { callsIn, register, changes } = await setUp(2, 1, isDirect);
+  const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
+  const leave = register('billing', '10.1.1.1');
+  await callsIn(2_000);
+  await callsIn(1_500, leave);
+  expect(removed()).toHaveLength(early);
+  const { lists = 0 } = await callsIn(3_000);
+  expect(removed()).toMatchObject([{ instanceId: '10.1.1.1:80', proof: 'tombstone' }]);
+  // One lookup at each server, however long it has waited.
+  expect(lists).toBeLessThanOrEqual(4);
 });
 
 describe('a removal that finds its copy in a list of a moment ago', () => {

@@ -33,7 +33,8 @@ export const driver = defineDriver({
   version: '1.0.0',
   // A server needs about a second for this many.
   renewBatchSize: 200,
-  create: (options, environment) => createDriver(options, environment, connect),
+  create: (options: OptionValues, environment: BuiltInEnvironment) =>
+    createDriver(options, environment, connect),
 });
 
 const losses = (projects: readonly string[]) =>

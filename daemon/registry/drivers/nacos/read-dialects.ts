@@ -52,6 +52,8 @@ export interface ReadDialect {
   subscribers(location: ServiceLocation, namespace: string): ApiRequest<readonly Consumer[]>;
   namespaces(): ApiRequest<readonly Namespace[]>;
   state(): ApiRequest<ServerState>;
+  /** Lists the servers of the cluster, as `host:port`. */
+  members(): ApiRequest<readonly string[]>;
   /**
    * Removes this metadata from the operator's overlay at the address. The weight and `enabled` stay.
    */
@@ -105,6 +107,7 @@ export const readsV3: ReadDialect = {
     call: read('/v3/admin/core/state', {}),
     decode: (body) => stateIn(decodeData(body)),
   }),
+  members: () => ({ call: read('/v3/admin/core/cluster/node/list', {}), decode: membersIn }),
   clearOverlay: (edited, namespace) => ({
     call: remove('/v3/admin/ns/instance/metadata/batch', {
       ...editedForm(edited, namespace),
@@ -177,6 +180,7 @@ export const readsV2: ReadDialect = {
     decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
   }),
   state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
+  members: () => ({ call: read('/v1/core/cluster/nodes', {}), decode: membersIn }),
   clearOverlay: (edited, namespace) => ({
     call: remove('/v1/ns/instance/metadata/batch', {
       ...editedForm(edited, namespace),
@@ -250,6 +254,12 @@ function consumersIn(subscribers: unknown, nameKey: string): readonly Consumer[]
     const name = stringAt(subscriber, nameKey);
     return [{ name: ['', '-', 'unknown'].includes(name) ? stringAt(subscriber, 'ip') : name }];
   });
+}
+
+function membersIn(body: unknown): readonly string[] {
+  return listIn(objectOf(body, 'answer').data, 'members').map((each) =>
+    stringAt(objectOf(each, 'member'), 'address'),
+  );
 }
 
 function stateIn(state: unknown): ServerState {

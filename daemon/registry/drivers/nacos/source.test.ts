@@ -40,6 +40,7 @@ async function setUp() {
   };
   const api: SourceOptions['api'] = {
     state: () => Promise.resolve({ version: '3.1.0', isClustered: false }),
+    members: () => answer('members', []),
     all: () => answer('all', [...server.instances]),
     services(locations) {
       const names = locations.map(({ name }) => name);

@@ -54,7 +54,7 @@ const copiesIntervalMs = 500;
 const pushReplicationMs = 2_000;
 
 export interface SourceOptions {
-  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state'>;
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state' | 'members'>;
   readonly informer: InformerContext<Listing>;
   readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
@@ -88,6 +88,8 @@ export class NacosSource implements Source<Listing> {
   #cost = { costMs: 0, maxCostMs: 0 };
   #version: string | undefined;
   #isClustered = false;
+  /** The cluster names each of our addresses as one of its servers, so none is a load balancer. */
+  #isDirect = false;
   #isStateDue = true;
   /** A service has got its first copy of another tool, or lost its last. */
   #haveToolGroupsChanged = false;
@@ -164,12 +166,17 @@ export class NacosSource implements Source<Listing> {
     const isPushed = this.#subscriptions.covers && this.#options.informer.settled;
     const { minIntervalMs, fullReadMs } = isPushed ? pushed : polled;
     const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
-    return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs, watched: isPushed };
+    // Not `watched`, because only polls find new services.
+    return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
   }
 
   status(): SourceStatus {
     const isSingle = !this.#isClustered && this.#options.settings.addresses.length === 1;
-    return { address: this.#options.address().shown, lagMs: isSingle ? 0 : replicationLagMs };
+    return {
+      address: this.#options.address().shown,
+      lagMs: isSingle ? 0 : replicationLagMs,
+      asksEachServer: this.#isDirect,
+    };
   }
 
   facts(): ReturnType<Source['facts']> {
@@ -352,8 +359,18 @@ export class NacosSource implements Source<Listing> {
       const state = await this.#options.api.state();
       this.#version = state?.version;
       this.#isClustered = state?.isClustered ?? this.#isClustered;
+      this.#isDirect = this.#isClustered && (await this.#areMembers());
     }
     return this.#isClustered ? this.#others() : [];
+  }
+
+  async #areMembers(): Promise<boolean> {
+    const { api, settings } = this.#options;
+    const members = await api.members();
+    return (
+      members.ok &&
+      settings.addresses.every(({ origin }) => members.value.includes(new URL(origin).host))
+    );
   }
 
   #others(): readonly NacosAddress[] {
@@ -363,7 +380,7 @@ export class NacosSource implements Source<Listing> {
 
   /** Whether several servers may answer at the only address. */
   #isBalanced(): boolean {
-    return this.#isClustered && this.#options.settings.addresses.length === 1;
+    return this.#isClustered && !this.#isDirect && this.#options.settings.addresses.length === 1;
   }
 }
 

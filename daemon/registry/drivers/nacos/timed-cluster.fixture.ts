@@ -27,7 +27,8 @@ export function application(name: string, ip: string): NacosInstance {
   return { ...location, ...state, metadata: {}, intervalMs: 5_000, leaseMs: 30_000 };
 }
 
-export function timedCluster(count: number) {
+/** Without `isDirect`, the servers name other addresses than the driver has, as behind load balancers. */
+export function timedCluster(count: number, isDirect = true) {
   const clock = new VirtualClock();
   const addresses = Array.from({ length: count }, (_, at) => `http://127.0.0.1:${8_848 + at}`);
   const registered = new Map<string, NacosInstance>();
@@ -63,6 +64,10 @@ export function timedCluster(count: number) {
   };
   const api = {
     state: () => Promise.resolve({ version: '3.1.0', isClustered: count > 1 }),
+    members: () =>
+      call('members', () =>
+        (isDirect ? addresses : ['http://10.9.9.9:8848']).map((url) => new URL(url).host),
+      ),
     all: (_project: string, at: At) => call('polls', () => listAt(at)),
     counts: (_project: string, at: At) =>
       call('polls', () =>
@@ -87,7 +92,7 @@ export function timedCluster(count: number) {
   const environment = { clock, random: seededRandom(1), logger: silentLogger, background };
   const driver = createDriver(
     {},
-    { ...environment, registry: { addresses } },
+    { ...environment, registry: { addresses, cluster: 'here', pollMinMs: 40 } },
     (settings, _environment, events): Servers => {
       failover = events;
       return {
@@ -97,6 +102,7 @@ export function timedCluster(count: number) {
           push = listener;
           return {
             covers: true,
+            excess: 0,
             state: '',
             start: () => undefined,
             want: (locations) => void (subscribed = new Set(locations.map(locationKey))),
