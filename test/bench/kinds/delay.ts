@@ -46,11 +46,15 @@ export async function measureDelay(
   const registrations = await change(true);
   const removals = await change(false);
   const across = (samples: readonly Sample[]) => distribution(samples.map((each) => each.acrossMs));
-  const all = [...registrations, ...removals];
+  const [registrationsMs, removalsMs] = [across(registrations), across(removals)];
+  const ownMs = distribution([...registrations, ...removals].map((each) => each.ownMs));
   return {
-    acrossMs: across(all),
-    registrationsMs: across(registrations),
-    removalsMs: across(removals),
-    ownMs: distribution(all.map(({ ownMs }) => ownMs)),
+    // The median of all samples would hide the slower half.
+    medianMs: Math.max(registrationsMs.p50, removalsMs.p50),
+    // Each registry on the way takes its own time.
+    limitMs: 2 * ownMs.p50,
+    registrationsMs,
+    removalsMs,
+    ownMs,
   };
 }

@@ -6,7 +6,6 @@ import * as servers from '../../interop/servers/servers.ts';
 import { registryUnavailable } from '../../support/registry.ts';
 import { chosenParts, goal, type Bench, type BenchContext, type Goal } from '../bench.ts';
 import { isImported } from '../measured-daemon.ts';
-import { round } from '../statistics.ts';
 import { measureDelay } from './delay.ts';
 import { bareReaderPercent, idlePercent } from './idle.ts';
 import { measureImport } from './import.ts';
@@ -52,7 +51,7 @@ export const runKindsBench: Bench = async (context) => {
   const chosen = chosenParts(context, Object.keys(kinds));
   const size = context.quick ? sizes.quick : sizes.full;
   const results: Record<string, object> = {};
-  const leftOut: Record<string, string> = {};
+  const leftOut: string[] = [];
   const goals: Goal[] = [];
   const table = [
     '| registry | delay, median | its own | idle load | with a bare reader | without a syncer | import | bare loader |',
@@ -61,15 +60,13 @@ export const runKindsBench: Bench = async (context) => {
   for (const [name, { start, missing }] of Object.entries(kinds)) {
     if (!chosen.includes(name)) continue;
     if (missing !== undefined) {
-      context.say(`${name} is left out: ${missing}`);
-      leftOut[name] = missing;
+      leftOut.push(`${name}: ${missing}`);
       continue;
     }
     const say = (text: string): void => context.say(`${name}: ${text}`);
     const result = await measureKind({ ...context, say }, start, size);
     const { delay, idlePercentOfCore: idle, firstImport } = result;
-    // Each registry on the way takes its own time.
-    const delays = [delay.acrossMs.p50, round(2 * delay.ownMs.p50)] as const;
+    const delays = [delay.medianMs, delay.limitMs] as const;
     const loads = [idle.syncer, idle.bareReader] as const;
     const imports = [firstImport.daemon.seconds, firstImport.bareLoader.seconds] as const;
     const judge = (figure: string, [measured, limit]: readonly [number, number]): Goal =>
@@ -87,8 +84,8 @@ export const runKindsBench: Bench = async (context) => {
       ...imports.map((seconds) => `${seconds} s`),
     ];
     table.push(`| ${cells.join(' | ')} |`);
-    say(cells.slice(1).join(', '));
   }
+  context.say(`\n${table.join('\n')}`);
   return { registry: 'several kinds', quick: context.quick, size, leftOut, results, goals, table };
 };
 
@@ -106,9 +103,7 @@ async function measureKind(context: BenchContext, start: Kind['start'], size: Si
 
   say('idle without a syncer');
   // A change waits half an interval for a poll, so this interval gives the delay that the syncers added.
-  const intervalMs = Math.round(
-    Math.max(minIntervalMs, 2 * (delay.acrossMs.p50 - 2 * delay.ownMs.p50)),
-  );
+  const intervalMs = Math.round(Math.max(minIntervalMs, 2 * (delay.medianMs - delay.limitMs)));
   const bareReader = await bareReaderPercent(origin, intervalMs, size.limitSeconds, signal);
   const withoutSyncer = await idlePercent(origin, size.limitSeconds, signal);
   say('import');

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { systemRandom } from '../../../support/random.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { createBlockingWatch } from './blocking-watch.ts';
 
 it('notices at once that a snapshot was restored, which ends a query with its old index', async () => {
@@ -22,5 +23,24 @@ it('notices at once that a snapshot was restored, which ends a query with its ol
   watch.start();
   await expect.poll(() => resets).toEqual(['the index went from 5 to 3']);
   expect(asked.slice(0, 2)).toEqual([0, 5]);
+  await watch.stop();
+});
+
+it('queries a server that changes all the time only once in each turn, and reports how long it was blind', async () => {
+  const clock = new VirtualClock();
+  const blind: number[] = [];
+  const watch = createBlockingWatch<undefined>({
+    clock,
+    random: systemRandom,
+    entries: () => 0,
+    changed: (blindMs) => blind.push(blindMs),
+    query: ({ index }) =>
+      Promise.resolve({ ok: true, value: { index: index + 1, value: undefined } }),
+    reset: () => undefined,
+    nextTurn: (signal) => sleep(clock, 1_000, signal),
+  });
+  watch.start();
+  await clock.advanceAsync(2_500);
+  expect(blind).toEqual([0, 1_000, 1_000]);
   await watch.stop();
 });

@@ -31,6 +31,8 @@ export interface BlockingWatchOptions<T> {
   changed(blindMs: number): void;
   /** The index got smaller, so what is known of the server may be outdated. */
   reset(detail: string): void;
+  /** After a change, the next query also waits for this. Rejects if `signal` aborts. */
+  readonly nextTurn?: ((signal: AbortSignal) => Promise<unknown>) | undefined;
 }
 
 /** Time between an answer and the next query, so that one answer can contain several changes. */
@@ -80,8 +82,10 @@ export function createBlockingWatch<T>(options: BlockingWatchOptions<T>): Blocki
       pauseMs = 0;
       if (!hasChanged) continue;
       const weight = options.entries(answer.value.value) / entriesPerMs;
-      pauseMs = Math.min(maxPauseMs, minPauseMs + weight);
-      await sleep(clock, pauseMs, signal);
+      const pausedAtMs = clock.monotonicMs();
+      const pause = sleep(clock, Math.min(maxPauseMs, minPauseMs + weight), signal);
+      await Promise.all([pause, options.nextTurn?.(signal)]);
+      pauseMs = clock.monotonicMs() - pausedAtMs;
     }
   };
 

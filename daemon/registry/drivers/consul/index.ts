@@ -55,6 +55,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       informer,
       tools,
       fullReadMs,
+      isCapped: environment.registry.maxReadShare !== undefined,
       clock,
       random,
       logger,

@@ -1,6 +1,7 @@
 // Reads a Consul, one service name at a time. Blocking queries report that something changed, and a poll finds out what
 // (consul.md, "Blocking").
 
+import { once } from 'node:events';
 import type { Logger } from '../../../support/logger.ts';
 import type {
   Cached,
@@ -46,6 +47,8 @@ export interface ConsulSourceOptions extends DriverEnvironment {
   readonly informer: InformerContext<EntryData>;
   readonly tools: Tools;
   readonly fullReadMs: number;
+  /** Whether the operator limits the share of the server's time for reads. */
+  readonly isCapped: boolean;
 }
 
 type Output = PageOutput<EntryData>;
@@ -61,6 +64,7 @@ export class ConsulSource implements Source<EntryData> {
   readonly #detector: ChangeDetector;
   readonly #continuity = new ContinuityCheck();
   readonly #watches;
+  readonly #polls = new EventTarget();
   /** The index of the nodes at the last poll. */
   #nodesIndex = 0;
   #indexResets = 0;
@@ -93,6 +97,10 @@ export class ConsulSource implements Source<EntryData> {
         informer.hint();
       },
       reset: (detail: string) => this.#indexWentBack(detail),
+      // Each answer is a whole list. With at most one for each poll, the limit for polls slows these queries, too.
+      nextTurn: options.isCapped
+        ? (signal: AbortSignal) => once(this.#polls, 'began', { signal })
+        : undefined,
     };
     this.#watches = {
       names: createBlockingWatch({
@@ -134,6 +142,7 @@ export class ConsulSource implements Source<EntryData> {
       const error = await this.#readServices(scope, output);
       return error === undefined ? { ok: true } : { ok: false, error };
     }
+    this.#polls.dispatchEvent(new Event('began'));
     const interruptions = this.#interruptions;
     const alive = await this.#api.alive();
     const error = alive.ok ? await this.#options.serverCheck.run() : alive.error;

@@ -20,7 +20,11 @@ it.each([
   const clock = new VirtualClock();
   const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
   const monitor = createServerMonitor(createApi(http, settings), settings, clock, silentLogger);
-  monitor.afterRead({ get: () => undefined }, 200);
+  monitor.afterRead(
+    { isDue: () => true, run: (_step, work) => work() },
+    { get: () => undefined },
+    200,
+  );
   await monitor.idle();
   expect(Math.round(monitor.expectedRenewalMs)).toBe(
     who === 'a hidden dashboard' ? Infinity : 9_412,

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
-import type { CacheView } from '../../assemble.ts';
+import type { CacheView, Read, Step } from '../../assemble.ts';
 import type { EurekaApi, ServerState } from './api.ts';
 import type { EurekaSettings } from './options.ts';
 
@@ -25,7 +25,11 @@ export interface ServerMonitor {
   /** Starts to measure how long the list takes to show a registration. */
   wrote(key: string, lastDirty: number): void;
   /** Ends the measurements that the cache shows, and reads the server's state in the background if that is due. */
-  afterRead(cache: Pick<CacheView<unknown>, 'get'>, listedInstances: number): void;
+  afterRead(
+    read: Pick<Read, 'isDue' | 'run'>,
+    cache: Pick<CacheView<unknown>, 'get'>,
+    listedInstances: number,
+  ): void;
   /** Resolves when the state is not being read. */
   idle(): Promise<void>;
   /** The shortest useful time between two polls. */
@@ -47,7 +51,8 @@ export function createServerMonitor(
   const delays: number[] = [];
   let state: ServerState | undefined;
   let instances = 0;
-  let stateReadMs = -Infinity;
+  /** The dashboard lists every instance, so its time counts like that of a read. */
+  const stateStep: Step = { share: 0.1, minIntervalMs: settings.auditMs, concurrent: true };
   let reading: Promise<void> | undefined;
   const listDelayMs = (): number | undefined =>
     delays.length === 0 ? undefined : Math.max(...delays);
@@ -67,7 +72,7 @@ export function createServerMonitor(
     wrote(key, lastDirty) {
       if (writes.size < maxTimedWrites) writes.set(key, { lastDirty, atMs: clock.monotonicMs() });
     },
-    afterRead(cache, listedInstances) {
+    afterRead(read, cache, listedInstances) {
       instances = listedInstances;
       const nowMs = clock.monotonicMs();
       for (const [key, write] of writes) {
@@ -77,11 +82,12 @@ export function createServerMonitor(
         if (isShown || nowMs - write.atMs > maxDelayMs) writes.delete(key);
       }
       delays.splice(0, delays.length - delaysKept);
-      if (reading !== undefined || nowMs - stateReadMs < settings.auditMs) return;
-      stateReadMs = nowMs;
-      reading = readState()
-        .catch((error: unknown) =>
-          logger.error({ err: error }, "reading the server's state failed"),
+      if (reading !== undefined || !read.isDue(stateStep)) return;
+      reading = read
+        .run(stateStep, () =>
+          readState().catch((error: unknown) =>
+            logger.error({ err: error }, "reading the server's state failed"),
+          ),
         )
         .finally(() => {
           reading = undefined;

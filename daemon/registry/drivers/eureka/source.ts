@@ -111,7 +111,7 @@ export function createSource(options: SourceOptions): Source<App> {
       isLoadBalanced: () => settings.addresses.length === 1 && monitor.mayHavePeers,
       entryOf: (raw) => entryOf(raw, tools),
     }),
-    afterRead: () => monitor.afterRead(cache, cursor.size),
+    afterRead: (read) => monitor.afterRead(read, cache, cursor.size),
     pacing: () => ({
       fullReadMs: clock.monotonicMs() < noDeltasUntilMs ? 0 : settings.fullReadMs,
       minIntervalMs: monitor.minIntervalMs,

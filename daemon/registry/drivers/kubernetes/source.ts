@@ -49,6 +49,8 @@ export class KubernetesSource implements Source<Instance> {
   /** How often the watches had listed their objects at the last complete read. */
   #lists = 0;
   #pingDueMs = -Infinity;
+  /** Whether the last poll has asked the server. */
+  #pinged = false;
   #costMs: number | undefined;
 
   constructor(options: KubernetesSourceOptions) {
@@ -103,7 +105,7 @@ export class KubernetesSource implements Source<Instance> {
 
   /** A poll after a change reads only memory, so a slow server is no reason to delay it. */
   pacing(): Pacing {
-    return { maxCostMs: this.#costMs, watched: true, local: true };
+    return { maxCostMs: this.#costMs, watched: true, local: !this.#pinged };
   }
 
   status(): SourceStatus {
@@ -128,7 +130,8 @@ export class KubernetesSource implements Source<Instance> {
   /** Reads one object if that is due, which shows that the server's store works, too. */
   async #ping(): Promise<RegistryError | undefined> {
     const { client, settings, informer, environment } = this.#options;
-    if (environment.clock.monotonicMs() < this.#pingDueMs) return undefined;
+    this.#pinged = environment.clock.monotonicMs() >= this.#pingDueMs;
+    if (!this.#pinged) return undefined;
     const [scope = ''] = settings.scopes;
     const answer = await client.probe(`/api/v1${scope}/services?limit=1`);
     if (!answer.ok) return answer.error;
