@@ -53,6 +53,11 @@ export interface Queries {
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
   /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
   differences(cluster: string | undefined): Iterable<Difference>;
+  /**
+   * Does about 10 ms of the work that `differences` would do at once, which takes seconds after a large import. Returns
+   * whether more is left.
+   */
+  prepareDifferences(): boolean;
   explain(subject: string): Promise<Explanation>;
   trace(row: InstanceRow): Trace;
   /** The rewritten endpoints that have this host, in lower case, at the other end. */

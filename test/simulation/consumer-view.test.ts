@@ -149,6 +149,19 @@ it('compares each record once, in portions, and is not in sync before the last',
   expect(driver.calls).toBe(501);
 });
 
+it('compares the rest without a pause for somebody who waits for the differences', async () => {
+  const { engine, driver, clock, pass } = await site(0);
+  const records = Array.from({ length: 401 }, (_, index) =>
+    instanceRecord(index, { endpoints: [`rest://10.0.0.1:${1000 + index}`] }),
+  );
+  engine.peer('b').upsert(records, clock.nowMs());
+  await pass(4_000);
+  expect(engine.status().peers[0]).toMatchObject({ unchecked: 1 });
+  expect(engine.prepareDifferences()).toBe(false);
+  expect(driver.calls).toBe(401);
+  expect(engine.status().peers[0]).toMatchObject({ unchecked: 0 });
+});
+
 it('says whether the address was tried, and with what result', async () => {
   let result: 'open' | 'refused' = 'open';
   const { pass, shown } = await site(1, {}, async () => result);

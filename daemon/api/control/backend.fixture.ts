@@ -308,6 +308,7 @@ function engineOf(
         return { ...key, cluster, origin: key, instances: 2, included: true, rule: '' };
       }),
     differences: () => [],
+    prepareDifferences: () => false,
     trace: () => ({}),
     rewrittenAt: () => [],
     knowsMove: () => false,

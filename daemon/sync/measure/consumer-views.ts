@@ -137,6 +137,15 @@ export class ConsumerViews {
     return !this.#open.has(plan.keyText);
   }
 
+  /** Compares the next portion without a pause. Returns whether copies are left. */
+  compareMore(): boolean {
+    this.#update();
+    if (this.#open.size === 0) return false;
+    this.#timer?.cancel();
+    this.#nextPortion();
+    return this.#open.size > 0;
+  }
+
   #update(): void {
     if (this.#timer === undefined) this.#budget = portion;
     if (this.#counts.update()) this.#sums.clear();

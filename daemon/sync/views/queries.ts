@@ -88,6 +88,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     toolCopies: () => state.driver.toolCopies?.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
+    prepareDifferences: () => deps.consumerViews.compareMore(),
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => traceOf(state, deps.driver, row),

@@ -1,5 +1,6 @@
 // Requests that read the state, the lists and the history.
 
+import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/topology.ts';
@@ -61,7 +62,10 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     }),
     getImpact: serve.unary((request, signal) => impactOf(backend, request, signal)),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
-    listDifferences: serve.unary((request) => compareSites(backend, request)),
+    listDifferences: serve.unary(async (request, _signal, _by, inTurn) => {
+      while (await inTurn(() => engine.prepareDifferences())) await setImmediate();
+      return inTurn(() => compareSites(backend, request));
+    }),
     listActivity: serve.unary(async (request) => {
       const limit = Math.min(request.limit || defaultActivityLimit, maxActivityLimit);
       const entries = await backend.audit.read({
