@@ -17,7 +17,7 @@ import { startMembers } from './generated-gossip.ts';
 import type { GeneratedPeer, PeerOrder } from './generated-peer.ts';
 
 const order = JSON.parse(process.argv[2] ?? '') as PeerOrder;
-const { sites = 1, through = [] } = order;
+const { sites = 1 } = order;
 const noDifferences = { differences: 0, leftOut: 0, unreachable: 0, impaired: 0, renamed: 0 };
 const played: GeneratedPeer['sites'][number][] = [];
 process.once('SIGTERM', () => process.exit());
@@ -56,7 +56,7 @@ async function play(cluster: string, index: number) {
   const sinks = new Map<string, MemoryImport>();
   if (order.reportsTo !== undefined)
     sinks.set(order.reportsTo, withAllCopies(order.reportsTo, played));
-  const site = await startSite({ source, sinks }, { push: 'never', registry, limits, through });
+  const site = await startSite({ source, sinks }, { push: 'never', registry, limits });
   played.push({ cluster, address: site.address });
   if (order.pushedBy !== undefined) {
     site.replication.connect({ cluster: order.pushedBy, addresses: [], tls: false });

@@ -15,8 +15,6 @@ export interface PeerOrder {
   readonly sites?: number;
   /** The site of the daemon. With it, each reports that it has the copies of that site and of all the played ones. */
   readonly reportsTo?: string;
-  /** The relays through which they do so. */
-  readonly through?: readonly string[];
   /**
    * They are in no pool, and wait for this site to connect to them. One process cannot play the gossip of more than some
    * hundred.

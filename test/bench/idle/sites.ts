@@ -9,7 +9,7 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { benchRegistryKind, type BenchContext, type Figure, type Step } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
-import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { configFile, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
 import { round } from '../statistics.ts';
 
@@ -53,24 +53,24 @@ async function measure(context: BenchContext) {
   ]);
   // A daemon that has lost its peers would cost less.
   for (const { until, isInSync } of [one, many]) await until(isInSync, 0);
-  const percent = ({ cores }: ProcessLoad): number => round(cores * 100, 3);
+  const percent = (cores: number): number => round(cores * 100, 3);
+  const name = `idle among ${sites} sites`;
+  const figure = { unit: '% of a core', measured: percent(amongSites.cores) };
+  const leastCores = withOnePeer.cores + bareAmongSites.cores - bareWithOnePeer.cores;
   const figures: readonly Figure[] = [
     {
-      name: `idle among ${sites} sites`,
-      unit: '% of a core',
-      measured: percent(amongSites),
-      limit: { of: 'the same with one peer', value: percent(withOnePeer) },
+      name,
+      ...figure,
+      limit: { of: 'the same with one peer', value: percent(withOnePeer.cores) },
       goal: { timesLimit: 1.5 },
     },
+    {
+      name: `${name}, beside the least`,
+      ...figure,
+      limit: { of: 'one peer + what the sites cost a bare program', value: percent(leastCores) },
+    },
   ];
-  const bareCores = bareAmongSites.cores - bareWithOnePeer.cores;
-  const limits = {
-    bareWithOnePeer,
-    bareAmongSites,
-    /** The ratio of a daemon that pays no more for its sites than the bare program does. */
-    lowestRatio: round(1 + bareCores / withOnePeer.cores, 2),
-  };
-  return { withOnePeer, amongSites, limits, figures };
+  return { withOnePeer, amongSites, limits: { bareWithOnePeer, bareAmongSites }, figures };
 }
 
 /** Starts a daemon beside a registry with this many services, in a pool with this many other sites. */
@@ -82,8 +82,10 @@ async function startAmong(
 ) {
   const registry = await startRegistry(benchRegistryKind());
   stack.defer(() => registry.close());
-  const load = await startLoad(registry.url, { services, instancesPerService, prefix: 'idle' });
-  stack.defer(() => load.stop());
+  if (services > 0) {
+    const load = await startLoad(registry.url, { services, instancesPerService, prefix: 'idle' });
+    stack.defer(() => load.stop());
+  }
   const order = { cluster: 'site', services: 1, instancesPerService, sites };
   const peers = stack.use(await startGeneratedPeer(order));
   const options = { cluster: 'beijing', registries: [registry.url], join: [peers.gossip] };
@@ -109,40 +111,15 @@ async function startBare(sites: number, stack: AsyncDisposableStack, signal: Abo
   return own.child.pid ?? 0;
 }
 
-/**
- * Measures a daemon in a pool with this many other sites, which have one service with two instances each. With a relay,
- * another daemon of that name passes on everything.
- */
-export async function idleAmong(
-  sites: number,
-  window: number,
-  context: BenchContext,
-  relay?: string,
-): Promise<ProcessLoad> {
+/** Measures a daemon beside an empty registry, in a pool with this many other sites. */
+export async function idleAmong(sites: number, window: number, context: BenchContext) {
   const { signal, say } = context;
   await using stack = new AsyncDisposableStack();
-  const registry = await startRegistry(benchRegistryKind());
-  stack.defer(() => registry.close());
-  const through = relay === undefined ? [] : [relay];
-  const order = { cluster: 'site', services: 1, instancesPerService, sites, through };
-  const peers = stack.use(await startGeneratedPeer(order));
-  const env = relay === undefined ? {} : { SYNCER_PEERS_THROUGH: relay };
-  const startOne = async (cluster: string, url: string): Promise<MeasuredDaemon> => {
-    const options = { cluster, registries: [url], join: [peers.gossip], env };
-    const started = stack.use(await startMeasuredDaemon(context, options));
-    const hasAll = ({ figures }: State): boolean => figures?.foreignInstances === peers.instances;
-    await started.until(hasAll, readLimitMs);
-    return started;
-  };
-  if (relay !== undefined) {
-    const second = await startRegistry(benchRegistryKind());
-    stack.defer(() => second.close());
-    await startOne(relay, second.url);
-  }
-  const { daemon } = await startOne('beijing', registry.url);
+  const { pid, until, isInSync } = await startAmong(sites, 0, stack, context);
+  await until(isInSync, readLimitMs, 1_000);
   say(`idle among ${sites} sites`);
   await wait(calmMs, undefined, { signal });
-  return await processLoad(daemon.pid, window, signal);
+  return await processLoad(pid, window, signal);
 }
 
 /** Measures a daemon with a stream from and to each of this many sites, without a pool. */
