@@ -30,16 +30,27 @@ const lazyCatalogues: Plugin = {
   },
 };
 
-/** An `import` of `node:http` reads all its exports, and `WebSocket` among them loads Node's own copy of undici. */
-const requiredHttp: Plugin = {
-  name: 'required-http',
+/** The code that stands in for an `import` of these modules, so that they load no more than is used. */
+const standIns: Readonly<Record<string, string>> = {
+  // An `import` reads all exports, and `WebSocket` among them loads Node's own copy of undici.
+  'node:http': "module.exports = require('node:http');",
+  // Only for the queries of Serf agents, and for a log on a terminal. Their callers cannot wait for an `import()`.
+  re2js: "module.exports = { get RE2JS() { return require('re2js').RE2JS; } };",
+  'pino-pretty':
+    "module.exports = { get prettyFactory() { return require('pino-pretty').prettyFactory; } };",
+};
+
+const lazyImports: Plugin = {
+  name: 'lazy-imports',
   setup(bundler) {
-    const namespace = 'required';
-    bundler.onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
-      kind === 'import-statement' ? { path: 'node:http', namespace } : undefined,
+    const namespace = 'stand-in';
+    const filter = new RegExp(`^(${Object.keys(standIns).join('|')})$`);
+    bundler.onResolve({ filter }, (wanted) =>
+      wanted.kind === 'import-statement' ? { path: wanted.path, namespace } : undefined,
     );
-    bundler.onLoad({ filter: /./, namespace }, () => ({
-      contents: "module.exports = require('node:http');",
+    bundler.onLoad({ filter, namespace }, (file) => ({
+      contents: standIns[file.path] ?? '',
+      resolveDir: root,
     }));
   },
 };
@@ -94,7 +105,7 @@ await build({
       "const __dirname = syncerPath(new URL('.', import.meta.url));",
     ].join(''),
   },
-  plugins: [lazyCatalogues, requiredHttp, smallerUndici],
+  plugins: [lazyCatalogues, lazyImports, smallerUndici],
   logLevel: 'warning',
 });
 for (const file of ['launch.mjs', 'bundled-node.mjs']) {

@@ -2,6 +2,7 @@
 // here, so that the page can load another language when it is chosen. translate.ts has all languages.
 
 import { IntlMessageFormat } from 'intl-messageformat';
+import { formatters } from './formatters.ts';
 import en from './locales/en.json' with { type: 'json' };
 import { plainParameters } from './system-reason.ts';
 
@@ -25,6 +26,9 @@ export interface Catalogue {
   readonly [name: string]: string | Catalogue;
 }
 
+// The library would ask `Intl.NumberFormat` whether it supports the language (see formatters.ts).
+IntlMessageFormat.resolveLocale = (locale) => new Intl.Locale(String(locale));
+
 export const englishCatalogue: Catalogue = en;
 
 /**
@@ -41,7 +45,7 @@ export function translatorOf(locale: Locale, catalogue: Catalogue, errors?: 'ver
     try {
       let format = formats.get(key);
       if (format === undefined) {
-        format = new IntlMessageFormat(pattern, locale, undefined, { ignoreTag: true });
+        format = new IntlMessageFormat(pattern, locale, undefined, { ignoreTag: true, formatters });
         formats.set(key, format);
       }
       const plain = errors === 'verbatim' ? parameters : plainParameters(parameters, translate);

@@ -1,5 +1,6 @@
 // Counts, times and words of state in the language of the reader.
 
+import { formatNumber } from '../../proto/formatters.ts';
 import { formatDuration } from '../../proto/health.ts';
 import type { Locale, MessageKey, Translate } from '../../proto/translate.ts';
 
@@ -21,13 +22,12 @@ export interface Formatter {
 }
 
 export function createFormatter(t: Translate, locale: Locale): Formatter {
-  const numbers = new Intl.NumberFormat(locale);
   // Made on first use: that is slow, and many commands print no date.
   let dates: Intl.DateTimeFormat | undefined;
   return {
     t,
     locale,
-    count: (value) => numbers.format(value),
+    count: (value) => formatNumber(value, locale),
     duration: (ms) => (ms === undefined ? t('cli.say.unknown') : formatDuration(ms, t)),
     ago: (timeMs, nowMs) =>
       timeMs === undefined
@@ -43,7 +43,7 @@ export function createFormatter(t: Translate, locale: Locale): Formatter {
       // Rounded down, so that 99.96 % never shows as 100 %.
       share === undefined
         ? t('cli.say.unknown')
-        : `${numbers.format(Math.floor(share * 1_000) / 10)} %`,
+        : `${formatNumber(Math.floor(share * 1_000) / 10, locale)} %`,
     state: (word) => {
       const message = t(`cli.state.${word}` as MessageKey);
       return message.startsWith('%') ? word : message;

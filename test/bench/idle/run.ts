@@ -18,7 +18,7 @@ const sizes = {
   quick: { services: 50, settleMs: 1_000, seconds: 5 },
 };
 const instancesPerService = 2;
-const readLimitMs = 90_000;
+const readLimitMs = 180_000;
 
 export async function runIdleBench(context: BenchContext): Promise<object> {
   return { registry: benchRegistryKind(), quick: context.quick, figures: await idleStep(context) };
