@@ -33,17 +33,28 @@ const kinds: Readonly<Record<string, Kind>> = {
   kubernetes: { start: startKubernetes, missing: servers.kubernetesMissing },
 };
 
+/** A daemon polls less often once nothing has changed for 15 s, so it is idle after `quietSeconds`. */
 const sizes = {
-  full: { services: 500, changed: 15, copies: 3_000, idleSeconds: 10, limitSeconds: 4 },
-  quick: { services: 50, changed: 4, copies: 200, idleSeconds: 2, limitSeconds: 1 },
+  full: {
+    services: 500,
+    changed: 15,
+    copies: 3_000,
+    quietSeconds: 16,
+    idleSeconds: 8,
+    limitSeconds: 3,
+  },
+  quick: {
+    services: 50,
+    changed: 4,
+    copies: 200,
+    quietSeconds: 2,
+    idleSeconds: 2,
+    limitSeconds: 1,
+  },
 };
 type Size = typeof sizes.full;
 type Pair = readonly [origin: Registry, target: Registry];
 
-/** After its last writes, a server still compiles and collects for a while. */
-const settleMs = 4_000;
-/** Faster polls would cost the bare reader more, and hardly shorten its delay. */
-const minIntervalMs = 100;
 const syncLimitMs = 120_000;
 
 /** Runs the benchmark, which takes about a minute for each kind. Parts select kinds: `kinds:nacos`. */
@@ -99,18 +110,16 @@ async function measureKind(context: BenchContext, start: Kind['start'], size: Si
   }
   const pair = await Promise.all(starts);
   const [origin] = pair;
-  const { syncer, delay } = await measureWithDaemons(context, pair, size);
+  const { syncer, intervalMs, delay } = await measureWithDaemons(context, pair, size);
 
   say('idle without a syncer');
-  // A change waits half an interval for a poll, so this interval gives the delay that the syncers added.
-  const intervalMs = Math.round(Math.max(minIntervalMs, 2 * (delay.medianMs - delay.limitMs)));
   const bareReader = await bareReaderPercent(origin, intervalMs, size.limitSeconds, signal);
   const withoutSyncer = await idlePercent(origin, size.limitSeconds, signal);
   say('import');
   return {
     delay,
     idlePercentOfCore: { syncer, bareReader, withoutSyncer },
-    bareReaderIntervalMs: intervalMs,
+    pollIntervalMs: Math.round(intervalMs),
     firstImport: await measureImport(context, pair, size.copies),
   };
 }
@@ -124,13 +133,19 @@ async function measureWithDaemons(context: BenchContext, pair: Pair, size: Size)
   await fill(origin, names);
   await using exporting = await startSite(context, 'origin', origin);
   await using following = await startSite(context, 'target', target, exporting.daemon.gossip);
+  const startMs = performance.now();
   await following.until(
     ({ peers }) => isImported(peers?.peers[0], names.length * nativesPerService),
     syncLimitMs,
   );
   say('idle with a syncer');
-  await wait(settleMs, undefined, { signal });
+  await wait(Math.max(0, startMs + size.quietSeconds * 1_000 - performance.now()), undefined, {
+    signal,
+  });
   const syncer = await idlePercent(origin, size.idleSeconds, signal);
+  // With the daemon's interval, a bare reader that has to poll has the same delay.
+  const intervalMs = (await exporting.state()).registry?.intervalMs;
+  if (intervalMs === undefined) throw new Error('the daemon does not say how often it polls');
   say('delay');
-  return { syncer, delay: await measureDelay(pair, names, size.changed, signal) };
+  return { syncer, intervalMs, delay: await measureDelay(pair, names, size.changed, signal) };
 }
