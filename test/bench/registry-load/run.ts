@@ -68,20 +68,28 @@ export const registryLoadStep: Step = async (context) => {
   const withSyncer = await measure();
   await syncers.disposeAsync();
   const without = await measure();
-  return chosen.flatMap(({ name, timesRelease }, index): Figure[] => {
-    if (timesRelease === undefined) return [];
-    const figure = {
-      name: `registry with an idle syncer, ${name}`,
-      unit: '% of a core',
+  // An idle etcd or 2.x takes several times as much as 1.4.8, whether a syncer reads it or not.
+  const added = withSyncer.map((percent, index) => round(percent - (without[index] ?? NaN), 2));
+  const released = { of: '7c3f1171 at 1.4.8', value: added[0] ?? NaN };
+  const unit = '% of a core';
+  return chosen.flatMap(({ name, timesRelease: timesLimit }, index): Figure[] => {
+    const inAll = {
+      name: `registry in all, ${name}`,
+      unit,
       measured: withSyncer[index] ?? NaN,
+      limit: { of: 'no syncer', value: without[index] ?? NaN },
     };
+    if (timesLimit === undefined) return [inAll];
+    const measured = added[index] ?? NaN;
     return [
       {
-        ...figure,
-        limit: { of: '7c3f1171 at 1.4.8', value: withSyncer[0] ?? NaN },
-        goal: { timesLimit: timesRelease },
+        name: `load on the registry, ${name}`,
+        unit,
+        measured,
+        limit: released,
+        goal: { timesLimit },
       },
-      { ...figure, limit: { of: 'no syncer', value: without[index] ?? NaN } },
+      inAll,
     ];
   });
 };

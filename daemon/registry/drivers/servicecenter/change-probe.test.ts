@@ -11,7 +11,7 @@ describe('a registry whose metrics show changes', () => {
     scene.events = 0;
     await scene.clock.advanceAsync(20_000);
     scene.finds.length = 0;
-    await scene.clock.runUntil(() => scene.finds.length > 0, 6_000);
+    await scene.clock.runUntil(() => scene.finds.length > 0, 11_000);
     await scene.clock.advanceAsync(600);
     scene.finds.length = 0;
     return scene;
@@ -20,7 +20,7 @@ describe('a registry whose metrics show changes', () => {
   it('is rarely asked for all names, and a change is still seen and dated within a probe', async () => {
     const scene = await quiet();
     await scene.clock.advanceAsync(22_000);
-    expect(scene.finds).toHaveLength(4);
+    expect(scene.finds).toHaveLength(2);
     expect(scene.feed).toBe('metrics');
 
     const changedMs = scene.clock.nowMs();
@@ -38,7 +38,7 @@ describe('a registry whose metrics show changes', () => {
     const changedMs = scene.clock.nowMs();
     const sinceMs = scene.change('s7', { status: 'DOWN' });
     scene.events = 0;
-    expect(await scene.delay(sinceMs, hasInstances)).toBeLessThan(5_300);
+    expect(await scene.delay(sinceMs, hasInstances)).toBeLessThan(10_300);
     expect(scene.reports.at(-1)!.spans[0]!.fromMs).toBeLessThanOrEqual(changedMs);
     await scene.stop();
   });

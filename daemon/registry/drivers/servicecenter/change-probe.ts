@@ -6,8 +6,8 @@ import type { ServiceCenterApi } from './api.ts';
 import { ChangeGauge } from './change-gauge.ts';
 import type { EtcdFollower } from './etcd-follower.ts';
 
-/** Neither signal proves anything, so all names are still found this often: every 5 s among 500, and 30 s among 5,000. */
-export const checkStep: Step = { share: 0.004, minIntervalMs: 5_000, maxPauseMs: 30_000 };
+/** Neither signal proves anything, so all names are still found this often: every 10 s among 500, and 30 s among 5,000. */
+export const checkStep: Step = { share: 0.004, minIntervalMs: 10_000, maxPauseMs: 30_000 };
 /** With an etcd, a probe only shows that the registry answers, often enough to leave no gap (informer/trust.ts). */
 const intervalMs = { etcd: 900, metrics: 250 };
 

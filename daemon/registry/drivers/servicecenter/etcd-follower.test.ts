@@ -7,7 +7,7 @@ describe('the source that follows the etcd', () => {
     const scene = new Scene(500, 'applications', ['http://127.0.0.1:1']);
     await scene.settle();
     // Halfway between two polls.
-    await scene.clock.runUntil(() => scene.finds.includes(500), 7_000);
+    await scene.clock.runUntil(() => scene.finds.includes(500), 12_000);
     await scene.clock.advanceAsync(400);
     return scene;
   };
@@ -41,8 +41,8 @@ describe('the source that follows the etcd', () => {
   it('only checks now and then that nothing has changed', async () => {
     const scene = await following();
     scene.finds.length = 0;
-    await scene.clock.advanceAsync(54_000);
-    expect(scene.finds).toHaveLength(10);
+    await scene.clock.advanceAsync(56_000);
+    expect(scene.finds).toHaveLength(5);
     expect(scene.feed).toBe('etcd');
     await scene.stop();
   });
@@ -50,7 +50,7 @@ describe('the source that follows the etcd', () => {
   it('does not trust the time of a report after polls were missed', async () => {
     const scene = await following();
     scene.stallMs = 5_000;
-    await scene.clock.runUntil(() => scene.stallMs === 0, 7_000);
+    await scene.clock.runUntil(() => scene.stallMs === 0, 12_000);
     await scene.clock.advanceAsync(3_500);
     await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
     const { fromMs, toMs } = scene.reports.findLast((report) => has('s1')(report.change))!
