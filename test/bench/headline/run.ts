@@ -3,6 +3,7 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
 import { benchRegistryKind, chosenParts, type BenchContext, type Figure } from '../bench.ts';
 import type { Order } from './step-process.ts';
 import { steps, type StepEntry } from './steps.ts';
@@ -21,18 +22,21 @@ export async function runHeadline(context: BenchContext): Promise<object> {
   const failures: string[] = [];
 
   const run = async (name: string, step: StepEntry, onWaiting?: () => void): Promise<void> => {
-    if (signal.aborted) return;
     const startMs = performance.now();
     try {
+      signal.throwIfAborted();
       const reason = step.unavailable?.();
       if (reason !== undefined) {
         leftOut.push(`${name} (${reason})`);
         say(`LEFT OUT: ${name} (${reason})`);
         return;
       }
+      // Built here, because steps that run together would build it at the same time.
+      if (step.needsRelease === true) releasedProgram(withClosedPools);
       measured.set(name, await inProcess(name, step.limitSeconds * 1000, context, onWaiting));
       say(`${name} took ${Math.round((performance.now() - startMs) / 1000)} s`);
     } catch (error) {
+      if (signal.aborted) return;
       const failure = `${name} (${(error as Error).message})`;
       failures.push(failure);
       say(`FAILED: ${failure}`);

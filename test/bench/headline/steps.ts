@@ -15,6 +15,8 @@ export interface StepEntry {
    * idle daemons (`together`). The others follow one by one (`alone`).
    */
   readonly runs: 'first' | 'together' | 'alone';
+  /** The step compares with the release 7c3f1171. */
+  readonly needsRelease?: boolean;
   /** Returns why the step cannot run here, or `undefined`. */
   readonly unavailable?: () => string | undefined;
 }
@@ -23,12 +25,14 @@ export interface StepEntry {
 export const steps: Readonly<Record<string, StepEntry>> = {
   'registry-load': {
     load: async () => (await import('../registry-load/run.ts')).registryLoadStep,
+    needsRelease: true,
     limitSeconds: 260,
     runs: 'together',
     unavailable: () => registryUnavailable('servicecenter'),
   },
   latency: {
     load: async () => (await import('../latency/run.ts')).latencyStep,
+    needsRelease: true,
     limitSeconds: 140,
     runs: 'alone',
   },
@@ -49,6 +53,7 @@ export const steps: Readonly<Record<string, StepEntry>> = {
   },
   idle: {
     load: async () => (await import('../idle/run.ts')).idleStep,
+    needsRelease: true,
     limitSeconds: 260,
     runs: 'together',
   },
