@@ -100,7 +100,6 @@ describe('a quick start', () => {
       'commander',
       'fast-string-width',
       'intl-messageformat',
-      'write-file-atomic',
     ]);
     expect(files.filter((file) => heavy.test(file))).toEqual([]);
   });

@@ -129,6 +129,7 @@ async function startVersion(
   const peer = await start('shanghai', await registryWith(0), [withPeer.daemon.gossip]);
   await alone.until(({ figures }) => figures?.nativeInstances === instances, readLimitMs, 500);
   await peer.until(({ peers }) => isImported(peers?.peers[0], instances), readLimitMs, 500);
+  context.say(`${version === program ? 'this version' : '7c3f1171'} has copied everything`);
 
   return async (seconds) => {
     const callsBefore = counter.calls();
