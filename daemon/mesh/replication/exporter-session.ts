@@ -11,7 +11,13 @@ import type { Echo, ExporterContent, ImporterFrame, ImporterHello, StreamEnd } f
 import type { ExporterFrame, HeartbeatContent, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
-import { canaryQuietMs, onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
+import {
+  canaryQuietMs,
+  helloTimeoutOf,
+  onGrid,
+  ownVersions,
+  heartbeatScheduleOf,
+} from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietHeartbeats } from './quiet-heartbeats.ts';
 import type { RelayedStreams } from './relayed-streams.ts';
@@ -93,9 +99,10 @@ export class ExporterSession {
 
   /** Waits for the importer's Hello. For a Push, announces ourselves first. */
   start(): void {
-    const { clock, limits, via } = this.#options;
-    this.#helloTimer = clock.after(limits.helloTimeoutMs, () => {
-      this.#end({ code: 'protocol', reason: `no Hello within ${limits.helloTimeoutMs} ms` });
+    const { clock, limits, streams, via } = this.#options;
+    const timeoutMs = helloTimeoutOf(limits, streams());
+    this.#helloTimer = clock.after(timeoutMs, () => {
+      this.#end({ code: 'protocol', reason: `no Hello within ${timeoutMs} ms` });
     });
     if (via === 'push') this.#send(this.#hello(0), 0);
   }

@@ -10,7 +10,13 @@ import { BucketRepair } from './bucket-repair.ts';
 import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
-import { canaryQuietMs, onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
+import {
+  canaryQuietMs,
+  helloTimeoutOf,
+  onGrid,
+  ownVersions,
+  heartbeatScheduleOf,
+} from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietEchoes } from './quiet-echoes.ts';
 import { FrameError } from './record-frames.ts';
@@ -244,10 +250,9 @@ export class ImporterSession {
     // Our Hello asked to continue from here. The exporter sends a snapshot if its log has another
     // epoch or does not reach back that far.
     this.#position = sink.position;
-    if (this.#quiet !== undefined) {
-      this.#watch?.cancel();
-      this.#awaitQuietBeat(this.#quiet);
-    }
+    this.#watch?.cancel();
+    if (this.#quiet === undefined) this.#watchSilence();
+    else this.#awaitQuietBeat(this.#quiet);
     this.#options.onConnected?.(hello);
   }
 
@@ -452,7 +457,9 @@ export class ImporterSession {
   #watchSilence(): void {
     const { clock, limits, streams } = this.#options;
     const limitMs =
-      this.#state === 'streaming' ? this.#pauseMs + limits.silentAfterMs : limits.helloTimeoutMs;
+      this.#state === 'streaming'
+        ? this.#pauseMs + limits.silentAfterMs
+        : helloTimeoutOf(limits, streams());
     const quietMs = clock.monotonicMs() - this.#heardMs;
     if (quietMs >= limitMs) {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });

@@ -98,6 +98,15 @@ function sizeOf({ beatsPerSecond, heartbeatMs }: ReplicationLimits, streams: num
   return (streams * 1_000) / (beatsPerSecond * heartbeatMs);
 }
 
+/**
+ * Returns how long to wait for a Hello. Hundreds of connections at once keep a small machine busy for seconds, and if they
+ * were given up and opened again, it would stay busy.
+ */
+export function helloTimeoutOf(limits: ReplicationLimits, streams: number): number {
+  const isCrowded = limits.quietMs === undefined && isLargePool(limits, streams);
+  return (isCrowded ? 4 : 1) * limits.helloTimeoutMs;
+}
+
 /** A quiet stream passes on one change of the canary in this time. */
 export const canaryQuietMs = 3_600_000;
 

@@ -24,8 +24,8 @@ const maxUnprovenRetryMs = 600_000;
 /** After this many failures in a row a copy counts as unreachable. A single one may be a restart. */
 const failureThreshold = 2;
 const maxEndpoints = 2;
-/** How many services, and copies of each, are searched for the next candidate, without yielding to the event loop. */
-const searchLimit = { services: 200, copies: 5 };
+/** How many sites, services of each, and copies of each are searched for the next candidate, without yielding to the event loop. */
+const searchLimit = { sites: 50, services: 200, copies: 5 };
 
 interface Failure {
   readonly cluster: string;
@@ -86,6 +86,8 @@ export class Reachability {
   readonly #walks = new Map<string, Iterator<string>>();
   /** Grows with each walk over a site, so that each walk probes another copy of a service. */
   #walked = 0;
+  /** Where the last search began, if there are too many sites for one. */
+  #firstSite = 0;
   /** A cluster with a copy that has just failed. Whether another one answers shows what is at fault. */
   #needsControl: string | undefined;
   /** Whether the last turn was that of copies that had failed before. */
@@ -271,7 +273,11 @@ export class Reachability {
     for (const cluster of this.#walks.keys()) {
       if (!clusters.includes(cluster)) this.#walks.delete(cluster);
     }
-    for (const cluster of clusters) {
+    if (clusters.length > searchLimit.sites) {
+      this.#firstSite = (this.#firstSite + searchLimit.sites) % clusters.length;
+      clusters.push(...clusters.splice(0, this.#firstSite));
+    }
+    for (const cluster of clusters.slice(0, searchLimit.sites)) {
       const begun = this.#walks.get(cluster);
       const walk = begun ?? this.#options.servicesOf(cluster)[Symbol.iterator]();
       // Puts this site last in line.

@@ -39,10 +39,10 @@ export class AbsenceWatch {
     for (const [cluster, peer] of peers.all) {
       // Once the grace after our start is over, other clusters may take its copies over (evidence.ts).
       const isNew = peer.listeningForMs < startGraceMs;
-      const phases = [
-        isNew,
-        ...rules.policies.map((policy) => absencePhase(policy, peer).phase),
-      ].join(' ');
+      const phases =
+        peer.linkState === 'connected' && !isNew
+          ? 'present'
+          : [isNew, ...rules.policies.map((policy) => absencePhase(policy, peer).phase)].join(' ');
       if (this.#phases.get(cluster) === phases) continue;
       this.#phases.set(cluster, phases);
       this.#dirty.markPeer(cluster);
