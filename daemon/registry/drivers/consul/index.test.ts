@@ -27,6 +27,19 @@ describe('a Consul that misbehaves', () => {
     expect([...stale]).toEqual([]);
   });
 
+  it('is still watched after a change if its share for reads is limited', async () => {
+    const { fake, url } = await fakeConsul();
+    const { reason, changes } = started(url, { maxReadShare: 1 });
+    await expect.poll(reason, pollOptions).toBe('answering');
+    for (const id of ['c', 'd']) {
+      fake.ids = [...fake.ids, id];
+      fake.index += 1;
+      await expect
+        .poll(() => changes.flatMap(({ instances }) => instances), pollOptions)
+        .toHaveLength(fake.ids.length);
+    }
+  });
+
   it('is not trusted without a leader', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, removed } = started(url);
