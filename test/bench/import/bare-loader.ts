@@ -26,16 +26,14 @@ export interface Load {
 export const root = '/v4/default/registry';
 export const headers = { 'content-type': 'application/json', 'x-domain-name': 'default' };
 
-/** Reads up to `mostServices` of a registry, as request bodies that register them again with the same ids. */
-export async function readBodies(url: string, mostServices = Infinity): Promise<Bodies> {
+/** Reads the services and instances of a registry, as request bodies that register them again with the same ids. */
+export async function readBodies(url: string): Promise<Bodies> {
   const pool = new Pool(url, { connections: 8 });
   try {
     const { services } = (await get(pool, '/microservices?noCache=1')) as {
       services: { serviceId: string; serviceName: string }[];
     };
-    const own = services
-      .filter(({ serviceName }) => serviceName !== 'SERVICECENTER')
-      .slice(0, mostServices);
+    const own = services.filter(({ serviceName }) => serviceName !== 'SERVICECENTER');
     const instances: { serviceId: string; body: string }[] = [];
     await atOnce(own, 8, async ({ serviceId }) => {
       const path = `/microservices/${serviceId}/instances?noCache=1`;
