@@ -29,8 +29,8 @@ export async function eurekaSite(): Promise<KindOfSite> {
 }
 
 /** Returns the applications of the Eureka at `url`. */
-export function eurekaApplications(url: string, reviving = false): Applications {
-  const natives = createNatives(reviving);
+export function eurekaApplications(url: string, reviving = false, renewMs?: number): Applications {
+  const natives = createNatives(reviving, renewMs);
   return {
     natives,
     read: () => readEureka(url),

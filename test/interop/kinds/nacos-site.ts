@@ -29,8 +29,8 @@ export async function nacosSite(properties: readonly string[] = fastLists): Prom
 }
 
 /** Returns the applications of the Nacos at `url`. */
-export function nacosApplications(url: string, reviving = false): Applications {
-  const natives = createNatives(reviving);
+export function nacosApplications(url: string, reviving = false, renewMs?: number): Applications {
+  const natives = createNatives(reviving, renewMs);
   return {
     natives,
     read: () => readNacos(url),

@@ -40,13 +40,11 @@ interface Entry {
   revision: string | undefined;
 }
 
-const renewMs = 2_000;
-
 /**
  * Returns an empty set of applications. With `reviving`, they register again if the registry refuses a renewal, like
  * real clients. Otherwise, they do so only in `reviveLost`.
  */
-export function createNatives(reviving = false): Natives {
+export function createNatives(reviving = false, renewMs = 2_000): Natives {
   const entries = new Map<string, Entry>();
   const entryOf = (id: string): Entry => {
     const entry = entries.get(id);

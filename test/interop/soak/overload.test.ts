@@ -26,6 +26,8 @@ const scale = Number(process.env.SOAK_SCALE ?? 1);
 const limitMs = 5_000;
 /** An instance that leaves while its syncer is blind waits for its lease (instances.ts). */
 const recoveryMs = 25_000;
+/** As often as the clients of Nacos renew. */
+const renewMs = 5_000;
 const phasesMs = { calm: 25_000, storm: 30_000, outage: 20_000, end: 15_000 };
 
 const missing = [consulMissing, nacosMissing, javaMissing].filter((reason) => reason !== undefined);
@@ -40,8 +42,8 @@ it.skipIf(missing.length > 0)(
     onTestFinished(() => rm(folder, { recursive: true, force: true }));
     const pool = await startPool([
       serviceCenterServer,
-      () => nacosPair(accessLogIn(folder)),
-      eurekaPair,
+      () => nacosPair(renewMs, accessLogIn(folder)),
+      () => eurekaPair(renewMs),
       consulServer,
     ]);
     const { sites } = pool;

@@ -72,7 +72,10 @@ const restarting =
   };
 
 /** Two servers with logins. */
-export async function nacosPair(properties: readonly string[] = []): Promise<SoakSite> {
+export async function nacosPair(
+  renewMs?: number,
+  properties: readonly string[] = [],
+): Promise<SoakSite> {
   const servers = await startNacosCluster(2, { auth: true, asShipped: true, properties });
   const base = servers[0]?.url ?? '';
   await poll(
@@ -95,7 +98,7 @@ export async function nacosPair(properties: readonly string[] = []): Promise<Soa
     layLoginLine(origins, login),
     ...origins.map((origin) => layLoginLine([origin], login)),
   ]);
-  const [all, ...each] = lines.map(({ url }) => nacosApplications(`${url}/nacos`, true));
+  const [all, ...each] = lines.map(({ url }) => nacosApplications(`${url}/nacos`, true, renewMs));
   for (const { natives } of each) natives.stop();
   return {
     kind: 'nacos',
@@ -120,7 +123,7 @@ export async function nacosPair(properties: readonly string[] = []): Promise<Soa
 }
 
 /** Two servers with logins that copy from each other. */
-export async function eurekaPair(): Promise<SoakSite> {
+export async function eurekaPair(renewMs?: number): Promise<SoakSite> {
   const [one, other] = [await freePort(), await freePort()];
   const servers = await Promise.all([
     startEurekaWithLogin(one, other),
@@ -131,7 +134,7 @@ export async function eurekaPair(): Promise<SoakSite> {
   const origins = servers.map(({ url }) => new URL(url).origin);
   const all = await layLoginLine(origins, login);
   const lines = await Promise.all(origins.map((origin) => layLoginLine([origin], login)));
-  const applications = eurekaApplications(`${all.url}/eureka`, true);
+  const applications = eurekaApplications(`${all.url}/eureka`, true, renewMs);
   return {
     kind: 'eureka',
     addresses: servers.map(({ url }) => url),
