@@ -19,7 +19,7 @@ export interface Pool {
   readonly startSyncer: (site: SoakSite) => Promise<void>;
   /** Appends the new lines in the log of a syncer to the file of its site. */
   readonly keepLog: (site: SoakSite) => Promise<void>;
-  /** Writes the episodes, and the logs and decisions of all syncers. */
+  /** Writes the episodes, and the decisions of all syncers. */
   keepResults(episodes: readonly Episode[]): Promise<void>;
 }
 
@@ -75,7 +75,10 @@ export async function startPool(
     closers.push(() => rm(dataDir, { recursive: true, force: true }));
     dataDirs.set(site, dataDir);
     await startSyncer(site, firstProgram(site));
-    closers.push(async () => daemons.get(site)?.stop());
+    closers.push(async () => {
+      await daemons.get(site)?.stop();
+      await keepLog(site);
+    });
   }
 
   return {
@@ -87,7 +90,6 @@ export async function startPool(
     async keepResults(episodes) {
       await writeFile(join(logs, 'episodes.json'), JSON.stringify(episodes, undefined, 1));
       for (const [site, { cluster, dataDir }] of daemons) {
-        await keepLog(site);
         for (const command of ['activity', 'instances', 'diff']) {
           const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
           await writeFile(join(logs, `${cluster}-${command}.json`), out);
