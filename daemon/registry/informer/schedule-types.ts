@@ -60,6 +60,8 @@ export interface Read {
   readonly hinted: boolean;
   /** Whether another cluster waits for changes. If not, optional work can be left out. */
   readonly awaited: boolean;
+  /** Whether nothing has happened for some time, and nobody has asked this syncer anything while it is alone. */
+  readonly quiet: boolean;
   /**
    * Whether nothing waits for this poll. It may then end after a cheap probe that shows no change, with the coverage
    * `partial`.

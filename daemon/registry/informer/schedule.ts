@@ -377,6 +377,7 @@ class ReadSchedule implements Schedule {
       scope,
       hinted: cause === 'hint',
       awaited: this.#awaited,
+      quiet: this.#quiet.isQuiet(startMs),
       mayProbe,
       throttled,
       hotGroups: () => this.#groups.hot(this.#now()),

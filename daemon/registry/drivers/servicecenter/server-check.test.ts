@@ -22,7 +22,10 @@ function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: o
   const poll = async (count: number, everyMs: number): Promise<void> => {
     for (let done = 0; done < count; done += 1) {
       await clock.advanceAsync(everyMs);
-      check.run({ awaited: true, isDue: () => true, run: (_step, work) => work() }, true);
+      check.run(
+        { awaited: true, quiet: false, isDue: () => true, run: (_step, work) => work() },
+        true,
+      );
       await check.idle();
     }
   };

@@ -132,7 +132,6 @@ describe('the source of a large registry', () => {
     await scene.clock.advanceAsync(60_000);
     scene.calls.length = 0;
     await scene.clock.advanceAsync(120_000);
-    // Without a dump, which this registry refuses, and which would add three calls.
     expect(scene.calls.length).toBe(15);
     scene.awaited(true);
     const isOf = (change: RegistryChange): boolean => change.instances.length > 0;
