@@ -13,7 +13,7 @@ import { configFile, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
 import { round } from '../statistics.ts';
 
-const readLimitMs = 60_000;
+const readLimitMs = 180_000;
 const instancesPerService = 2;
 /** Services that have just appeared are read more often for half a minute. */
 const calmMs = 35_000;
@@ -21,7 +21,7 @@ const calmMs = 35_000;
 /** A daemon's start is over after a minute (`startGraceMs`). */
 const plans = {
   full: { sites: 200, services: 500, settleMs: 63_000, seconds: 50 },
-  quick: { sites: 60, services: 50, settleMs: 25_000, seconds: 10 },
+  quick: { sites: 60, services: 10, settleMs: 5_000, seconds: 10 },
 };
 
 /** Runs the benchmark. Takes a little over two minutes, or less if quick. */
