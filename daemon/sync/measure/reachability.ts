@@ -25,7 +25,7 @@ const maxUnprovenRetryMs = 600_000;
 const failureThreshold = 2;
 const maxEndpoints = 2;
 /** How many sites, services of each, and copies of each are searched for the next candidate, without yielding to the event loop. */
-const searchLimit = { sites: 50, services: 200, copies: 5 };
+const searchLimit = { sites: 20, services: 200, copies: 5 };
 
 interface Failure {
   readonly cluster: string;
