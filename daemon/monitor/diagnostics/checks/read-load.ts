@@ -45,7 +45,8 @@ const cheaperWays: Readonly<Record<string, (findings: Findings) => Iterable<Text
     if (hasNoCache) yield textOf('doctor.remedy.cheaper.cache');
     // With MongoDB, there is no etcd to watch.
     if (feed !== 'polling' || database !== undefined) return;
-    if (etcd === 'away' || etcd === 'other') yield textOf(`doctor.remedy.cheaper.etcd-${etcd}`);
+    if (etcd === 'away') yield textOf('doctor.remedy.cheaper.etcd-away');
+    if (etcd === 'other') yield textOf('doctor.remedy.cheaper.etcd-other');
     // The metrics count the events of the cache.
     if (release === '2.x' && !hasNoCache) yield textOf('doctor.remedy.cheaper.metrics');
     if (etcd === undefined) yield textOf('doctor.remedy.cheaper.etcd');
