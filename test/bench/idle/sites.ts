@@ -42,7 +42,8 @@ async function measure(context: BenchContext) {
   const bareOne = await startBare(1, stack, signal);
   const bareMany = await startBare(sites, stack, signal);
   await many.until(many.isInSync, readLimitMs, 2_000);
-  await settled;
+  // New streams measure their clocks for some time, however late they have connected.
+  await Promise.all([settled, wait(settleMs / 2, undefined, { signal })]);
   say(`measuring for ${seconds} s`);
   const loadOf = (pid: number): Promise<ProcessLoad> => processLoad(pid, seconds, signal);
   const [withOnePeer, amongSites, bareWithOnePeer, bareAmongSites] = await Promise.all([
