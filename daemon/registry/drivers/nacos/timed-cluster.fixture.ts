@@ -92,7 +92,11 @@ export function timedCluster(count: number, isDirect = true) {
   const environment = { clock, random: seededRandom(1), logger: silentLogger, background };
   const driver = createDriver(
     {},
-    { ...environment, registry: { addresses, cluster: 'here', pollMinMs: 40 } },
+    {
+      ...environment,
+      errorText: (code) => code,
+      registry: { addresses, cluster: 'here', pollMinMs: 40 },
+    },
     (settings, _environment, events): Servers => {
       failover = events;
       return {
