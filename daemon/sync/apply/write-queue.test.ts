@@ -46,6 +46,17 @@ function setUp(answer: (key: string) => WriteResult<void> = () => ok) {
 }
 
 describe('WriteQueue', () => {
+  it('counts a due write for the cluster that asked for it last', async () => {
+    const { clock, queue, job } = setUp(() => ({ ok: false, failure: down }));
+    queue.setOpen(true);
+    const first = job('service', 'content');
+    queue.put(first);
+    await clock.advanceAsync(100);
+    expect(queue.due('b')).toEqual({ count: 1, ageMs: 100 });
+    queue.put({ ...first, cluster: 'c' });
+    expect([queue.due('b').count, queue.due('c').count, queue.due().count]).toEqual([0, 1, 1]);
+  });
+
   it('tells when a failed write is no longer retried', async () => {
     let isLifted = false;
     const { clock, queue, settled, job } = setUp(() =>

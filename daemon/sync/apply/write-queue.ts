@@ -161,6 +161,9 @@ export class WriteQueue {
     if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
     if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
     state.job = job;
+    // Several clusters may ask for the same service, or take over each other's copies.
+    if (state.dueAmong !== undefined && state.dueAmong !== this.#due.get(job.cluster))
+      this.#beginDue(state, job.cluster);
     // A plan asks for a write again until the view shows it. The content key of a service does not include its content.
     if (job.work !== 'service' && state.running?.contentKey === job.contentKey)
       this.#duplicates.add(job.key);
@@ -257,11 +260,7 @@ export class WriteQueue {
     const nowMs = this.#options.clock.monotonicMs();
     if (dueMs <= nowMs) {
       this.#lanes.add(job.priority, key);
-      if (state.dueAmong === undefined) {
-        state.sinceMs = nowMs;
-        state.dueAmong = (this.#due.get(job.cluster) ?? new Set<KeyState>()).add(state);
-        this.#due.set(job.cluster, state.dueAmong);
-      }
+      if (state.dueAmong === undefined) this.#beginDue(state, job.cluster);
       state.listed = true;
     } else {
       this.#unlist(key, state);
@@ -269,6 +268,13 @@ export class WriteQueue {
       state.laterMs = dueMs;
       this.#later.put(dueMs, key);
     }
+  }
+
+  #beginDue(state: KeyState, cluster: string): void {
+    endDue(state);
+    state.sinceMs = this.#options.clock.monotonicMs();
+    state.dueAmong = (this.#due.get(cluster) ?? new Set<KeyState>()).add(state);
+    this.#due.set(cluster, state.dueAmong);
   }
 
   #unlist(key: string, state: KeyState): void {
