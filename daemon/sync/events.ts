@@ -161,7 +161,7 @@ export class Events implements RegistryObserver {
     for (const keyText of state.desired.refresh(peer, service)) dirty.mark(keyText);
     if (service.record !== undefined) return;
     // Under earlier rules, copies may have gone to other services.
-    for (const keyText of state.view.keysWithCopiesOf(peer.cluster)) dirty.mark(keyText);
+    dirty.markCopiesOf(peer.cluster);
   }
 
   /** A peer's link, its health, or the completeness of its export has changed. */

@@ -23,3 +23,20 @@ it('finds the services of a place without looking at all services again', () => 
   expect([...dirty.take()]).toEqual(['added']);
   expect(keys).toHaveBeenCalledOnce();
 });
+
+it('looks at the copies of a peer only once until a service is planned', () => {
+  const keysWithCopiesOf = vi.fn(() => ['orders', 'stock']);
+  const state = { view: { keysWithCopiesOf }, moves: { noteChange: () => [] } };
+  const dirty = new DirtySet(
+    state as unknown as SyncState,
+    {} as unknown as Plans,
+    new VirtualClock(),
+  );
+  dirty.markCopiesOf('b');
+  dirty.markCopiesOf('b');
+  expect(keysWithCopiesOf).toHaveBeenCalledOnce();
+  const [first] = dirty.take();
+  expect(first).toBe('orders');
+  dirty.markCopiesOf('b');
+  expect([...dirty.take()]).toEqual(['stock', 'orders']);
+});

@@ -20,6 +20,8 @@ export class DirtySet {
   readonly #clock: Clock;
   readonly #dirty = new Set<string>();
   readonly #written = new Set<string>();
+  /** The clusters for which `markCopiesOf` has run since a service was last taken. */
+  readonly #markedClusters = new Set<string>();
   /** Built when another tool's copy changes, and dropped by `markAll`, so that outdated entries do not pile up. */
   #keysByPlace: Map<string, Set<string>> | undefined;
   #reconcile: (() => void) | undefined;
@@ -65,6 +67,12 @@ export class DirtySet {
       this.#written.clear();
     });
   }
+  /** Marks the services with copies of a peer. Thousands of its services may be deleted at once, and each asks for this. */
+  markCopiesOf(cluster: string): void {
+    if (this.#markedClusters.has(cluster)) return;
+    this.#markedClusters.add(cluster);
+    this.#markEach(this.#state.view.keysWithCopiesOf(cluster));
+  }
   /** Marks all services that a peer may affect. */
   markPeer(cluster: string): void {
     const { view, peers, desired } = this.#state;
@@ -109,6 +117,7 @@ export class DirtySet {
     const untilMs = this.#clock.monotonicMs() + sliceMs;
     for (const keyText of this.#dirty) {
       this.#dirty.delete(keyText);
+      this.#markedClusters.clear();
       this.#notePlaces(keyText);
       yield keyText;
       if (this.#clock.monotonicMs() >= untilMs) return;
