@@ -14,7 +14,7 @@ export const instances = services.length * instancesEach;
 const restartMs = 5_000;
 
 /** When the instance at this `share` (0 to 1) of all stops, and when its successor starts, as parts of `restartMs`. */
-export const restarts = {
+const restarts = {
   /** The registry is empty halfway, which looks like a loss of its data. */
   allStopFirst: (share: number) => ({ stop: share / 2, start: (1 + share) / 2 }),
   rolling: (share: number) => ({ stop: share, start: share }),
