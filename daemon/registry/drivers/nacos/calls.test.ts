@@ -77,13 +77,15 @@ it('restart loops take three calls per change at two servers, and leave nothing 
 });
 
 it.each([
-  ['at once at the servers themselves', true, 1],
-  ['only after the lag at what may be load balancers', false, 0],
-])('believes the end of a new application %s', async (_title, isDirect, early) => {
-  const { callsIn, register, changes } = await setUp(2, 1, isDirect);
+  ['at once at the servers themselves', true, false, 1],
+  ['only after the lag at what may be load balancers', false, false, 0],
+  ['only after the lag while a server does not answer', true, true, 0],
+])('believes the end of a new application %s', async (_title, isDirect, isOneDown, early) => {
+  const { callsIn, register, changes, stopOthers } = await setUp(2, 1, isDirect);
   const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
   const leave = register('billing', '10.1.1.1');
   await callsIn(2_000);
+  if (isOneDown) stopOthers();
   await callsIn(1_500, leave);
   expect(removed()).toHaveLength(early);
   const { lists = 0 } = await callsIn(3_000);

@@ -72,6 +72,11 @@ export class ClusterReader {
     return new Set(all.filter(([, { sinceMs }]) => sinceMs <= beforeMs).map(([key]) => key)).size;
   }
 
+  /** Whether every other server has answered its last call. */
+  get isComplete(): boolean {
+    return [...this.#others.values()].every(({ state }) => state === 'answers');
+  }
+
   all(project: string): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
       (target) => this.#options.api.all(project, target),

@@ -175,7 +175,8 @@ export class NacosSource implements Source<Listing> {
     return {
       address: this.#options.address().shown,
       lagMs: isSingle ? 0 : replicationLagMs,
-      asksEachServer: this.#isDirect,
+      // A server that does not answer may be the one that has listed a new instance.
+      asksEachServer: this.#isDirect && this.#servers.isComplete,
     };
   }
 

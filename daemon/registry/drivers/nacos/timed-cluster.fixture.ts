@@ -38,6 +38,7 @@ export function timedCluster(count: number, isDirect = true) {
   let failover: FailoverEvents | undefined;
   let push: PushEvents | undefined;
   let subscribed = new Set<string>();
+  let areOthersDown = false;
 
   /** Registers an instance, or removes what is at its address. */
   const write = (target: Target, instance?: NacosInstance): void => {
@@ -55,12 +56,16 @@ export function timedCluster(count: number, isDirect = true) {
     failover?.answered();
     return { ok: true, value: answer() } as const;
   };
+  const read = async <T>(name: string, at: At, answer: () => T) =>
+    areOthersDown && at?.address !== undefined
+      ? ({ ok: false, error: { kind: 'refused', status: 503 } } as const)
+      : await call(name, answer);
   const listAt = (at: At): NacosInstance[] => [
     ...lists[at?.address === undefined ? 0 : addresses.indexOf(at.address.origin)]!.values(),
   ];
   const services = (locations: readonly ServiceLocation[], at?: At) => {
     const keys = new Set(locations.map(locationKey));
-    return call('lists', () => listAt(at).filter((each) => keys.has(locationKey(each))));
+    return read('lists', at, () => listAt(at).filter((each) => keys.has(locationKey(each))));
   };
   const api = {
     state: () => Promise.resolve({ version: '3.1.0', isClustered: count > 1 }),
@@ -68,9 +73,9 @@ export function timedCluster(count: number, isDirect = true) {
       call('members', () =>
         (isDirect ? addresses : ['http://10.9.9.9:8848']).map((url) => new URL(url).host),
       ),
-    all: (_project: string, at: At) => call('polls', () => listAt(at)),
+    all: (_project: string, at: At) => read('polls', at, () => listAt(at)),
     counts: (_project: string, at: At) =>
-      call('polls', () =>
+      read('polls', at, () =>
         Array.from(Map.groupBy(listAt(at), locationKey).values(), (all) => ({
           location: all[0]!,
           text: String(all.length),
@@ -131,6 +136,8 @@ export function timedCluster(count: number, isDirect = true) {
     registered,
     /** Loses the pushes from now on. */
     unsubscribe: () => subscribed.clear(),
+    /** Lets only the server in use answer from now on. */
+    stopOthers: () => void (areOthersDown = true),
     /** Lets time pass, and returns the calls of that time by their kind. */
     callsIn: async (ms: number, meanwhile?: () => unknown) => {
       calls = {};
