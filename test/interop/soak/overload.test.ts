@@ -24,8 +24,8 @@ const seed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000);
 /** Below 1, it shortens all phases, to investigate a failure. */
 const scale = Number(process.env.SOAK_SCALE ?? 1);
 const limitMs = 5_000;
-/** An instance that leaves while its syncer is blind waits for its lease (instances.ts). */
-const recoveryMs = 25_000;
+/** A removal that a syncer has missed waits for the lease of 20 s and 2 s more. Then it has the usual time. */
+const recoveryMs = 22_000 + limitMs;
 /** As often as the clients of Nacos renew. */
 const renewMs = 5_000;
 const phasesMs = { calm: 25_000, storm: 30_000, outage: 20_000, end: 15_000 };
@@ -104,18 +104,13 @@ it.skipIf(missing.length > 0)(
     };
     const looking = observe(sites, log, pool.logs, signal);
     const living = churns.map((churn) => churn.run(signal));
-    // Applications stop after the last phase, or earlier with an error.
-    await Promise.race([story(), ...living]).finally(() => ended.abort());
-    await Promise.all([...living, looking]);
-
-    print(tableOf(log));
-    print([
-      '| registry | kind | origin | worst age outside the outages, s |',
-      '| --- '.repeat(4) + '|',
-    ]);
-    print(
-      [...log.worstAgesMs].map(([row, ms]) => `| ${row} | ${(ms / 1_000).toFixed(1)} |`).sort(),
-    );
+    try {
+      // Applications stop after the last phase, or earlier with an error.
+      await Promise.race([story(), ...living]).finally(() => ended.abort());
+      await Promise.all([...living, looking]);
+    } finally {
+      print([...tableOf(log), ...agesTable(log.worstAgesMs)]);
+    }
     await pool.keepResults(log.episodes);
     expect(log.episodes.filter((one) => unexplainedSeconds(one) > 0).map(lineOf)).toEqual([]);
   },
@@ -132,5 +127,13 @@ function callsTable(calls: readonly string[], changes: number): readonly string[
     '| --- | --- | --- |',
     ...[...byPurpose].map(([purpose, { length }]) => row(purpose, length)).sort(),
     row('all', calls.length),
+  ];
+}
+
+function agesTable(worstAgesMs: ReadonlyMap<string, number>): readonly string[] {
+  return [
+    '| registry | kind | origin | worst age outside the outages, s |',
+    '| --- | --- | --- | --- |',
+    ...[...worstAgesMs].map(([row, ms]) => `| ${row} | ${(ms / 1_000).toFixed(1)} |`).sort(),
   ];
 }
