@@ -69,6 +69,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   });
   const streams = createReplication({
     mayExport: () => claim.mayExport(),
+    leads: () => engine.leads,
     cluster,
     node,
     registry,

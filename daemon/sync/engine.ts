@@ -37,6 +37,8 @@ export interface ReplicaEngine extends SyncEngine {
   withheldRules(): readonly Rule[];
   /** What the review of held removals is made from. */
   readonly heldSources: HeldSources;
+  /** Whether this replica writes to the registry. */
+  readonly leads: boolean;
   /** The first step of `stop`: plans nothing more, and drops the writes that are not done after `drainMs`. */
   stopWriting(drainMs: number): Promise<void>;
   /** With `restarts`, the syncer starts again by itself, which is no incident. */
@@ -77,6 +79,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     },
     get viewed() {
       return state.viewed;
+    },
+    get leads() {
+      return state.leads;
     },
     get condition() {
       return state.condition;

@@ -129,9 +129,10 @@ describe('a direct stream whose exporter gossip watches', () => {
 
   it('counts an absence from the end of the stream, not from its last heartbeat', () => {
     const { clock, peer, link } = withPeerState();
+    const { lastHeardMs = NaN } = peer;
     link.stall(true);
     link.cut();
-    expect(peer.lastHeardMs).toBe(clock.nowMs());
+    expect([peer.lastHeardMs, peer.excusedMs]).toEqual([lastHeardMs, clock.nowMs() - lastHeardMs]);
     expect(absencePhase({ kind: 'drop' }, peer)).toEqual({ phase: 'kept', remainingMs: 5_000 });
   });
 

@@ -30,7 +30,7 @@ export interface ImportEdgeOptions {
   readonly relay?: string | undefined;
   /** How many peers share the echoes of this syncer. */
   readonly streams: () => number;
-  /** Returns whether gossip lists this member as alive, and so would notice its failure. */
+  /** Returns whether we can rely on gossip to notice the failure of this member. */
   isWatched?(node: string): boolean;
   /** Called when the replica at the other end has been unsure of its registry for too long. */
   onUnsure?(): void;

@@ -44,6 +44,11 @@ export interface ReplicationOptions {
   readonly source: ExportSource;
   /** False while another syncer may own our cluster name. Default: true. */
   readonly mayExport?: () => boolean;
+  /**
+   * False while another replica may write. Then we ask for no quiet streams: if one stalled unnoticed and we took over, we
+   * would remove the newest copies as absent. Default: true.
+   */
+  readonly leads?: () => boolean;
   /** Returns the sink for a peer. Called once per new peer. */
   sinkFor(cluster: string): ImportSink;
   /** Returns the export of a peer as we pass it on. Missing if other sites cannot be followed through us. */
@@ -209,7 +214,10 @@ export function createReplication(options: ReplicationOptions): Replication {
       relay: calls.relayOf(peer),
       onUnsure: () => void calls.changeReplica(added),
       // The sites behind a relay rely on its heartbeats for all others.
-      isWatched: (name) => relay === undefined && added.peer.liveNodes?.includes(name) === true,
+      isWatched: (name) =>
+        relay === undefined &&
+        options.leads?.() !== false &&
+        added.peer.liveNodes?.includes(name) === true,
       onEnded: (end) => {
         relay?.lost(peer.cluster, end);
         puller.resume();

@@ -38,3 +38,32 @@ it('does not close a connected site because another replica has an old override'
   expect(peers.get('silent').isClosed).toBe(true);
   expect([peers.retired, ended]).toEqual([['silent'], ['retired/back']]);
 });
+
+it('stores when a quiet stream ended, and shows when its last heartbeat arrived', () => {
+  const clock = new VirtualClock();
+  const saved = new Map<string, string>();
+  const putState = (key: string, value: string): void => void saved.set(key, value);
+  const store = { ...nullStore, putState };
+  const peers = new PeerRegistry(store, localOverrides(nullStore), clock, {
+    serviceChanged: () => undefined,
+    peerChanged: () => undefined,
+    reportTo: () => undefined,
+  });
+  const peer = peers.get('far');
+  const receivedAtMs = clock.nowMs();
+  peer.link('connected', '');
+  peer.heartbeat({
+    position: { epoch: 'e1', revision: 1 },
+    health: { state: 'healthy', reason: '' },
+    clockOffsetMs: 0,
+    roundTripMs: 1,
+    provenEqual: false,
+    receivedAtMs,
+    intervalMs: 30_000,
+  });
+  clock.advance(25_000);
+  peer.link('connecting', 'lost');
+  peers.saveLastHeard();
+  expect(peer.lastHeardMs).toBe(receivedAtMs);
+  expect(saved.get('peer-heard/far')).toBe(String(clock.nowMs()));
+});

@@ -100,12 +100,12 @@ export class PeerRegistry {
   /** Stores when each peer was last heard from, and which are away. */
   saveLastHeard(): void {
     this.#forgetReopened();
-    for (const [cluster, { lastHeardMs, intervalMs, awayUntilMs }] of this.#peers) {
+    for (const [cluster, { lastHeardMs, intervalMs, excusedMs, awayUntilMs }] of this.#peers) {
       this.#saveAway(cluster, awayUntilMs);
       if (lastHeardMs === undefined) continue;
       // In a large pool, a peer counts as heard until its next heartbeat is due. The stored time is further ahead
       // than that, so that it lasts for several heartbeats.
-      const heardMs = lastHeardMs + intervalMs;
+      const heardMs = lastHeardMs + intervalMs + excusedMs;
       const aheadMs = intervalMs * heartbeatsAhead;
       const kept = this.#heard.get(cluster) ?? -Infinity;
       if (kept > heardMs - saveIntervalMs && kept < heardMs + aheadMs + saveIntervalMs) continue;

@@ -139,6 +139,10 @@ export class PeerState implements ImportSink {
   get intervalMs(): number {
     return this.#intervalMs;
   }
+  /** See `SilenceClock`. */
+  get excusedMs(): number {
+    return this.#silence.excusedMs;
+  }
   get provenEqualMs(): number | undefined {
     return this.#provenEqualMs;
   }

@@ -9,6 +9,7 @@ export class SilenceClock {
   #silentBeforeMs: number;
   #heardAtMs: number;
   #lastHeardMs: number | undefined;
+  #excusedMs = 0;
   #heardHere = false;
   #awayUntilMs: number | undefined;
 
@@ -30,6 +31,10 @@ export class SilenceClock {
   get lastHeardMs(): number | undefined {
     return this.#lastHeardMs;
   }
+  /** How long after `lastHeardMs` its silence began. */
+  get excusedMs(): number {
+    return this.#excusedMs;
+  }
   /** Whether it has connected to this process. */
   get heardHere(): boolean {
     return this.#heardHere;
@@ -50,6 +55,7 @@ export class SilenceClock {
   heard(atMs: number): void {
     this.#heardHere = true;
     this.#lastHeardMs = atMs;
+    this.#excusedMs = 0;
     this.#silentBeforeMs = 0;
     this.#awayUntilMs = undefined;
     this.#heardAtMs = this.#clock.monotonicMs();
@@ -64,8 +70,7 @@ export class SilenceClock {
   excused(forMs: number): void {
     const beforeMs = this.#heardAtMs;
     this.frozen(forMs);
-    if (this.#lastHeardMs !== undefined)
-      this.#lastHeardMs += Math.round(this.#heardAtMs - beforeMs);
+    this.#excusedMs += Math.round(this.#heardAtMs - beforeMs);
   }
 
   /** Notes an announced absence of this length: silence counts from its end. */
