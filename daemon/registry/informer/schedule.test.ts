@@ -152,6 +152,18 @@ describe('a quiet registry', () => {
     await clock.advanceAsync(20);
     expect(reads.map(({ read }) => read.mayProbe)).toEqual([false, true, false, true, false]);
   });
+
+  it('is only probed for a quarter of the shortest lease', async () => {
+    const script: Script = {
+      shortestLeaseMs: 8_000,
+      during: ({ mayProbe }) => (script.pacing = mayProbe ? { probeIntervalMs: 250 } : {}),
+    };
+    const { clock, reads } = start(script);
+    await clock.advanceAsync(30_000);
+    const polls = reads.filter(({ read }) => !read.mayProbe).map(({ atMs }) => atMs);
+    expect(polls.length).toBeGreaterThan(12);
+    expect(polls.length).toBeLessThan(20);
+  });
 });
 
 describe('the operator’s limit', () => {

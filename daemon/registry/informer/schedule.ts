@@ -97,6 +97,8 @@ class ReadSchedule implements Schedule {
   /** Whether the next poll is late because nobody waits for changes. */
   #isSlowed = false;
   #mayProbe = false;
+  /** When the probes since the last full poll must end. Set by the first of them. */
+  #probesEndMs: number | undefined;
   /** When the last poll began, and how long after the one before. */
   #lastPoll = { startMs: 0, afterMs: 0 };
 
@@ -273,9 +275,13 @@ class ReadSchedule implements Schedule {
     const { perGroup, probeIntervalMs } = pacing;
     const nowMs = this.#now();
     if (probeIntervalMs !== undefined) {
+      // A server answers probes without its database, so leases could end in an outage that we have not seen.
+      this.#probesEndMs ??= nowMs + this.#options.shortestLeaseMs() / 4;
+      if (nowMs + probeIntervalMs > this.#probesEndMs) this.#mayProbe = false;
       const usualMs = this.#quiet.isQuiet(nowMs) ? undefined : loop.intervalMs;
       return (this.#intervalMs = Math.min(probeIntervalMs, usualMs ?? Infinity));
     }
+    this.#probesEndMs = undefined;
     const workMs = Math.min(costMs, maxCostMs);
     if (scope === 'all') this.#allCost.note(workMs);
     // Otherwise, the cheap polls of `changes` before would set the pace of repeated reads of `all`.

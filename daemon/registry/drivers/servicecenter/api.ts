@@ -47,8 +47,8 @@ export interface ServiceCenterApi {
   /** The address in use. */
   readonly address: string;
   version(address?: string): Promise<Result<unknown>>;
-  /** Returns the server's Prometheus metrics as text. */
-  metrics(): Promise<Result<string>>;
+  /** Returns the server's Prometheus metrics as text. A failure at a given address does not count as one of the registry. */
+  metrics(address?: string): Promise<Result<string>>;
   /** Asks a 2.x about the servers that it replicates to. It asks each of them before it answers. */
   replicationHealth(signal: AbortSignal): Promise<Answer>;
   /** Bypasses the cache, because properties and schema ids may be damaged there (§10). */
@@ -185,8 +185,8 @@ export function createApi(http: Client): ServiceCenterApi {
         answer = await get(home, path, { address, anonymous: true });
       return decodeAnswer(answer, (body) => objectOf(body, 'version'));
     },
-    async metrics() {
-      const call = { path: '/metrics', domain: home.domain, anonymous: true, text: true };
+    async metrics(address) {
+      const call = { path: '/metrics', domain: home.domain, address, anonymous: true, text: true };
       return decodeAnswer(await http.call({ method: 'GET', use: 'read', ...call }), String);
     },
     replicationHealth: (signal) =>

@@ -14,13 +14,13 @@ const series =
 const retryMs = { ifLost: 60_000, ifMissing: 600_000 };
 
 export class ChangeGauge {
-  readonly #api: Pick<ServiceCenterApi, 'metrics'>;
+  readonly #api: Pick<ServiceCenterApi, 'address' | 'metrics'>;
   readonly #clock: Clock;
   #value: string | undefined;
   #hasWorked = false;
   #retryAtMs = -Infinity;
 
-  constructor(api: Pick<ServiceCenterApi, 'metrics'>, clock: Clock) {
+  constructor(api: Pick<ServiceCenterApi, 'address' | 'metrics'>, clock: Clock) {
     this.#api = api;
     this.#clock = clock;
   }
@@ -33,7 +33,8 @@ export class ChangeGauge {
   async hasMoved(): Promise<boolean> {
     if (this.#clock.monotonicMs() < this.#retryAtMs) return true;
     const before = this.#value;
-    const text = await this.#api.metrics();
+    // A gateway that does not serve this path may answer 503, which must not look like a restart of the registry.
+    const text = await this.#api.metrics(before === undefined ? this.#api.address : undefined);
     this.#value = text.ok ? text.value.match(series)?.join('\n') : undefined;
     if (this.#value !== undefined) {
       this.#hasWorked = true;

@@ -1,6 +1,20 @@
 import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { RegistryChange } from '../../driver.ts';
+import { ChangeGauge } from './change-gauge.ts';
 import { Scene } from './source.fixture.ts';
+
+it('tries the metrics without failover, until they have answered', async () => {
+  const addresses: (string | undefined)[] = [];
+  const value = 'service_center_db_backend_event_total{prefix="/cse-sr/inst/files/"} 1';
+  const metrics = (address?: string) => {
+    addresses.push(address);
+    return Promise.resolve({ ok: true as const, value });
+  };
+  const gauge = new ChangeGauge({ address: 'http://a', metrics }, new VirtualClock());
+  expect([await gauge.hasMoved(), await gauge.hasMoved()]).toEqual([true, false]);
+  expect(addresses).toEqual(['http://a', undefined]);
+});
 
 describe('a registry whose metrics show changes', () => {
   const hasInstances = ({ instances }: RegistryChange): boolean => instances.length > 0;

@@ -12,7 +12,7 @@ export const checkStep: Step = { share: 0.004, minIntervalMs: 10_000, maxPauseMs
 const intervalMs = { etcd: 900, metrics: 250 };
 
 export interface ChangeProbeOptions {
-  readonly api: Pick<ServiceCenterApi, 'metrics' | 'version'>;
+  readonly api: Pick<ServiceCenterApi, 'address' | 'metrics' | 'version'>;
   readonly clock: Clock;
   readonly etcd: Pick<EtcdFollower, 'state' | 'hasMoved'> | undefined;
 }

@@ -32,6 +32,21 @@ function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: o
   return { check, poll };
 }
 
+it.each([
+  [['http://a'], 0],
+  [['http://a', 'http://b'], 1],
+])('alone and quiet, with the addresses %j, checks %i times', async (addresses, count) => {
+  let dumps = 0;
+  const dump: ServiceCenterApi['dump'] = async () => {
+    dumps += 1;
+    return { ok: true, value: {} };
+  };
+  const { check } = checkOf({ dump }, addresses);
+  check.run({ awaited: false, quiet: true, isDue: () => true, run: (_step, work) => work() }, true);
+  await check.idle();
+  expect(dumps).toBe(count);
+});
+
 /** Compares two addresses twice. `listed` returns the services of each answer, which are counted. */
 async function difference(listed: (answer: number, address?: string) => readonly string[]) {
   let answers = 0;

@@ -95,8 +95,9 @@ export class ServerCheck {
   /** Starts the checks that are due. Failed ones are only repeated later, because the polls report the condition. */
   run(read: Pick<Read, 'awaited' | 'quiet' | 'isDue' | 'run'>, hasCache: boolean): void {
     const { settings, logger } = this.#options;
-    // A syncer that is alone catches up when a person or another cluster asks it something.
-    if (!read.awaited && (read.quiet || this.#now() - this.#ranAtMs < settings.auditMs)) return;
+    // A syncer that is alone catches up when it is asked something. But servers that differ need an alert.
+    const mayWait = read.quiet && settings.addresses.length === 1;
+    if (!read.awaited && (mayWait || this.#now() - this.#ranAtMs < settings.auditMs)) return;
     this.#ranAtMs = this.#now();
     this.#running ??= this.#check(read, hasCache)
       .catch((error: unknown) => logger.error({ err: error }, 'the server check failed'))
