@@ -62,7 +62,7 @@ export interface RoundLoopOptions {
   readonly logger: Logger;
   /** The shortest time between two polls without a hint. */
   readonly pollMinMs: number;
-  /** `registry.maxReadShare`: no poll begins, not even after a hint, while polls have taken more of the time. */
+  /** `registry.maxReadShare`: polls wait, even after a hint, while they have taken more of the time, up to 12 s. */
   readonly maxShare?: number | undefined;
   /**
    * Reads, reports, and calls `succeeded`, `sooner` or `failed`. A rejection is a bug: it is logged, and counts as a
@@ -151,7 +151,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
     },
     succeeded(costMs, { mostMs = Infinity, shortestMs = 0, share = 1 } = {}) {
       roundMs = costMs;
-      account.charge('poll', costMs);
+      account.charge(costMs);
       costs.push(costMs);
       if (costs.length > costWindow) costs.shift();
       cost.note(Math.min(mostMs, costMs));

@@ -1,13 +1,13 @@
 // Makes polls rarer while nothing happens. Where only polls show changes, their interval is the delay of the first
 // change after a quiet time. That change ends the quiet time, so those that follow are not delayed.
 
+import { maxPauseMs } from './trust.ts';
+
 /** A registry is quiet if nothing has happened for this long. */
 const quietAfterMs = 15_000;
 /** The part of the server's time for polls then, as long as their interval stays below `maxQuietIntervalMs`. */
 const quietShare = 0.03;
 const maxQuietIntervalMs = 500;
-/** Without another cluster, polls only feed the status. This is less than the time after which idle connections close. */
-const maxAloneIntervalMs = 12_000;
 /** Shorter intervals save too little to be worth the delay. */
 const minAloneIntervalMs = 1_000;
 
@@ -31,14 +31,11 @@ export class QuietTime {
     return this.isQuiet(nowMs) ? Math.min(maxQuietIntervalMs, costMs / quietShare) : 0;
   }
 
-  /**
-   * Returns the shortest interval while no other cluster waits for changes: half of the quiet time so far. It stays
-   * below a third of the shortest lease, because a longer silence would hold back removals (trust.ts).
-   */
+  /** Returns the shortest interval while no other cluster waits for changes: half of the quiet time so far. */
   aloneIntervalMs(shortestLeaseMs: () => number, nowMs: number): number {
-    const wantedMs = Math.min(maxAloneIntervalMs, (nowMs - this.#sinceMs) / 2);
+    const wantedMs = (nowMs - this.#sinceMs) / 2;
     if (wantedMs < minAloneIntervalMs) return 0;
-    const allowedMs = Math.min(wantedMs, shortestLeaseMs() / 4);
+    const allowedMs = Math.min(wantedMs, maxPauseMs(shortestLeaseMs()));
     return allowedMs < minAloneIntervalMs ? 0 : allowedMs;
   }
 }

@@ -180,14 +180,17 @@ describe('the operator’s limit', () => {
     expect(timesOf('changes').length).toBeGreaterThan(12);
   });
 
-  it('lets one stalled read delay the next by ten seconds at most, and does not delay a stop', async () => {
-    const script: Script = { maxShare: 0.01, takesMs: () => 1 };
+  it.each([
+    [Infinity, 12_000],
+    [20_000, 5_000],
+    [2_000, 900],
+  ])('never pauses so long that a lease of %d ms is in doubt', async (shortestLeaseMs, pauseMs) => {
+    const script = { maxShare: 0.001, shortestLeaseMs, takesMs: () => 50 };
     const { clock, schedule, timesOf } = start(script);
-    await clock.advanceAsync(5_000);
-    let stalls = 1;
-    script.takesMs = () => (stalls-- > 0 ? 4_000 : 1);
-    await clock.advanceAsync(11_000);
-    expect(timesOf('changes').at(-1)).toBeGreaterThan(15_000);
+    await clock.advanceAsync(59_000);
+    const [before = 0, last = 0] = timesOf('changes').slice(-2);
+    expect(last - before).toBeCloseTo(pauseMs + 50, -1);
+    // A wait for the limit does not delay a stop.
     await schedule.stop();
   });
 });

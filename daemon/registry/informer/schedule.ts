@@ -117,7 +117,7 @@ class ReadSchedule implements Schedule {
     const { clock, random, logger, pollMinMs } = options;
     this.#options = options;
     this.#groups = new GroupSchedule(pollMinMs);
-    this.#account = new ReadAccount(clock, options.maxShare);
+    this.#account = new ReadAccount(clock, options.maxShare, () => options.shortestLeaseMs());
     this.#quiet = new QuietTime(this.#now());
     this.#loop = createRoundLoop({
       clock,
@@ -360,7 +360,7 @@ class ReadSchedule implements Schedule {
       this.#quiet.end(this.#now());
     } else {
       const tookMs = this.#options.pacing().local === true ? 0 : this.#now() - startMs;
-      this.#account.charge(typeof scope === 'string' ? scope : cause, tookMs);
+      this.#account.charge(tookMs);
     }
     return result;
   }
@@ -409,7 +409,7 @@ class ReadSchedule implements Schedule {
     const result = await work();
     this.#steps.ran(step, startMs, this.#now(), maxCostMs);
     const isCharged = step.concurrent === true && this.#healthy;
-    if (isCharged) this.#account.charge(step, this.#now() - startMs);
+    if (isCharged) this.#account.charge(this.#now() - startMs);
     return result;
   }
 }

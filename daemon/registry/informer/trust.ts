@@ -44,6 +44,14 @@ export const copyWaitMs = 30_000;
 /** Losses below this are never "too much at once". */
 const smallLoss = 5;
 
+/**
+ * Returns the longest pause between two reads that leaves removals provable: it explains no absence (a third of a lease
+ * does), and the idle connection stays open (`http/pools.ts`), whose end is the only sign of a restart.
+ */
+export function maxPauseMs(shortestLeaseMs: number): number {
+  return Math.max(0.9 * shortestGapMs, Math.min(12_000, shortestLeaseMs / 4));
+}
+
 /** The registry answered at `nowMs`. */
 export function answered(continuity: Continuity, nowMs: number): Continuity {
   const { lastAnswerMs, interrupted } = continuity;
