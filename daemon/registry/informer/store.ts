@@ -137,10 +137,11 @@ export class Store<Data> {
     );
   }
 
-  /** Whether no poll has confirmed the cache since some seconds after the last gap. */
+  /** Whether no poll has confirmed the cache since some seconds after the last interruption or long gap. */
   get isAfterGap(): boolean {
-    const endMs = this.reporter.continuity.gaps.at(-1)?.endMs ?? -Infinity;
-    return this.readTimes.polledMs <= endMs + settleMs;
+    const { gaps } = this.reporter.continuity;
+    const gap = gaps.findLast(({ interrupted, lengthMs }) => interrupted || lengthMs >= settleMs);
+    return gap !== undefined && this.readTimes.polledMs <= gap.endMs + settleMs;
   }
 
   /** Looks at every instance, so it is only for rare polls. */

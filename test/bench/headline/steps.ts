@@ -36,11 +36,6 @@ export const steps: Readonly<Record<string, StepEntry>> = {
     limitSeconds: 140,
     runs: 'alone',
   },
-  many: {
-    load: async () => (await import('../latency/run.ts')).manyServicesStep,
-    limitSeconds: 180,
-    runs: 'alone',
-  },
   import: {
     load: async () => (await import('../import/run.ts')).importStep,
     limitSeconds: 140,
@@ -50,17 +45,6 @@ export const steps: Readonly<Record<string, StepEntry>> = {
     load: async () => (await import('../storm/run.ts')).stormStep,
     limitSeconds: 120,
     runs: 'alone',
-  },
-  idle: {
-    load: async () => (await import('../idle/run.ts')).idleStep,
-    needsRelease: true,
-    limitSeconds: 260,
-    runs: 'together',
-  },
-  sites: {
-    load: async () => (await import('../idle/sites.ts')).sitesStep,
-    limitSeconds: 260,
-    runs: 'together',
   },
   cli: {
     load: async () => (await import('../cli/run.ts')).cliStep,

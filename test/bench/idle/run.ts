@@ -24,8 +24,8 @@ export async function runIdleBench(context: BenchContext): Promise<object> {
   return { registry: benchRegistryKind(), quick: context.quick, figures: await idleStep(context) };
 }
 
-/** Takes a little over two minutes. */
-export const idleStep: Step = async (context) => {
+/** Takes three minutes. */
+const idleStep: Step = async (context) => {
   const { quick, signal, say } = context;
   const { services, settleMs, seconds } = quick ? sizes.quick : sizes.full;
   const released = releasedProgram(withClosedPools);

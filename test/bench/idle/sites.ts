@@ -7,7 +7,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { startLoad } from '../../../daemon/lab/load.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startRegistry } from '../../support/registry.ts';
-import { benchRegistryKind, type BenchContext, type Figure, type Step } from '../bench.ts';
+import { benchRegistryKind, type BenchContext, type Figure } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
 import { configFile, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
@@ -24,13 +24,11 @@ const plans = {
   quick: { sites: 60, services: 10, settleMs: 5_000, seconds: 10 },
 };
 
-/** Runs the benchmark. Takes a little over two minutes, or less if quick. */
+/** Runs the benchmark. Takes three minutes, or less if quick. */
 export async function runSitesBench(context: BenchContext): Promise<object> {
   const { quick } = context;
   return { registry: benchRegistryKind(), quick, ...(await measure(context)) };
 }
-
-export const sitesStep: Step = async (context) => (await measure(context)).figures;
 
 async function measure(context: BenchContext) {
   const { quick, signal, say } = context;

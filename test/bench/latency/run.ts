@@ -86,7 +86,7 @@ const watchedLatencyStep: Step = async (context) => {
 };
 
 /** New instances among 5,000 services. */
-export const manyServicesStep: Step = async (context) => {
+const manyServicesStep: Step = async (context) => {
   await using stack = new AsyncDisposableStack();
   const sites = await startSites(context.quick ? 2_000 : 5_000, startPlain, stack, context);
   // The samples are spread over all finds of a poll.
