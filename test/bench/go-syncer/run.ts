@@ -8,8 +8,8 @@ import { distribution } from '../statistics.ts';
 import { instancesPerService, startPair, tickMs, type Pair, type StartSyncer } from './pair.ts';
 
 const sizes = {
-  // Our daemon's start is over after a minute.
-  full: { services: 500, settleTicks: 2, idleTicks: 2 },
+  // With 500 services, the Go syncer 1.4.8 copies nothing. Our daemon's start is over after a minute.
+  full: { services: 200, settleTicks: 2, idleTicks: 2 },
   quick: { services: 50, settleTicks: 1, idleTicks: 1 },
 };
 const changes = 30;
