@@ -40,10 +40,6 @@ export class Prober {
 
   stop(): void {
     this.#stopped = true;
-    this.#cancelTimers();
-  }
-
-  #cancelTimers(): void {
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
   }
@@ -63,7 +59,6 @@ export class Prober {
     const finish = (healthDelta: number): void => {
       done = true;
       this.#probing = false;
-      this.#cancelTimers();
       acks.forget(seqNo);
       awareness.applyDelta(healthDelta);
     };
