@@ -2,6 +2,7 @@
 // matter which one leads next. Real daemons, real etcd, lab registries.
 // @module-tag etcd
 
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -191,6 +192,7 @@ describe('a site of three', () => {
       expect(await held(one, 'keep', shortly, '--for', '1h')).toMatchObject(decided);
       // The leader dies before it can carry out the decision.
       const paused = site.replicas.get(leader)!;
+      const itsEtcd = await etcdPid(site, leader);
       paused.signal('SIGSTOP');
       site.replicas.delete(leader);
       expect(await held(other, 'approve', gone)).toMatchObject(decided);
@@ -208,6 +210,8 @@ describe('a site of three', () => {
         }, 30_000);
       }
       expect(await copies()).toEqual(all.filter((id) => id !== gone));
+      // Its etcd takes up to four seconds to end, and counts for the quorum until then.
+      await poll(() => !existsSync(`/proc/${itsEtcd}`) || undefined, 30_000);
     },
   );
 
