@@ -18,7 +18,7 @@ function memoized<Args extends unknown[], Made>(create: (...args: Args) => Made)
 }
 
 const numberFormat = memoized<Parameters<Formatters['getNumberFormat']>, Intl.NumberFormat>(
-  (locale, options) => new Intl.NumberFormat(locale, options as Intl.NumberFormatOptions),
+  (locale, options) => new Intl.NumberFormat(locale, options),
 );
 
 /** Returns the same as `Intl.NumberFormat` without options. */

@@ -89,7 +89,7 @@ export async function startPool(
     keepLog,
     async keepResults(episodes) {
       await writeFile(join(logs, 'episodes.json'), JSON.stringify(episodes, undefined, 1));
-      for (const [site, { cluster, dataDir }] of daemons) {
+      for (const { cluster, dataDir } of daemons.values()) {
         for (const command of ['activity', 'instances', 'diff']) {
           const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
           await writeFile(join(logs, `${cluster}-${command}.json`), out);

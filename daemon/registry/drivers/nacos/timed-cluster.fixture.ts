@@ -1,6 +1,7 @@
 // The driver on the virtual clock, at servers with the delays of a real Nacos: the first lists and pushes a write after
 // half a second, and the second lists it after one. Every call is counted.
 
+import assert from 'node:assert';
 import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
@@ -61,7 +62,8 @@ export function timedCluster(count: number, isDirect = true) {
       ? ({ ok: false, error: { kind: 'refused', status: 503 } } as const)
       : await call(name, answer);
   const listAt = (at: At): NacosInstance[] => [
-    ...lists[at?.address === undefined ? 0 : addresses.indexOf(at.address.origin)]!.values(),
+    ...(lists[at?.address === undefined ? 0 : addresses.indexOf(at.address.origin)]?.values() ??
+      []),
   ];
   const services = (locations: readonly ServiceLocation[], at?: At) => {
     const keys = new Set(locations.map(locationKey));
@@ -77,7 +79,7 @@ export function timedCluster(count: number, isDirect = true) {
     counts: (_project: string, at: At) =>
       read('polls', at, () =>
         Array.from(Map.groupBy(listAt(at), locationKey).values(), (all) => ({
-          location: all[0]!,
+          location: all[0],
           text: String(all.length),
         })),
       ),
@@ -106,7 +108,7 @@ export function timedCluster(count: number, isDirect = true) {
       failover = events;
       return {
         api,
-        address: () => settings.addresses[0]!,
+        address: () => settings.addresses[0] ?? assert.fail('no address'),
         subscribe(listener) {
           push = listener;
           return {
