@@ -4,9 +4,10 @@ import { bucketOf } from '../../model/digest.ts';
 import type { ExportHealth, ExportRecord, ImportSink } from '../../model/records.ts';
 import type { Position, RemovalRecord } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
+import { FrameError } from './frame-error.ts';
 import type { BucketContent } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
-import { FrameError, recordBytes } from './record-frames.ts';
+import { recordBytes } from './record-encoding.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 
 interface BucketRepairOptions {

@@ -8,8 +8,9 @@ import {
   encodeExporterFrame,
   encodeImporterFrame,
 } from './frame-codec.ts';
+import { FrameError } from './frame-error.ts';
 import type { ExporterFrame, ImporterFrame } from './frames.ts';
-import { FrameError, recordBytes, removalBytes } from './record-frames.ts';
+import { recordBytes, removalBytes } from './record-encoding.ts';
 
 const runs = Number(process.env.TEST_FUZZ_RUNS ?? 2_000);
 const count = fc.nat({ max: Number.MAX_SAFE_INTEGER });

@@ -20,6 +20,7 @@ import { maxGaps, type Coverage, type ImportReport } from '../../model/import-re
 import type { Move } from '../../model/move.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
 import type { CanaryChange, ExportHealth, LinkState, SiteLink } from '../../model/records.ts';
+import { FrameError } from './frame-error.ts';
 import type {
   ExporterContent,
   ExporterFrame,
@@ -30,7 +31,8 @@ import type {
 } from './frames.ts';
 import { endCode } from './grpc-service.ts';
 import { maxNameLength, maxReasonLength, quietGridMs } from './limits.ts';
-import { decodeRecordFrame, encodeRecordFrame, FrameError } from './record-frames.ts';
+import { decodeRecordFrame } from './record-decoding.ts';
+import { encodeRecordFrame } from './record-encoding.ts';
 import { unexportedMessage, unexportedOf } from './unexported.ts';
 
 export function encodeExporterFrame(frame: ExporterFrame): Buffer {

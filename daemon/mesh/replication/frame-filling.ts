@@ -3,7 +3,7 @@
 import type { ExportRecord, LogEntry } from '../../model/records.ts';
 import type { ExporterContent } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
-import { recordBytes, removalBytes } from './record-frames.ts';
+import { recordBytes, removalBytes } from './record-encoding.ts';
 
 type FrameLimits = Pick<ReplicationLimits, 'frameRecords' | 'frameBytes'>;
 

@@ -7,6 +7,7 @@ import { checksumOf, differingBuckets } from '../../model/digest.ts';
 import type { ExportHealth, ImportSink, PeerHeartbeat, Position } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { BucketRepair } from './bucket-repair.ts';
+import { FrameError } from './frame-error.ts';
 import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
@@ -19,7 +20,6 @@ import {
 } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietEchoes } from './quiet-echoes.ts';
-import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';

@@ -4,8 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { differingBuckets, DigestTable } from '../../model/digest.ts';
 import type { Position } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
+import { FrameError } from './frame-error.ts';
 import type { RecordsContent } from './frames.ts';
-import { FrameError, recordBytes } from './record-frames.ts';
+import { recordBytes } from './record-encoding.ts';
 import type { SnapshotFigures } from './stream-figures.ts';
 
 export class IncomingSnapshot {

@@ -8,7 +8,8 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { Buffer } from 'node:buffer';
 import { maxKeyLength, type ExportRecord } from '../../model/records.ts';
-import { FrameError, recordBytes } from './record-frames.ts';
+import { FrameError } from './frame-error.ts';
+import { recordBytes } from './record-encoding.ts';
 
 export interface LookupQuery {
   /** A service's name or id. Empty for any. */

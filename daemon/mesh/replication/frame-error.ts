@@ -1,0 +1,4 @@
+/** The bytes violate the protocol. The message names the field and its value. */
+export class FrameError extends Error {
+  override readonly name = 'FrameError';
+}
