@@ -1,16 +1,14 @@
-// The importing side of a stream, independent of the transport. It checks every frame against the
-// state of the stream, and passes only verified content to the sink.
+// The importing side of a stream, independent of the transport. It checks every frame against the state of the stream,
+// answers heartbeats and notices silence. The content goes to incoming-export.ts.
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { checksumOf, differingBuckets } from '../../model/digest.ts';
-import type { ExportHealth, ImportSink, PeerHeartbeat, Position } from '../../model/records.ts';
+import type { ImportSink, PeerHeartbeat } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { BucketRepair } from './bucket-repair.ts';
 import { FrameError } from './frame-error.ts';
 import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
-import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
-import { IncomingSnapshot } from './incoming-snapshot.ts';
+import type { Follower, ImporterFrame, Relayed, StreamEnd } from './frames.ts';
+import { IncomingExport } from './incoming-export.ts';
 import {
   canaryQuietMs,
   helloTimeoutOf,
@@ -68,19 +66,8 @@ export class ImporterSession {
   readonly #options: ImporterSessionOptions;
   readonly #versions: VersionRange;
   #state: 'announced' | 'greeting' | 'streaming' | 'ended';
-  /** The position that was applied. `undefined` if a snapshot must come first. */
-  #position: Position | undefined;
-  #snapshot: IncomingSnapshot | undefined;
-  #badSnapshots = 0;
-  /** Whether a new snapshot was requested. Changes that are still on the way are ignored. */
-  #isAwaitingSnapshot = false;
-  /**
-   * When the sink refused the export, monotonic. The stream stays open, because the peer is not silent. Without
-   * acknowledgements, it soon sends only heartbeats.
-   */
-  #refusedMs: number | undefined;
+  readonly #incoming: IncomingExport;
   #sequence = 0;
-  readonly #repairs: BucketRepair;
   #heardMs: number;
   #isAccepted = false;
   /** The last report that was sent to the exporter, and when, monotonic. */
@@ -98,7 +85,11 @@ export class ImporterSession {
   constructor(options: ImporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
-    this.#repairs = new BucketRepair(options);
+    this.#incoming = new IncomingExport(options, {
+      send: (frame) => options.port.send(frame),
+      end: (end) => this.#end(end),
+      onDelta: () => this.#quiet?.receivedRecords(),
+    });
     if (options.limits.quietMs !== undefined) this.#quiet = new QuietEchoes(options.clock, true);
     this.#state = options.via === 'push' ? 'announced' : 'greeting';
     this.#heardMs = options.clock.monotonicMs();
@@ -187,24 +178,25 @@ export class ImporterSession {
       this.#end({ code: leaving ? 'left' : 'goodbye', reason, ...away });
       return;
     }
-    if (this.#refusedMs !== undefined) return;
+    if (this.#incoming.refusedMs !== undefined) return;
     if (frame.type === 'hello') {
       this.#receiveHello(frame);
     } else {
       if (this.#state !== 'streaming') throw new FrameError(`'${frame.type}' before Hello`);
       switch (frame.type) {
         case 'snapshot-begin':
-          this.#beginSnapshot(frame.position, frame.records);
+          this.#isBeatOutdated = true;
+          this.#incoming.beginSnapshot(frame.position, frame.records);
           break;
         case 'records':
-          if (this.#snapshot === undefined) this.#applyDelta(frame);
-          else this.#applyToSnapshot(this.#snapshot, frame);
+          this.#incoming.takeRecords(frame);
           break;
         case 'snapshot-end':
-          this.#endSnapshot(frame.position, frame.digests, frame.health);
+          this.#isBeatOutdated = true;
+          this.#incoming.endSnapshot(frame.position, frame.digests, frame.health);
           break;
         case 'bucket-content':
-          this.#repairs.take(frame, this.#position, this.#lastBeat?.health);
+          this.#incoming.takeBucket(frame, this.#lastBeat?.health);
           break;
       }
     }
@@ -247,113 +239,21 @@ export class ImporterSession {
     }
     this.#state = 'streaming';
     this.#isAccepted = true;
-    // Our Hello asked to continue from here. The exporter sends a snapshot if its log has another
-    // epoch or does not reach back that far.
-    this.#position = sink.position;
+    this.#incoming.resume();
     this.#watch?.cancel();
     if (this.#quiet === undefined) this.#watchSilence();
     else this.#awaitQuietBeat(this.#quiet);
     this.#options.onConnected?.(hello);
   }
 
-  #beginSnapshot(position: Position, records: number): void {
-    const { sink, clock, figures } = this.#options;
-    if (this.#snapshot !== undefined) throw new FrameError('a snapshot within a snapshot');
-    this.#isAwaitingSnapshot = false;
-    this.#isBeatOutdated = true;
-    if (!this.#admit(records)) return;
-    this.#repairs.clear();
-    this.#position = undefined;
-    this.#snapshot = new IncomingSnapshot(position, records, clock);
-    figures.snapshots++;
-    sink.snapshotBegin(position);
-  }
-
-  #applyToSnapshot(snapshot: IncomingSnapshot, frame: RecordsContent): void {
-    const { sink, clock, figures } = this.#options;
-    snapshot.add(frame);
-    figures.recordsIn += frame.records.length;
-    sink.upsert(frame.records, clock.nowMs());
-  }
-
-  #endSnapshot(position: Position, digests: readonly number[], health: ExportHealth): void {
-    const { sink, clock, limits, figures, port } = this.#options;
-    const snapshot = this.#snapshot;
-    if (snapshot === undefined) throw new FrameError('the end of no snapshot');
-    const reason = snapshot.validationError(position, digests);
-    this.#snapshot = undefined;
-    this.#isBeatOutdated = true;
-    if (reason === undefined) {
-      this.#badSnapshots = 0;
-      this.#position = position;
-      figures.lastSnapshot = snapshot.figures();
-      figures.provenEqualMs = clock.nowMs();
-      sink.snapshotEnd(position, health);
-      this.#options.onSnapshot?.(figures.lastSnapshot.records);
-      return;
-    }
-    if (++this.#badSnapshots >= limits.badSnapshots) {
-      const text = `${this.#badSnapshots} snapshots in a row were wrong: ${reason}`;
-      this.#end({ code: 'bad-snapshot', reason: text });
-      return;
-    }
-    this.#isAwaitingSnapshot = true;
-    port.send({ type: 'snapshot-request', reason });
-  }
-
-  #applyDelta(frame: RecordsContent): void {
-    const { sink, clock, figures } = this.#options;
-    if (this.#isAwaitingSnapshot) return;
-    const position = this.#position;
-    if (position === undefined) throw new FrameError('changes without a snapshot before them');
-    const { records, removals, revision } = frame;
-    if (revision < position.revision) {
-      throw new FrameError(`revision ${revision} after ${position.revision}`);
-    }
-    const beyond = [...records, ...removals].find((entry) => entry.revision > revision);
-    if (beyond !== undefined) {
-      throw new FrameError(`'${beyond.key}' of ${beyond.revision} in a frame up to ${revision}`);
-    }
-    figures.recordsIn += records.length + removals.length;
-    this.#quiet?.receivedRecords();
-    const nowMs = clock.nowMs();
-    if (records.length > 0) sink.upsert(records, nowMs);
-    if (removals.length > 0) sink.remove(removals, nowMs);
-    this.#position = { epoch: position.epoch, revision };
-    sink.advance(this.#position);
-    if (records.length > 0) this.#admit();
-  }
-
-  #admit(records?: number): boolean {
-    const { sink, clock } = this.#options;
-    if (sink.admit?.(records) !== false) return true;
-    this.#refusedMs = clock.monotonicMs();
-    this.#position = undefined;
-    this.#options.onRefused?.();
-    return false;
-  }
-
   #receiveHeartbeat(beat: HeartbeatContent): void {
     const { sink, clock, limits, figures, port } = this.#options;
     if (this.#endsRefusal()) return;
     const receivedAtMs = clock.nowMs();
-    let provenEqual = false;
-    let wantsDigests = false;
-    // Digests can only be compared at exactly the same position.
-    const isThere = isDeepStrictEqual(this.#position, beat.position);
-    if (isThere && beat.digests !== undefined) {
-      const drifted = differingBuckets(sink.digests(), beat.digests);
-      provenEqual = drifted.length === 0;
-      if (!provenEqual && this.#repairs.begin(drifted)) {
-        port.send({ type: 'bucket-request', buckets: drifted });
-      }
-    } else if (isThere && beat.checksum !== undefined) {
-      provenEqual = checksumOf(sink.digests()) === beat.checksum;
-      wantsDigests = !provenEqual;
-    }
-    if (provenEqual) figures.provenEqualMs = receivedAtMs;
+    const { provenEqual: isEqual, wantsDigests } = this.#incoming.compare(beat);
+    if (isEqual) figures.provenEqualMs = receivedAtMs;
     // Equal lists say nothing if our registry does not answer.
-    provenEqual &&= sink.isAnswering?.() !== false;
+    const provenEqual = isEqual && sink.isAnswering?.() !== false;
     figures.roundTripMs = beat.roundTripMs;
     figures.clockOffsetMs = beat.clockOffsetMs;
     const { position, clockOffsetMs, roundTripMs } = beat;
@@ -380,7 +280,8 @@ export class ImporterSession {
     const followers = this.#options.followers?.() ?? [];
     const times = { senderTimeMs, receiverTimeMs };
     // Regular heartbeats measure how long a replica is unsure, and how long an export is refused.
-    const isSettled = this.#lastBeat?.health.state === 'healthy' && this.#refusedMs === undefined;
+    const isSettled =
+      this.#lastBeat?.health.state === 'healthy' && this.#incoming.refusedMs === undefined;
     const intervalMs = isSettled ? this.#options.intervalMs?.() : undefined;
     return { type: 'echo', ...times, provenEqual, report, followers, intervalMs };
   }
@@ -408,7 +309,8 @@ export class ImporterSession {
   /** Ends the stream if a refused export is to be asked for again. Returns whether it did. */
   #endsRefusal(): boolean {
     const { clock, limits } = this.#options;
-    if (clock.monotonicMs() - (this.#refusedMs ?? Infinity) < limits.refusedForMs) return false;
+    const refusedMs = this.#incoming.refusedMs ?? Infinity;
+    if (clock.monotonicMs() - refusedMs < limits.refusedForMs) return false;
     this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
     return true;
   }
@@ -479,8 +381,7 @@ export class ImporterSession {
     if (limits.quietMs !== undefined) this.#heardMs = clock.monotonicMs();
     this.#state = 'ended';
     this.#watch?.cancel();
-    this.#snapshot = undefined;
-    this.#repairs.clear();
+    this.#incoming.close();
     this.#options.port.end(end);
   }
 }
