@@ -1,10 +1,9 @@
-// The command line in process, against a real socket, in both languages.
+// What the commands print and do with a running daemon, in both languages.
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import stringWidth from 'string-width';
 import { exitCodes } from '../../proto/errors.ts';
 import { controlAddress } from '../../proto/control/address.ts';
@@ -15,65 +14,11 @@ import {
   messageFrame,
   webContentType,
 } from '../../proto/control/web-frames.ts';
-import { fixtureBackend, type FixtureBackend } from '../api/control/backend.fixture.ts';
-import { instanceRow, peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
-import { startControlServer, type ControlServer } from '../api/control/server.ts';
-import { systemClock, type Clock } from '../support/clock.ts';
-import { loadCommands } from './commands.ts';
-import { runCli } from './run-cli.ts';
+import { peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
+import { systemClock } from '../support/clock.ts';
+import { cliFixture, type Run } from './run-cli.fixture.ts';
 
-const commands = await loadCommands();
-
-let directory: string;
-let backend: FixtureBackend;
-let server: ControlServer;
-
-beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'syncer-cli-'));
-  backend = fixtureBackend(directory);
-  server = await startControlServer(controlAddress(directory), backend);
-});
-
-beforeEach(() => {
-  backend.status = syncStatus();
-  backend.rows = [instanceRow(0), instanceRow(1), instanceRow(2)];
-  backend.orders.length = 0;
-});
-
-afterAll(async () => {
-  await server.stop();
-  await rm(directory, { recursive: true });
-});
-
-interface Run {
-  readonly code: number;
-  readonly out: string;
-  readonly error: string;
-}
-
-async function run(
-  argv: readonly string[],
-  more: { terminal?: boolean; noColour?: string; clock?: Clock; token?: string } = {},
-): Promise<Run> {
-  let out = '';
-  let error = '';
-  const code = await runCli(argv, {
-    out: (text) => (out += text),
-    error: (text) => (error += text),
-    environment: {
-      SYNCER_DATA_DIR: directory,
-      LANG: 'C',
-      ...(more.noColour === undefined ? {} : { NO_COLOR: more.noColour }),
-      ...(more.token === undefined ? {} : { SYNCER_TOKEN: more.token }),
-    },
-    isTerminal: more.terminal ?? false,
-    columns: 80,
-    rows: 24,
-    clock: more.clock ?? systemClock,
-    interrupt: new AbortController().signal,
-  });
-  return { code, out, error };
-}
+const { directory, backend, run } = cliFixture();
 
 it('changes the file that the running daemon reads', async () => {
   const file = join(directory, 'own.yaml');
@@ -169,7 +114,7 @@ it.each([
 });
 
 it('counts from the daemon’s clock if it is on another machine', async () => {
-  const client = await connectControl(server.address, { version: '0.0.0' });
+  const client = await connectControl(controlAddress(directory), { version: '0.0.0' });
   vi.stubGlobal('fetch', async (url: string, { body, signal }: RequestInit) => {
     const message = firstMessage(Buffer.from(body as Uint8Array)) ?? Buffer.alloc(0);
     const path = new URL(url).pathname;
@@ -207,16 +152,6 @@ it.each(['held', 'activity', 'members', 'instances', 'services'])(
     expect(out).toContain('No site is called shangai. Known sites: beijing, shanghai');
   },
 );
-
-it('accepts an option whose two dashes a chat program has joined', async () => {
-  expect(await run(['—version'])).toMatchObject({ code: 0, error: '' });
-  expect(await run(['status', '–json'])).toMatchObject({ code: 0, error: '' });
-  expect(await run(['status', '–-json'])).toMatchObject({ code: 0, error: '' });
-});
-
-it.each(['zh', 'ZH-cn', 'zh_CN.UTF-8'])('accepts %s as a language', async (typed) => {
-  expect((await run(['status', '--lang', typed])).out).toContain('站点');
-});
 
 it('shows what consumers find of each service', async () => {
   expect((await run(['services'])).out).toMatch(/FOUND HERE[^]*payments.* 5 up /);
@@ -259,70 +194,6 @@ describe('every command that reads', () => {
     const { code, out } = await run([...words.filter(Boolean), '--json']);
     expect(code).toBe(exitCodes.ok);
     expect(typeof JSON.parse(out)).toBe('object');
-  });
-
-  it.each([
-    [['nonsense', '--help'], 'There is no command nonsense.'],
-    [['statsu', '-h'], 'Did you mean status?'],
-    [['help', 'statsu'], 'Did you mean status?'],
-    [['--lang', 'en', 'config', 'chek', '--help'], 'Did you mean check?'],
-  ])('has no help for unknown commands: %s', async (argv, said) => {
-    const { code, error } = await run(argv);
-    expect(code).toBe(exitCodes.usage);
-    expect(error).toContain(said);
-  });
-
-  it.each([
-    [['held', 'aprove', '3f1c'], 'Did you mean approve?'],
-    [['daemon', 'beijing', '--node', 'a'], 'syncer daemon does not take beijing.'],
-    [['daemon', 'syncer.yaml'], 'Did you mean --config syncer.yaml?'],
-    [['daemon', 'my syncer.yaml'], "Did you mean --config 'my syncer.yaml'?"],
-    [['config', 'check', 'sc-addr=http://a:1'], 'Did you mean --sc-addr=http://a:1?'],
-    [['--json', 'status'], 'Did you mean syncer status --json?'],
-    [['--sc-addr', 'http://a:1', 'config', 'check'], 'Did you mean syncer config check --sc-addr?'],
-    [['--cluster-name', 'beijing'], 'Did you mean syncer daemon --cluster-name?'],
-    [['status', '--lang', 'fr'], '--lang cannot be fr. Expected: en, zh-CN.'],
-    [['completion', 'powershell'], '<shell> cannot be powershell. Expected: bash, zsh, fish.'],
-    [['move'], 'No move is recorded'],
-    [
-      ['move', 'start', '--from', 'a:1', '--to', 'b:2', 'from.log.level=debug'],
-      'would have no effect',
-    ],
-    [['move', '--from', 'beijing', '--to', 'beijing'], 'cannot be both'],
-    [['pause', '--for', '0h'], '--for cannot be 0h.'],
-    [['leave', '--for', '99999999d'], '--for cannot be 99999999d.'],
-    [['leave', '--for', '400d'], '--for cannot be 400d. Expected: 1s … 365d.'],
-  ])('names the word that is wrong in %s', async (argv, said) => {
-    const { code, error } = await run(argv);
-    expect(code).toBe(exitCodes.usage);
-    expect(error).toContain(said);
-  });
-
-  it.each([[], ['config', 'set'], ['diff']])(
-    'has Chinese help in 80 columns: %s',
-    async (...words) => {
-      const { out } = await run([...words, '--help', '--lang', 'zh-CN']);
-      const lines = out.split('示例：')[0]?.split('\n') ?? [];
-      for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(80);
-      expect(out).toContain('选项：');
-      expect(out).not.toContain('choices');
-    },
-  );
-
-  it('has help with examples and exit codes', async () => {
-    const leaves = commands.flatMap((spec) =>
-      spec.subcommands === undefined
-        ? [[spec.name]]
-        : spec.subcommands.map((sub) => [spec.name, sub.name]),
-    );
-    for (const leaf of leaves) {
-      const { code, out } = await run([...leaf, '--help']);
-      expect(code).toBe(exitCodes.ok);
-      expect(out).toContain(`syncer ${leaf.join(' ')}`);
-      expect(out).toMatch(/Examples:\n {2}syncer/);
-      expect(out).not.toContain('Commands:');
-      expect(out).toMatch(/Exit codes:\n {4}0 {2}done/);
-    }
   });
 });
 
@@ -444,13 +315,5 @@ describe('what goes wrong', () => {
     expect(plan.out).toContain('wrong');
     const ends = await run(['plan']);
     expect(ends.out).toMatch(/^shanghai +3 .* for-shanghai$/m);
-  });
-});
-
-describe('completion', () => {
-  it.each(['bash', 'zsh', 'fish'])('knows every command in %s', async (shell) => {
-    const { out } = await run(['completion', shell]);
-    for (const { name } of commands) expect(out).toContain(name);
-    expect(out).toContain('prune');
   });
 });
