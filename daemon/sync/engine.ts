@@ -131,6 +131,7 @@ function createLifecycle(
     parts.absenceWatch.stop();
     parts.consumerViews.stop();
     await parts.queue.drain(drainMs);
+    parts.largeImports.flush();
     await canary.stop();
   };
   const stopWriting = (drainMs: number): Promise<void> => (writesEnded ??= endWrites(drainMs));

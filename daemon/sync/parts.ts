@@ -8,6 +8,7 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import { LargeImports } from './apply/large-imports.ts';
 import { LeaseKeeper } from './apply/lease-keeper.ts';
 import { mapWrite } from './apply/mappings.ts';
 import { TamperDetector } from './apply/tamper-detector.ts';
@@ -234,13 +235,16 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
   const tamperDetector = new TamperDetector(clock, (id) => state.view.byId(id)?.service.name);
   const readBack = new ReadBack(driver, clock, quietMs);
   const canary = new Canary({ ...parts, readBack, leases, quietMs });
+  const largeImports = new LargeImports(decisions, clock);
 
   const writer = new Writer({ ...parts, readBack });
   writer.onWrite((event) => leases.onWrite(event));
   writer.onWrite((event) => verifier.onWrite(event));
   writer.onWrite((event) => tamperDetector.onWrite(event));
   writer.onWrite((event) => mapWrite(store, event));
-  writer.onWrite((event) => auditWrite(decisions, event));
+  writer.onWrite((event) => {
+    if (!largeImports.take(event)) auditWrite(decisions, event);
+  });
   writer.onWrite((event) => measureDelay({ state, plans, readBack }, event));
   return {
     ...parts,
@@ -251,6 +255,7 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
     tamperDetector,
     readBack,
     canary,
+    largeImports,
     writer,
   };
 }

@@ -25,6 +25,7 @@
   const { daemon } = getHost();
   const actions = [
     'created',
+    'imported',
     'updated',
     'removed',
     'held',

@@ -33,6 +33,13 @@ describe('the copies of then', () => {
     expect(there(300)).toContain('back');
   });
 
+  it('are not concluded from changes after a large import, which names no copies', () => {
+    const imported = [...log.slice(0, 4), entry(550, 'imported', ''), ...log.slice(4)];
+    const thereAt = (atMs: number) => provenThere(imported, atMs).map(({ instance }) => instance);
+    expect(thereAt(450)).toEqual(['stays']);
+    expect(thereAt(550).sort()).toEqual(there(550));
+  });
+
   const daemonWith = (entries: readonly Activity[]) => ({
     activity: ({ limit, beforeMs = Infinity }: { limit: number; beforeMs?: number | undefined }) =>
       Promise.resolve({

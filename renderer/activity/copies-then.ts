@@ -71,7 +71,14 @@ export function provenThere(entries: readonly Activity[], atMs: number): readonl
     // The newest entry up to `atMs` counts, or otherwise the oldest one after it.
     if (known === undefined || known.timeMs > atMs) proofs.set(entry.instance, entry);
   }
+  // A large import names no copies, so a copy that changed after it may have come with it.
+  const importedLater = new Set(
+    entries
+      .filter(({ action, timeMs }) => action === 'imported' && timeMs > atMs)
+      .map(({ cluster }) => cluster),
+  );
   return [...proofs.values()]
+    .filter(({ cluster, timeMs }) => timeMs <= atMs || !importedLater.has(cluster))
     .filter(({ action, timeMs }) => action !== (timeMs <= atMs ? 'removed' : 'created'))
     .map((proof) => ({ instance: proof.instance, cluster: proof.cluster, proof }));
 }

@@ -27,6 +27,7 @@
 
   const signs: Readonly<Record<string, string>> = {
     created: '+',
+    imported: '+',
     'service-created': '+',
     updated: '~',
     removed: '−',

@@ -239,7 +239,7 @@ type AttributedReason = Reason & Pick<AuditEntry, 'by'>;
  * The actions that an import writes by the thousand. They are limited separately, so that they do
  * not push out others.
  */
-const routine = `action IN ('created', 'updated', 'service-created', 'service-updated')`;
+const routine = `action IN ('created', 'imported', 'updated', 'service-created', 'service-updated')`;
 
 /**
  * Returns a function that deletes the oldest entries, so that about `keep` routine ones and `keep` others remain. It

@@ -52,6 +52,7 @@ const causesOfRemoval: Readonly<Record<string, readonly IncidentKind[]>> = {
 
 const counterOfAction: Readonly<Record<string, Counter>> = {
   created: 'added',
+  imported: 'added',
   updated: 'changed',
   removed: 'removed',
   held: 'held',
@@ -180,16 +181,17 @@ export class Incidents {
   /** Counts a decision in the incident that it belongs to. */
   #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
+    const copies = entry.action === 'imported' ? countOf(entry.reason) : 1;
     if (counter === 'removed' || counter === 'added') {
       const cause = counter === 'added' ? this.#returnOf(entry) : this.#causeOfRemoval(entry);
       if (cause !== undefined)
-        return counted(cause, counter === 'added' ? 'back' : counter, timeMs);
+        return counted(cause, counter === 'added' ? 'back' : counter, timeMs, copies);
     }
     if (counter === 'failed') {
       return { ...counted(this.#period('failed', entry), counter, timeMs), reason: entry.reason };
     }
     if (counter === 'added' || counter === 'changed' || counter === 'removed') {
-      return counted(this.#period('changes', entry), counter, timeMs);
+      return counted(this.#period('changes', entry), counter, timeMs, copies);
     }
     // A decision belongs to the removals that were held last, however late it comes.
     const decided = counter === 'held' ? undefined : this.#last.get(`held ${cluster}`);
@@ -278,9 +280,9 @@ function keyOf({
   return `${kind} ${cluster}${service}`;
 }
 
-function counted(incident: Incident, counter: Counter, atMs: number): Incident {
+function counted(incident: Incident, counter: Counter, atMs: number, by = 1): Incident {
   const { count = 0, firstMs = atMs } = incident.counters[counter] ?? {};
-  const tally = { count: count + 1, firstMs, lastMs: atMs };
+  const tally = { count: count + by, firstMs, lastMs: atMs };
   return { ...incident, counters: { ...incident.counters, [counter]: tally } };
 }
 
@@ -290,6 +292,11 @@ function isBriefRestart(reason: Reason): boolean {
 }
 
 /** Returns how long an incident had lasted when it was noticed. */
+function countOf(reason: Reason): number {
+  const value = reason.arguments.find(({ name }) => name === 'count')?.value;
+  return value?.$case === 'number' ? value.number : 0;
+}
+
 function durationOf(reason: Reason): number {
   const value = reason.arguments.find(({ name }) => name === 'time')?.value;
   return value?.$case === 'durationMs' ? value.durationMs : 0;
