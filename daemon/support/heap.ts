@@ -7,9 +7,9 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
 /** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
 const garbagePercent = 40;
 /** The space for new objects. V8 lets it grow to 128 MB. With less than this, a large import takes longer. */
-const youngBytes = 16 * 2 ** 20;
+const youngBytes = 32 * 2 ** 20;
 /** If collections follow each other sooner, the space for new objects is too small for the present work. */
-const crowdedMs = 100;
+const crowdedMs = 250;
 /** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
 const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
 

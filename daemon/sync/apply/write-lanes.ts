@@ -22,6 +22,7 @@ const { add, prepare, fill, update, remove } = priorities;
 const all = Object.values(priorities);
 /** The remaining lanes, in the order in which they use their turn. */
 const others = [update, prepare, fill, priorities.drop, priorities.service];
+const changes = [update, remove];
 
 /** A write that has waited for this long is overdue. Until then, removals wait for their replacements. */
 const overdueAfterMs = 1_000;
@@ -61,16 +62,13 @@ export class WriteLanes {
   next(nowMs: number): string | undefined {
     const first = this.#firstOf(all);
     if (first === undefined) return undefined;
-    const overdue = (among: readonly number[]): number[] =>
-      among.filter((priority) => {
-        const key = this.#lanes[priority]?.first;
-        return key !== undefined && this.#sinceMs(key) <= nowMs - overdueAfterMs;
-      });
     // A snapshot may take minutes, so overdue changes of existing copies go ahead of it.
-    const fallback = first === prepare || first === fill ? [update, remove] : [];
-    const due = [...overdue(turns[this.#turn] ?? []), ...overdue(fallback)];
-    const newest = due[0] === add ? this.#newest() : undefined;
-    return newest ?? this.#lanes[this.#firstOf(due) ?? first]?.first;
+    const due =
+      this.#firstOf(turns[this.#turn] ?? [], nowMs - overdueAfterMs) ??
+      (first === prepare || first === fill
+        ? this.#firstOf(changes, nowMs - overdueAfterMs)
+        : undefined);
+    return (due === add ? this.#newest() : undefined) ?? this.#lanes[due ?? first]?.first;
   }
 
   /** Begins the write that `next` returned, and passes the turn on. */
@@ -87,11 +85,16 @@ export class WriteLanes {
     return latest.at(-1);
   }
 
-  /** Returns the first of these priorities that has a write. */
-  #firstOf(among: readonly number[]): number | undefined {
-    const has = (priority: number): boolean => this.#lanes[priority]?.first !== undefined;
+  /** Returns the first of these priorities that has a write which has been waiting since `sinceMs`. */
+  #firstOf(among: readonly number[], sinceMs = Infinity): number | undefined {
+    const has = (priority: number): boolean => {
+      const key = this.#lanes[priority]?.first;
+      return key !== undefined && (sinceMs === Infinity || this.#sinceMs(key) <= sinceMs);
+    };
     const first = among.find(has);
     // Services and copies take turns, so that consumers need not wait until thousands of services have been made.
-    return first === prepare && this.#wasPreparing && has(fill) ? fill : first;
+    return first === prepare && this.#wasPreparing && this.#lanes[fill]?.first !== undefined
+      ? fill
+      : first;
   }
 }
