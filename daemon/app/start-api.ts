@@ -26,7 +26,8 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     },
     failingWebhooks: () => started.notifier?.failures() ?? [],
   });
-  const observe = () => observeSites(parts.engine.status(), backend.exportLinks(), clock.nowMs());
+  const observe = (withFigures: boolean) =>
+    observeSites(parts.engine.status(), withFigures ? backend.exportLinks() : [], clock.nowMs());
   onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());

@@ -56,6 +56,9 @@ export interface Observation {
   readonly retired: readonly string[];
 }
 
+/** Without `withFigures`, only the states are used. In a large pool, the figures cost more than the states. */
+type Observe = (withFigures: boolean) => Observation;
+
 export interface SiteCourse {
   readonly spans: readonly Span[];
   readonly samples: readonly Sample[];
@@ -78,7 +81,7 @@ export class SiteHistory {
   readonly #store: HistoryStore;
   readonly #clock: Clock;
   readonly #own: string;
-  #observe: (() => Observation) | undefined;
+  #observe: Observe | undefined;
   #run: Run | undefined;
   #contributedSlot = 0;
   /** Since when the clock shows a time that is already recorded; monotonic. */
@@ -91,7 +94,7 @@ export class SiteHistory {
   }
 
   /** Records what `observe` returns. Returns the function that saves and stops. */
-  start(observe: () => Observation): () => void {
+  start(observe: Observe): () => void {
     this.#observe = observe;
     const timer = every(this.#clock, tickMs, () => this.#tick());
     const saveNow = (): void => {
@@ -110,7 +113,7 @@ export class SiteHistory {
 
   /** Returns the history up to now, or at a follower up to the leader's last save. */
   read(site: string): SiteCourse {
-    this.#tick();
+    this.#tick(true);
     const [run, nowMs] = [this.#run, this.#clock.nowMs()];
     const track = run?.tracks.get(site) ?? decodeTrack(this.#store.all.get(trackPrefix + site));
     const ended = change(track, undefined, seconds(run?.toMs ?? this.#untilMs()));
@@ -136,7 +139,7 @@ export class SiteHistory {
     return decodeSample(texts.find((text) => text !== undefined) ?? '', this.#own)?.copiesIn;
   }
 
-  #tick(): void {
+  #tick(withFigures = false): void {
     if (!this.#store.isOpen || this.#observe === undefined) {
       this.#run = undefined;
       this.#contribute();
@@ -150,10 +153,11 @@ export class SiteHistory {
     } else if (stepMs < 0) return;
     const run = (this.#run ??= this.#begin(nowMs));
     if (run === undefined) return;
-    run.observation = this.#observe();
+    const isSaveDue = nowMs - run.savedMs >= saveMs;
+    run.observation = this.#observe(withFigures || isSaveDue);
     this.#record(run, nowMs);
     run.toMs = nowMs;
-    if (nowMs - run.savedMs >= saveMs) {
+    if (isSaveDue) {
       this.#sample(run);
       this.#save();
     }
@@ -165,7 +169,7 @@ export class SiteHistory {
     const text = this.#store.all.get(`${samplePrefix}${slot}`);
     if (text === undefined || slot === this.#contributedSlot) return;
     this.#contributedSlot = slot;
-    const sites = (this.#observe?.().sites ?? [])
+    const sites = (this.#observe?.(true).sites ?? [])
       .filter(({ site, copiesOut }) => site !== this.#own && copiesOut !== undefined)
       .map((figures) => ({ ...figures, delayInMs: undefined, copiesIn: undefined }));
     if (sites[0] === undefined) return;
