@@ -109,3 +109,26 @@ export function contentText(instance: Instance): string {
   const health = healthCheck === undefined ? '' : healthText(healthCheck);
   return JSON.stringify([endpoints, hostName, status, sorted, health, place, version]);
 }
+
+/** Compares two instances field by field, without the ids and the version, which the registry sets. */
+export function hasSameContent(left: Instance, right: Instance): boolean {
+  return (
+    left.status === right.status &&
+    left.hostName === right.hostName &&
+    left.endpoints.length === right.endpoints.length &&
+    left.endpoints.every((endpoint, index) => endpoint === right.endpoints[index]) &&
+    hasSameValues(left.properties, right.properties) &&
+    hasSameValues(left.healthCheck, right.healthCheck) &&
+    hasSameValues(left.dataCenterInfo, right.dataCenterInfo)
+  );
+}
+
+function hasSameValues(left: object | undefined, right: object | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right;
+  const keys = Object.keys(left);
+  const [one, other] = [left, right] as readonly Readonly<Record<string, unknown>>[];
+  return (
+    keys.length === Object.keys(right).length &&
+    keys.every((key) => Object.hasOwn(right, key) && one?.[key] === other?.[key])
+  );
+}

@@ -1,12 +1,14 @@
 // What the cache keeps of instances and services. An instance is a hash and a few fields, because there may be 150,000.
 
-import type { Service, ServiceKey } from '../../model/service.ts';
+import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import type { InstanceRef, ServiceRef } from '../driver.ts';
 import type { MissingEntry } from './absences.ts';
 import type { Cached, CachedService, Group } from './source.ts';
 
 /** No content has this hash, so the next page reports the instance. */
 export const unreadHash = -1;
+/** Stands for the content of `InstanceRecord.written`. */
+export const writtenHash = -2;
 
 /** An instance or service that the registry no longer lists. */
 export interface Missing<Item> extends MissingEntry {
@@ -44,6 +46,8 @@ export class InstanceRecord<Data> implements Cached<Data> {
   /** The instance did not exist yet at this time, so its lease cannot have ended before `bornAfterMs + leaseMs`. */
   readonly bornAfterMs: number;
   hash = unreadHash;
+  /** The copy that we have registered, for as long as reads show it. The engine keeps the same object. */
+  written: Instance | undefined;
   leaseMs = 0;
   origin: string | undefined;
   registration: string | undefined;

@@ -60,6 +60,10 @@ export class Cache<Data> implements CacheView<Data> {
     for (const { instances } of this.#groups.get(group) ?? []) size += instances.size;
     return size;
   }
+  hasNatives(group: Group): boolean {
+    for (const { origin } of this.#membersOf(group)) if (origin === undefined) return true;
+    return false;
+  }
   services(): Iterable<ServiceRecord<Data>> {
     return this.#services.values();
   }

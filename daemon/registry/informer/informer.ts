@@ -191,7 +191,7 @@ export class Informer<Data = undefined> {
 
   #apply(page: Page<Data>, readBeganMs: number): void {
     const store = this.#store;
-    const { changed, changes, newCopies, nativeChanged, unchangedMs } = store.apply(
+    const { changed, changes, ownWrites, nativeChanged, unchangedMs } = store.apply(
       page,
       readBeganMs,
     );
@@ -200,12 +200,12 @@ export class Informer<Data = undefined> {
       const { lagMs = 0 } = this.source.status();
       if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
     }
-    if (changes > newCopies) this.#schedule.endQuiet();
+    if (changes > ownWrites) this.#schedule.endQuiet();
     if (!store.reporter.synced || this.source.pacing?.().perGroup === undefined) return;
     if (nativeChanged) this.#schedule.nativeChanged();
     const { group = '', changedAfterMs = -Infinity } = page;
     const size = store.partitionOf(page.tenant).tracker.cache.sizeOf(group);
-    if (page.complete === true) this.#schedule.observe(group, { size, changes, newCopies });
+    if (page.complete === true) this.#schedule.observe(group, { size, changes, ownWrites });
     // If polls were missed, this process or the network stood still, and the watch may have been late too.
     const isSteady = nowMs - Math.max(unchangedMs, this.#polledMs) <= 2 * (this.intervalMs ?? 0);
     store.date(changed, isSteady ? Math.max(unchangedMs, changedAfterMs) : unchangedMs);
@@ -324,16 +324,18 @@ export class Informer<Data = undefined> {
   #wrote(key: ServiceKey, copy: Instance): void {
     const { domain, project } = key;
     const group = this.#groupOf({ domain, project, serviceId: copy.serviceId }, key);
-    const { judgesCopies = false, readsAfterWrite = false } = this.source.traits ?? {};
+    const { tracker } = this.#store.partitionOf(key);
     this.#store.writes.put(group, instanceKey(copy));
-    if (judgesCopies) {
-      this.#store.partitionOf(key).tracker.expect(key, copy, group, this.#clock.monotonicMs());
+    if (this.source.traits?.judgesCopies === true) {
+      tracker.expect(key, copy, group, this.#clock.monotonicMs());
     }
-    if (!isCanary(copy)) this.#readAfterWrite(group, readsAfterWrite);
+    if (!isCanary(copy)) this.#readAfterWrite(group, tracker.cache);
   }
 
-  #readAfterWrite(group: Group, isHint = false): void {
-    if (isHint) this.#schedule.hint(group);
+  #readAfterWrite(group: Group, cache: Cache<Data>): void {
+    const { judgesCopies = false, readsAfterWrite = false } = this.source.traits ?? {};
+    if (judgesCopies) this.#schedule.wrote(group, () => cache.hasNatives(group));
+    if (readsAfterWrite) this.#schedule.hint(group);
     else this.#schedule.forbidProbe();
   }
 
@@ -345,7 +347,7 @@ export class Informer<Data = undefined> {
       writes.deleted(group, instanceKey(ref));
       const record = tracker.cache.find(ref);
       const isOfCanary = record !== undefined && tracker.cache.isCanary(record);
-      if (!isOfCanary) this.#readAfterWrite(group, this.source.traits?.readsAfterWrite);
+      if (!isOfCanary) this.#readAfterWrite(group, tracker.cache);
     } else writes.deleted(undefined, ref.serviceId);
     tracker.explainByDeletion(ref);
   }

@@ -134,8 +134,10 @@ describe('round loop', () => {
     }
     expect(most).toBe(1);
     expect(starts.length).toBeGreaterThan(5);
-    for (const [index, atMs] of starts.slice(1).entries()) {
-      expect(atMs - (starts[index] ?? 0)).toBeGreaterThanOrEqual(50);
+    // The poll that confirms what a hint has shown does not wait.
+    expect(starts[2]! - starts[1]!).toBeLessThan(50);
+    for (const [index, atMs] of starts.slice(3).entries()) {
+      expect(atMs - starts[1]!).toBeGreaterThanOrEqual(50 * index);
     }
     const stopping = loop.stop();
     await clock.advanceAsync(10);

@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { ReadLoad } from '../driver.ts';
+import { Budget } from './budget.ts';
 import { Cost } from './cost.ts';
 import { ReadAccount } from './read-account.ts';
 
@@ -19,12 +20,14 @@ const intervalFactor = 10;
 const costWindow = 32;
 const maxIntervalMs = 5_000;
 /**
- * The shortest time between two polls after hints: `minWakeMs`, but at least `firstWakeFactor` times the cost of a
+ * The shortest time between two polls after hints: `minWakeMs` on average, and at least `firstWakeFactor` times the cost of a
  * poll. The factor doubles with each hint that follows closely, up to `intervalFactor`. So a single change is seen at
  * once, while thousands of them, as in an import, cost the registry no more than polls without hints.
  */
 const minWakeMs = 50;
 const firstWakeFactor = 2;
+/** This many polls may follow each other sooner, such as one that misses an instance and one that confirms that. */
+const wakeBurst = 3;
 
 export interface RoundLoop {
   /** Begins the first poll at once. */
@@ -89,6 +92,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
   /** Paces the polls after hints. */
   const cost = new Cost();
   const account = new ReadAccount(clock, options.maxShare);
+  const wakes = new Budget(1, (wakeBurst - 1) * minWakeMs);
   let waitMs = 0;
   let startedAtMs = -Infinity;
   let roundMs: number | undefined;
@@ -106,7 +110,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
       wakeFactor * cost.ms,
       Math.max(maxIntervalMs, firstWakeFactor * cost.ms),
     );
-    return Math.max(0, startedAtMs + Math.max(minWakeMs, pauseMs) - now());
+    return Math.max(wakes.waitMs(now()), startedAtMs + pauseMs - now());
   };
 
   const schedule = (delayMs: number): void => {
@@ -118,6 +122,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
       const isClose = now() - startedAtMs <= 2 * intervalFactor * cost.ms;
       wakeFactor = hinted && isClose ? Math.min(intervalFactor, wakeFactor * 2) : firstWakeFactor;
       startedAtMs = now();
+      if (hinted) wakes.spend(minWakeMs, startedAtMs);
       woken = false;
       soonerMs = undefined;
       running = options

@@ -41,6 +41,17 @@ describe.each([
 ])('with %s', (_name, script) => {
   const started = (names: readonly string[]) => new ScriptedRegistry(script).add(names).start();
 
+  it('a copy that we have deleted needs no lookup, but a native does', async () => {
+    const registry = await started([...ten, 'a/copy']);
+    for (const name of ['a/copy', 'a/3']) {
+      registry.remove(name);
+      registry.informer.context.deleted(refOf(name));
+    }
+    await registry.pass();
+    expect(registry.lookedUp).toEqual(['a/3']);
+    expect([...registry.removed].sort()).toEqual(['a/3 tombstone', 'a/copy tombstone']);
+  });
+
   it('one instance is removed at once, as a tombstone, after one lookup', async () => {
     const registry = await started(ten);
     registry.remove('a/3');

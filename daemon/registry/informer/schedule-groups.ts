@@ -24,9 +24,14 @@ const idleIntervalMs = 900;
 const contentShare = 0.05;
 /** Enough for the restart of a large application: 4,000 instances at a ServiceCenter. */
 const contentCapacityMs = 80;
-/** A small group that others have changed is charged less, so that 2,000 restarting instances wait half a second. */
+/** A small group that others have changed is charged less, so that the budget delays 2,000 restarting instances little. */
 const smallGroup = { maxSize: 50, weight: 0.5 };
 const maxThrottleMs = 5_000;
+/**
+ * While we write copy after copy into a group, each poll would read all of them again. So from the `writes`-th in a
+ * row, a group without natives is left out until `pauseMs` after the last one, but for at most `maxMs`.
+ */
+const filling = { writes: 5, pauseMs: 1_500, maxMs: maxThrottleMs };
 
 /** After a change by an application, changes of other groups are likely for this long. */
 const burstMs = 10_000;
@@ -35,8 +40,6 @@ const burstCapacityMs = 30_000;
 /** Factors for the polls' share. In a burst, the pause is half as long as a poll. */
 const speed = { inBurst: 20, whileSaving: 0.8 };
 
-const none: ReadonlySet<Group> = new Set();
-
 /** What a page showed of a group that was read before. */
 export interface GroupObservation {
   /** Instances in the page. */
@@ -44,7 +47,15 @@ export interface GroupObservation {
   /** Instances that are new, changed or missing. Canaries do not count, because they measure unexpected changes. */
   readonly changes: number;
   /** How many of the changes are copies that were read for the first time, or that we have deleted. */
-  readonly newCopies: number;
+  readonly ownWrites: number;
+}
+
+interface Run {
+  /** When it began, or when the group was last read in spite of it. */
+  sinceMs: number;
+  lastMs: number;
+  writes: number;
+  isLeftOut: boolean;
 }
 
 export class GroupSchedule {
@@ -56,6 +67,8 @@ export class GroupSchedule {
   readonly #hot = new Map<Group, number>();
   /** The small groups that were charged since content has used up its budget. */
   readonly #charged = new Set<Group>();
+  /** Our latest run of writes in each group. */
+  readonly #runs = new Map<Group, Run>();
   #nativeChangedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #groupCostMs = Infinity;
@@ -67,7 +80,7 @@ export class GroupSchedule {
   observe(group: Group, seen: GroupObservation, pacing: PerGroupPacing, nowMs: number): void {
     const costMs = seen.size * pacing.instanceCostMs;
     // Nobody waits for our own writes to be read, and an import would crowd out the applications' groups.
-    const isAwaited = seen.changes > seen.newCopies;
+    const isAwaited = seen.changes > seen.ownWrites;
     if (isAwaited && seen.size <= smallGroup.maxSize) this.#chargeSmall(group, costMs, nowMs);
     else this.#content.spend(costMs, nowMs);
     if (seen.changes > 0) touch(this.#changed, group, nowMs);
@@ -78,10 +91,30 @@ export class GroupSchedule {
     this.#nativeChangedAtMs = nowMs;
   }
 
-  /** Returns the groups whose content was read a moment ago, if content has used up its budget. */
+  /** We have written or deleted a copy. */
+  wrote(group: Group, hasNatives: () => boolean, nowMs: number): void {
+    const run = this.#runs.get(group) ?? {
+      sinceMs: nowMs,
+      lastMs: nowMs,
+      writes: 0,
+      isLeftOut: false,
+    };
+    run.lastMs = nowMs;
+    run.writes += 1;
+    if (run.writes % filling.writes === 0) run.isLeftOut = !hasNatives();
+    this.#runs.set(group, run);
+  }
+
+  /** Returns the groups that we are filling, and those that were read a moment ago if content has used up its budget. */
   throttled(nowMs: number): ReadonlySet<Group> {
     expire(this.#changed, nowMs - maxThrottleMs);
-    return this.#content.balanceMs(nowMs) < 0 ? new Set(this.#changed.keys()) : none;
+    const groups = new Set(this.#content.balanceMs(nowMs) < 0 ? this.#changed.keys() : []);
+    for (const [group, run] of this.#runs) {
+      if (nowMs - run.lastMs >= filling.pauseMs) this.#runs.delete(group);
+      else if (nowMs - run.sinceMs >= filling.maxMs) run.sinceMs = nowMs;
+      else if (run.isLeftOut) groups.add(group);
+    }
+    return groups;
   }
 
   /** How many hot groups one read may ask for. */

@@ -72,6 +72,12 @@ describe('polls', () => {
     expect(log()).toEqual(['0 all', '40 all']);
   });
 
+  it('count the time that they waited for a busy machine towards half of their interval', async () => {
+    const { clock, timesOf } = start({ pacing: { maxCostMs: 100 }, takesMs: () => 2_000 });
+    await clock.advanceAsync(6_000);
+    expect(timesOf('changes')).toEqual([2_500, 5_000]);
+  });
+
   it('come early after a hint without a group', async () => {
     const { clock, schedule, log } = start({ pacing: { minIntervalMs: 1_000 } });
     await clock.advanceAsync(300);
@@ -288,7 +294,7 @@ describe('hinted groups', () => {
 
 describe('a source that polls group by group', () => {
   const [groupMs, forMs] = [0.02, 25_000];
-  const changed = { size: 0, changes: 1, newCopies: 0 };
+  const changed = { size: 0, changes: 1, ownWrites: 0 };
 
   interface Site {
     readonly groups: number;
@@ -381,7 +387,7 @@ describe('a source that polls group by group', () => {
       [1_000_000, 5_000],
     ] as const) {
       const { clock, schedule, reads } = startSite({ groups: 500 });
-      schedule.observe('large', { size, changes: 1, newCopies: 1 });
+      schedule.observe('large', { size, changes: 1, ownWrites: 1 });
       await clock.advanceAsync(10_000);
       const last = reads.findLast(({ read }) => read.throttled.has('large'));
       expect(last?.atMs).toBeGreaterThan(forAboutMs - 150);
@@ -389,10 +395,26 @@ describe('a source that polls group by group', () => {
     }
   });
 
+  it('leaves out a group while we fill it, but reads it every five seconds, and always if it has natives', async () => {
+    const { clock, schedule, reads } = startSite({ groups: 500 });
+    const writing = every(clock, 50, () => {
+      schedule.wrote('copies', () => false);
+      schedule.wrote('mixed', () => true);
+    });
+    await clock.advanceAsync(8_000);
+    writing.cancel();
+    await clock.advanceAsync(3_000);
+    const seconds = reads
+      .filter(({ read }) => read.scope === 'changes' && !read.throttled.has('copies'))
+      .map(({ atMs }) => Math.floor(atMs / 1_000));
+    expect([...new Set(seconds)].slice(0, 3)).toEqual([0, 5, 9]);
+    expect(reads.some(({ read }) => read.throttled.has('mixed'))).toBe(false);
+  });
+
   it('throttles restarting applications for half a second, however often they were read meanwhile', async () => {
     const { clock, schedule, reads } = startSite({ groups: 100 });
     for (let index = 0; index < 30 * 100; index += 1) {
-      schedule.observe(`g${index % 100}`, { size: 20, changes: 2, newCopies: 0 });
+      schedule.observe(`g${index % 100}`, { size: 20, changes: 2, ownWrites: 0 });
     }
     await clock.advanceAsync(2_000);
     const last = reads.findLast(({ read }) => read.throttled.size > 0);

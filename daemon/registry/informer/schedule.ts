@@ -12,9 +12,10 @@ import type { Random } from '../../support/random.ts';
 import type { ReadLoad } from '../driver.ts';
 import { Budget } from './budget.ts';
 import { Cost } from './cost.ts';
-import { createRoundLoop, intervalFor, type RoundLoop } from './poll-loop.ts';
+import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { ReadAccount } from './read-account.ts';
 import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
+import { PollInterval } from './schedule-interval.ts';
 import { QuietTime } from './schedule-quiet.ts';
 import { dueAfter, Steps } from './schedule-steps.ts';
 import type { Group, Pacing, Read, Scope, Step } from './schedule-types.ts';
@@ -63,6 +64,8 @@ export interface Schedule {
   /** See `RegistryDriver.awaited`. True at the start. */
   setAwaited(awaited: boolean): void;
   observe(group: Group, seen: GroupObservation): void;
+  /** We have written or deleted a copy in this group. */
+  wrote(group: Group, hasNatives: () => boolean): void;
   /** An application has changed an instance, so a burst of changes may follow. */
   nativeChanged(): void;
   /** The cost of the last complete poll. */
@@ -86,19 +89,15 @@ class ReadSchedule implements Schedule {
   readonly #steps = new Steps();
   readonly #account: ReadAccount;
   readonly #quiet: QuietTime;
+  readonly #interval: PollInterval;
   readonly #stopping = new AbortController();
   #awaited = true;
   /** Whether the last read succeeded. */
   #healthy = false;
   #pollDueMs = -Infinity;
-  #intervalMs: number | undefined;
   /** The planned time from the start of the last complete poll to the next. */
   #periodMs = 0;
-  /** Whether the next poll is late because nobody waits for changes. */
-  #isSlowed = false;
   #mayProbe = false;
-  /** When the probes since the last full poll must end. Set by the first of them. */
-  #probesEndMs: number | undefined;
   /** When the last poll began, and how long after the one before. */
   #lastPoll = { startMs: 0, afterMs: 0 };
 
@@ -126,13 +125,19 @@ class ReadSchedule implements Schedule {
       pollMinMs,
       round: (woken) => this.#exclusive(() => this.#tick(woken)),
     });
+    this.#interval = new PollInterval({
+      loop: this.#loop,
+      groups: this.#groups,
+      quiet: this.#quiet,
+      shortestLeaseMs: () => options.shortestLeaseMs(),
+    });
   }
 
   get roundMs(): number | undefined {
     return this.#loop.roundMs;
   }
   get intervalMs(): number | undefined {
-    return this.#intervalMs;
+    return this.#interval.ms;
   }
   get readLoad(): ReadLoad | undefined {
     if (!this.#healthy) return undefined;
@@ -180,20 +185,24 @@ class ReadSchedule implements Schedule {
 
   endQuiet(): void {
     this.#quiet.end(this.#now());
-    if (this.#isSlowed) this.wake();
-    this.#isSlowed = false;
+    if (this.#interval.isSlowed) this.wake();
+    this.#interval.isSlowed = false;
   }
 
   setAwaited(awaited: boolean): void {
     if (awaited && this.#awaited) return;
     this.#awaited = awaited;
-    this.#isSlowed ||= awaited && this.#options.pacing().perGroup !== undefined;
+    this.#interval.isSlowed ||= awaited && this.#options.pacing().perGroup !== undefined;
     this.endQuiet();
   }
 
   observe(group: Group, seen: GroupObservation): void {
     const { perGroup } = this.#options.pacing();
     if (perGroup !== undefined) this.#groups.observe(group, seen, perGroup, this.#now());
+  }
+
+  wrote(group: Group, hasNatives: () => boolean): void {
+    this.#groups.wrote(group, hasNatives, this.#now());
   }
 
   nativeChanged(): void {
@@ -267,44 +276,18 @@ class ReadSchedule implements Schedule {
     return true;
   }
 
-  /** Charges a complete poll, and returns the pause before the next one. */
   #pauseAfter(scope: Scope, tookMs: number): number {
-    const loop = this.#loop;
     const pacing = this.#options.pacing();
-    const { costMs = tookMs, maxCostMs = Infinity, minIntervalMs = 0, watched = false } = pacing;
-    const { perGroup, probeIntervalMs } = pacing;
-    const nowMs = this.#now();
+    const { costMs = tookMs, maxCostMs = Infinity, probeIntervalMs } = pacing;
     if (probeIntervalMs !== undefined) {
-      // A server answers probes without its database, so leases could end in an outage that we have not seen.
-      this.#probesEndMs ??= nowMs + this.#options.shortestLeaseMs() / 4;
-      if (nowMs + probeIntervalMs > this.#probesEndMs) this.#mayProbe = false;
-      const usualMs = this.#quiet.isQuiet(nowMs) ? undefined : loop.intervalMs;
-      return (this.#intervalMs = Math.min(probeIntervalMs, usualMs ?? Infinity));
+      const { pauseMs, mayProbe } = this.#interval.afterProbe(probeIntervalMs, this.#now());
+      this.#mayProbe &&= mayProbe;
+      return pauseMs;
     }
-    this.#probesEndMs = undefined;
-    const workMs = Math.min(costMs, maxCostMs);
-    if (scope === 'all') this.#allCost.note(workMs);
-    // Otherwise, the cheap polls of `changes` before would set the pace of repeated reads of `all`.
-    const allIntervalMs = scope === 'all' && this.#isAllDue() ? intervalFor(this.#allCost.ms) : 0;
-    const cheapestMs = Math.min(workMs, loop.cheapestMs);
-    const poll = { costMs, cheapestMs, isCheck: watched || !this.#awaited };
-    const { share = 1, shortestMs = 0 } =
-      perGroup === undefined ? {} : this.#groups.polled(poll, perGroup, nowMs);
-    const quietMs = watched ? 0 : this.#quiet.intervalMs(cheapestMs, nowMs);
-    const aloneMs =
-      watched || this.#awaited
-        ? 0
-        : this.#quiet.aloneIntervalMs(() => this.#options.shortestLeaseMs(), nowMs);
-    this.#isSlowed = aloneMs > 0;
-    loop.succeeded(costMs, {
-      mostMs: maxCostMs,
-      shortestMs: Math.max(shortestMs, minIntervalMs, allIntervalMs, quietMs, aloneMs),
-      share,
-    });
-    const intervalMs = (this.#intervalMs = loop.intervalMs ?? 0);
-    // In a burst, the poll counts towards the interval, as long as a pause of half its time remains.
-    const elapsedMs = share > 1 ? this.#now() - loop.startedAtMs : 0;
-    return Math.max(intervalMs - elapsedMs, Math.min(intervalMs, elapsedMs / 2));
+    if (scope === 'all') this.#allCost.note(Math.min(costMs, maxCostMs));
+    const nextCostMs = scope === 'all' && this.#isAllDue() ? this.#allCost.ms : 0;
+    const polled = { pacing, costMs, nextCostMs, isAwaited: this.#awaited };
+    return this.#interval.afterPoll(polled, this.#now());
   }
 
   #planHinted(): void {
@@ -354,9 +337,7 @@ class ReadSchedule implements Schedule {
     }
     this.#healthy = result.ok;
     if (!result.ok) {
-      this.#loop.failed();
-      this.#intervalMs = this.#loop.intervalMs;
-      this.#isSlowed = false;
+      this.#interval.afterFailure();
       this.#quiet.end(this.#now());
     } else {
       const tookMs = this.#options.pacing().local === true ? 0 : this.#now() - startMs;
@@ -374,7 +355,7 @@ class ReadSchedule implements Schedule {
       else this.#pollDueMs = Math.min(this.#pollDueMs, atMs);
     };
     const dueMs = (step: Step): number =>
-      this.#steps.dueMs(step, this.#quiet.isQuiet(this.#now()) ? this.#intervalMs : undefined);
+      this.#steps.dueMs(step, this.#quiet.isQuiet(this.#now()) ? this.#interval.ms : undefined);
     const throttled = scope === 'changes' ? this.#groups.throttled(startMs) : new Set<Group>();
     const mayProbe = this.#mayProbe && scope === 'changes';
     // A poll that leaves out groups is no basis for probes.

@@ -8,9 +8,15 @@ import {
   type Service,
   type ServiceKey,
 } from '../../model/service.ts';
-import { instanceKey } from '../codec/instance-fields.ts';
+import { hasSameContent, instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
-import { InstanceRecord, unreadHash, type Missing, type ServiceRecord } from './cache-records.ts';
+import {
+  InstanceRecord,
+  unreadHash,
+  writtenHash,
+  type Missing,
+  type ServiceRecord,
+} from './cache-records.ts';
 import { hashOf, type Cache } from './cache.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { ReadTimes } from './read-times.ts';
@@ -29,7 +35,7 @@ export interface Applied {
   /** The number of changed and newly missing instances, without canaries. */
   readonly changes: number;
   /** How many of these are copies that were read for the first time, or that we have deleted. */
-  readonly newCopies: number;
+  readonly ownWrites: number;
   readonly nativeChanged: boolean;
   /** The last time at which the group was known not to have these changes. */
   readonly unchangedMs: number;
@@ -90,22 +96,22 @@ export class Tracker<Data> {
     const tally: Tally = {
       changed: [],
       changes: 0,
-      newCopies: 0,
+      ownWrites: 0,
       nativeChanged: false,
       unchangedMs: readMs,
     };
     const unlist = (record: InstanceRecord<Data> | undefined, deregistered: boolean): void => {
       if (record?.listed !== true) return;
       tally.changes += 1;
-      const isDeleted = this.#isOurDeletion(instanceKey(record));
+      const key = instanceKey(record);
       // Our deletion and this page agree, so a copy needs no confirmation read.
-      if (isDeleted && record.origin !== undefined) {
-        tally.newCopies += 1;
+      if (record.origin !== undefined && this.#writes.takeDeletion(key)) {
+        tally.ownWrites += 1;
         this.remove(record, 'tombstone');
         return;
       }
-      const missing = this.#missingOf(record, readMs, deregistered || isDeleted, lossless);
-      cache.setMissing(record, missing);
+      const isExplained = deregistered || this.#isOurDeletion(key);
+      cache.setMissing(record, this.#missingOf(record, readMs, isExplained, lossless));
       this.newlyMissing.instances += 1;
     };
 
@@ -148,6 +154,7 @@ export class Tracker<Data> {
     const parent = cache.serviceRecord(serviceId) ?? cache.addService(serviceId, serviceKey);
     const record = new InstanceRecord(instanceKey(copy), instanceId, parent, nowMs);
     record.leaseMs = Math.min(leaseSecondsOf(copy) * 1_000, copyWaitMs);
+    record.written = copy;
     cache.add(record, group);
     cache.setContent(record, copy, unreadHash);
   }
@@ -275,7 +282,9 @@ export class Tracker<Data> {
       cache.add(record, group);
     } else if (record.page === 0) this.#writes.shown(group, key);
 
-    const hash = entry.hash ?? hashOf(instance);
+    // Comparing is cheaper than hashing, and an import reads every copy back.
+    if (record.written && !hasSameContent(record.written, instance)) record.written = undefined;
+    const hash = entry.hash ?? (record.written ? writtenHash : hashOf(instance));
     const isChanged = hash !== record.hash;
     if (isChanged) {
       cache.setContent(record, instance, hash);
@@ -284,7 +293,7 @@ export class Tracker<Data> {
       if (record.origin === undefined) tally.nativeChanged = true;
       if (!cache.isCanary(record)) {
         tally.changes += 1;
-        if (record.origin !== undefined && record.page === 0) tally.newCopies += 1;
+        if (record.origin !== undefined && record.page === 0) tally.ownWrites += 1;
       }
     }
     const isServiceDirty = isChanged || record.serviceContent !== entry.serviceContent;

@@ -14,8 +14,9 @@ import {
   readServiceStamp,
   type InstanceStamp,
 } from '../../model/stamp.ts';
+import { hasSameContent } from '../../registry/codec/instance-fields.ts';
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
-import { copyHash, hasSameContent } from '../rules/copy.ts';
+import { copyHash } from '../rules/copy.ts';
 
 /** An instance in the local registry that a syncer wrote. */
 export interface LocalCopy {

@@ -2,14 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp, withoutStamp } from '../../model/stamp.ts';
-import {
-  buildCopy,
-  copyHash,
-  copyInstanceId,
-  differingFields,
-  hasSameContent,
-  leaseCheck,
-} from './copy.ts';
+import { hasSameContent } from '../../registry/codec/instance-fields.ts';
+import { buildCopy, copyHash, copyInstanceId, differingFields, leaseCheck } from './copy.ts';
 
 const original: Instance = {
   serviceId: 'service-1',

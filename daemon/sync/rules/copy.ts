@@ -128,29 +128,6 @@ export function copyHash(copy: Instance): number {
   );
 }
 
-/** Whether two copies with the same id agree in everything that `copyHash` covers, and in their epoch. */
-export function hasSameContent(left: Instance, right: Instance): boolean {
-  return (
-    left.status === right.status &&
-    left.hostName === right.hostName &&
-    left.endpoints.length === right.endpoints.length &&
-    left.endpoints.every((endpoint, index) => endpoint === right.endpoints[index]) &&
-    hasSameValues(left.properties, right.properties) &&
-    hasSameValues(left.healthCheck, right.healthCheck) &&
-    hasSameValues(left.dataCenterInfo, right.dataCenterInfo)
-  );
-}
-
-function hasSameValues(left: object | undefined, right: object | undefined): boolean {
-  if (left === undefined || right === undefined) return left === right;
-  const keys = Object.keys(left);
-  const [one, other] = [left, right] as readonly Readonly<Record<string, unknown>>[];
-  return (
-    keys.length === Object.keys(right).length &&
-    keys.every((key) => Object.hasOwn(right, key) && one?.[key] === other?.[key])
-  );
-}
-
 /**
  * Returns the hash of everything that `updateService` can change: properties, tags and schemas. The rest of a service
  * is fixed when it is created.

@@ -7,7 +7,7 @@ import type { Answer } from '../../http/answer.ts';
 import { AnswerError, decoded, listIn, objectOf, stringAt } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
-import { findBodies, type AskedName } from './find-bodies.ts';
+import { findBodies, noRevision, type AskedName } from './find-bodies.ts';
 import { isUnscoped, unchanged, type Call, type Client } from './client.ts';
 import type { Tenant } from './options.ts';
 import { isAddressable } from './service-id.ts';
@@ -163,10 +163,7 @@ export function createApi(http: Client): ServiceCenterApi {
   const bodyOf = findBodies();
   const home: Tenant = { domain: 'default', project: 'default' };
   const instances: ServiceCenterApi['instances'] = async (tenant, serviceId, signal) => {
-    const answer = await get(tenant, `${serviceAt(serviceId)}/instances?noCache=1`, {
-      large: true,
-      signal,
-    });
+    const answer = await get(tenant, `${serviceAt(serviceId)}/instances?noCache=1`, { signal });
     if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
     return decodeAnswer(answer, (body) =>
       decodeInstances(objectOf(body ?? {}, 'instances').instances),
@@ -222,7 +219,8 @@ export function createApi(http: Client): ServiceCenterApi {
         path: `/registry/instances/action?type=query${noCache ? '&noCache=1' : ''}`,
         body: bodyOf(names),
         use: 'read',
-        large: true,
+        // With revisions, only changed names have content. Packing that costs both sides more than it saves.
+        large: names.length > 1 && names[0]?.rev === noRevision,
       });
       return decodeAnswer(answer, (body) => decodeFound(body, names.length));
     },

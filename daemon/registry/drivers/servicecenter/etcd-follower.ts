@@ -9,7 +9,8 @@ import {
   type EtcdWatcherOptions,
 } from './etcd-watch.ts';
 import type { Tenant } from './options.ts';
-import { noRevision, type ServiceCatalog } from './service-catalog.ts';
+import { noRevision } from './find-bodies.ts';
+import { type ServiceCatalog } from './service-catalog.ts';
 
 /** How often the etcd is compared with the registry, until it is known whose it is. */
 const openCompareMs = 1_000;

@@ -8,7 +8,10 @@ export interface NameKey {
   readonly name: string;
 }
 
-/** A name to read. The answer contains what is new since `rev`, or everything if that is `'0'`. */
+/** With this revision, the server returns all instances of a name, and reads its store instead of its cache (§7). */
+export const noRevision = '0';
+
+/** A name to read. The answer contains what is new since `rev`, or everything if that is `noRevision`. */
 export interface AskedName {
   readonly key: NameKey;
   readonly rev: string;

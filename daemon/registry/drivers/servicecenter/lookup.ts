@@ -7,7 +7,8 @@ import type { ServiceRef } from '../../driver.ts';
 import { eachLimited, untilError } from '../../each-limited.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
-import { noRevision, parallelReads, type ServiceCatalog } from './service-catalog.ts';
+import { noRevision } from './find-bodies.ts';
+import { parallelReads, type ServiceCatalog } from './service-catalog.ts';
 
 /** How often to ask for a service that the account may no longer read. */
 const forbiddenRetryMs = 30_000;

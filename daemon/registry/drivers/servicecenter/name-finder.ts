@@ -11,7 +11,8 @@ import { badAnswer, type RegistryError } from '../../result.ts';
 import type { FoundItem, ServiceCenterApi } from './api.ts';
 import type { MongoDb } from './mongodb.ts';
 import type { ServerDefaults } from './server-defaults.ts';
-import { noRevision, type Name, type ServiceCatalog } from './service-catalog.ts';
+import { noRevision } from './find-bodies.ts';
+import { type Name, type ServiceCatalog } from './service-catalog.ts';
 import { decodeInstance, registeredIn } from './wire.ts';
 
 /** Names in one find if most are unchanged (§11). */

@@ -6,6 +6,13 @@ import { ServerCheck, type ServerCheckOptions } from './server-check.ts';
 import { decodeService } from './wire.ts';
 
 const tenant = { domain: 'default', project: 'default' };
+const usualRead: Parameters<ServerCheck['run']>[0] = {
+  awaited: true,
+  quiet: false,
+  throttled: new Set(),
+  isDue: () => true,
+  run: (_step, work) => work(),
+};
 
 function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: object = {}) {
   const clock = new VirtualClock();
@@ -19,13 +26,10 @@ function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: o
     logger: silentLogger,
   } as unknown as ServerCheckOptions);
   /** Runs the checks after each of `count` polls. */
-  const poll = async (count: number, everyMs: number): Promise<void> => {
+  const poll = async (count: number, everyMs: number, read = usualRead): Promise<void> => {
     for (let done = 0; done < count; done += 1) {
       await clock.advanceAsync(everyMs);
-      check.run(
-        { awaited: true, quiet: false, isDue: () => true, run: (_step, work) => work() },
-        true,
-      );
+      check.run(read, true);
       await check.idle();
     }
   };
@@ -42,9 +46,22 @@ it.each([
     return { ok: true, value: {} };
   };
   const { check } = checkOf({ dump }, addresses);
-  check.run({ awaited: false, quiet: true, isDue: () => true, run: (_step, work) => work() }, true);
+  check.run({ ...usualRead, awaited: false, quiet: true }, true);
   await check.idle();
   expect(dumps).toBe(count);
+});
+
+it('reads the dump only every `auditMs` while polls leave out groups', async () => {
+  let dumps = 0;
+  const dump: ServiceCenterApi['dump'] = async () => {
+    dumps += 1;
+    return { ok: true, value: {} };
+  };
+  const { poll } = checkOf({ dump }, ['http://a']);
+  await poll(50, 1_000, { ...usualRead, throttled: new Set(['orders']) });
+  expect(dumps).toBe(2);
+  await poll(1, 1_000);
+  expect(dumps).toBe(3);
 });
 
 /** Compares two addresses twice. `listed` returns the services of each answer, which are counted. */

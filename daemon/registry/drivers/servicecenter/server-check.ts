@@ -93,11 +93,17 @@ export class ServerCheck {
   }
 
   /** Starts the checks that are due. Failed ones are only repeated later, because the polls report the condition. */
-  run(read: Pick<Read, 'awaited' | 'quiet' | 'isDue' | 'run'>, hasCache: boolean): void {
+  run(
+    read: Pick<Read, 'awaited' | 'quiet' | 'throttled' | 'isDue' | 'run'>,
+    hasCache: boolean,
+  ): void {
     const { settings, logger } = this.#options;
     // A syncer that is alone catches up when it is asked something. But servers that differ need an alert.
     const mayWait = read.quiet && settings.addresses.length === 1;
-    if (!read.awaited && (mayWait || this.#now() - this.#ranAtMs < settings.auditMs)) return;
+    const isRecent = this.#now() - this.#ranAtMs < settings.auditMs;
+    if (!read.awaited && (mayWait || isRecent)) return;
+    // A dump would read the content that polls leave out, as during an import.
+    if (read.throttled.size > 0 && isRecent && this.#suspected.size === 0) return;
     this.#ranAtMs = this.#now();
     this.#running ??= this.#check(read, hasCache)
       .catch((error: unknown) => logger.error({ err: error }, 'the server check failed'))

@@ -10,7 +10,7 @@ import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { equalMaps } from './content.ts';
 import { restoreService } from './codec.ts';
 import { readDetails, type Details, type DumpedTenant } from './details.ts';
-import type { NameKey } from './find-bodies.ts';
+import { noRevision, type NameKey } from './find-bodies.ts';
 import type { Tenant } from './options.ts';
 import { mayBeOfOneService, UnreadableServices } from './unreadable.ts';
 import type { ListedService } from './wire.ts';
@@ -20,9 +20,6 @@ export const parallelReads = 6;
 
 /** A text that is written without its summary does not show in a dump, but clients send both. */
 const summarisedEveryNthSweep = 10;
-
-/** With this revision, the server returns all instances of a name, and reads its store instead of its cache (§7). */
-export const noRevision = '0';
 
 /** All versions of one service name. The server finds instances by name, so a name is a group. */
 export interface Name {

@@ -33,7 +33,8 @@ import { NameFinder } from './name-finder.ts';
 import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts';
 import { ServerCheck } from './server-check.ts';
 import type { ServerDefaults } from './server-defaults.ts';
-import { groupOf, noRevision, ServiceCatalog, type Name } from './service-catalog.ts';
+import { noRevision } from './find-bodies.ts';
+import { groupOf, ServiceCatalog, type Name } from './service-catalog.ts';
 import { unreadableFindings } from './unreadable.ts';
 
 /**
