@@ -81,6 +81,7 @@ export function createApi(
       : instance;
   const listingIn = (body: unknown): Listing => {
     const { hash, entries } = decodeListing(body);
+    if (!preferIpAddress) return { hash, entries };
     return {
       hash,
       entries: entries.map((each) => ({ ...each, instance: withHost(each.instance) })),

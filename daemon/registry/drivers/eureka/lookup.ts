@@ -1,4 +1,5 @@
-// The confirmation read: asks every server that answers for each missing instance, past its response cache.
+// The confirmation read: asks for each missing instance, past the response cache. Unless a delta has shown that it was
+// deregistered, every server that answers is asked.
 
 import type { Cached, Entry, Source } from '../../assemble.ts';
 import { eachLimited } from '../../each-limited.ts';
@@ -80,7 +81,8 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
       else if (here.value !== undefined) {
         entries.push(options.entryOf(here.value));
         late.push(missing);
-      } else ((await isElsewhere(missing)) ? elsewhere : absent).push(missing);
+      } else if (!missing.deregistered && (await isElsewhere(missing))) elsewhere.push(missing);
+      else absent.push(missing);
     });
     output.emit({ entries, unlisted: true });
     return { absent, elsewhere, late, error };

@@ -33,6 +33,8 @@ const deltaReachMs = 150_000;
 const repairLimit: Step = { share: 0.1, minIntervalMs: 500 };
 /** A renewal doubles the registered lease. */
 const leaseFactor = 2;
+/** The most that the server spends on an answer, and on each instance in it. Any further time is waiting for a busy machine. */
+const maxCostMs = { answer: 10, instance: 0.06 };
 
 /** What the cache keeps of an instance besides the usual: the name of its application. */
 export type App = string;
@@ -54,11 +56,14 @@ export function createSource(options: SourceOptions): Source<App> {
   /** Some servers never have deltas, and a Netflix server has none for five minutes after a start. */
   let noDeltasUntilMs = -Infinity;
   let repairs = 0;
+  /** The number of instances in the last answer. */
+  let answerSize = 0;
 
   const readAll = async (output: PageOutput<App>): Promise<ListResult> => {
     const listing = await region.all();
     if (!listing.ok) return listing;
     const { entries, hash, remote } = listing.value;
+    answerSize = entries.length;
     const instances = entries.map(({ instance }) => instance);
     const found = hashOfAll(instances);
     if (found !== hash) {
@@ -86,6 +91,7 @@ export function createSource(options: SourceOptions): Source<App> {
       logger.info({}, 'this Eureka gives no deltas: everything is read each round');
       return readAll(output);
     }
+    answerSize = delta.value.entries.length;
     const { present, deleted } = cursor.advance(delta.value.entries);
     output.emit({ entries: entriesOf(present, tools), deleted });
     if (cursor.hash === delta.value.hash) return { ok: true };
@@ -114,6 +120,7 @@ export function createSource(options: SourceOptions): Source<App> {
     afterRead: (read) => monitor.afterRead(read, cache, cursor.size),
     pacing: () => ({
       fullReadMs: clock.monotonicMs() < noDeltasUntilMs ? 0 : settings.fullReadMs,
+      maxCostMs: maxCostMs.answer + answerSize * maxCostMs.instance,
       minIntervalMs: monitor.minIntervalMs,
     }),
     status: () => ({ address: api.address().shown }),

@@ -238,7 +238,12 @@ function text(json: Json, key: string): string {
 /** The server's own serialiser marks an empty map with `@class`. */
 function mapOf(value: unknown, what: string): StringMap {
   if (value === undefined || value === null) return emptyMap;
-  const entries = Object.entries(objectOf(value, what)).filter(([key]) => key !== '@class');
+  const json = objectOf(value, what);
+  // Under churn, each delta has thousands of these.
+  const isPlain =
+    !('@class' in json) && Object.values(json).every((each) => typeof each === 'string');
+  if (isPlain) return json as StringMap;
+  const entries = Object.entries(json).filter(([key]) => key !== '@class');
   return Object.fromEntries(
     entries.map(([key, each]) => {
       const isText = ['string', 'number', 'boolean'].includes(typeof each);
