@@ -11,7 +11,8 @@ import { startSite } from './site.ts';
 
 const instancesPerService = 20;
 const limitMs = 120_000;
-const lookMs = 50;
+/** A status costs the daemon as much as ten copies, so it is asked for less often once the import has begun. */
+const lookMs = { before: 25, during: 150 };
 
 /** The two registries must have had the same amount of work, because a JVM gets faster with it. */
 export async function measureImport(
@@ -35,16 +36,18 @@ async function importByDaemon(context: BenchContext, registry: Registry, copies:
   await using site = await startSite(context, importingSite, registry, peer.gossip);
   const start = () => stopwatch(copies, site.daemon.pid, registry);
   let stop = start();
-  return await site.until(
+  await site.until(
     ({ figures, peers }) => {
-      const written = peers?.peers[0]?.copies ?? 0;
+      const hasBegun = (peers?.peers[0]?.copies ?? 0) + (figures?.queueInFlight ?? 0) > 0;
       // Finding the peer and reading the registry are no part of an import.
-      if (written === 0 && (figures?.queueInFlight ?? 0) === 0) stop = start();
-      return written === copies && stop();
+      if (!hasBegun) stop = start();
+      return hasBegun;
     },
     limitMs,
-    lookMs,
+    lookMs.before,
   );
+  await site.until(({ peers }) => peers?.peers[0]?.copies === copies, limitMs, lookMs.during);
+  return stop();
 }
 
 async function loadBare(registry: Registry, { stages, instances }: Load<unknown>) {

@@ -40,7 +40,7 @@ export async function beginChurn(
       const [endMs, looped] = [performance.now() + forMs, loops()];
       while (performance.now() < endMs) {
         if (signal.aborted || (loops() && !looped)) return false;
-        await wait(Math.min(500, endMs - performance.now()));
+        await wait(Math.max(0, Math.min(500, endMs - performance.now())));
       }
       return true;
     };

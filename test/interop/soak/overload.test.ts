@@ -12,13 +12,13 @@ import {
   tableOf,
   unexplainedSeconds,
 } from '../../support/checker/consumers-log.ts';
-import { javaMissing } from '../../support/java-process.ts';
-import { consulMissing, nacosMissing } from '../servers/servers.ts';
+import { consulMissing, eurekaMissing, nacosMissing } from '../servers/servers.ts';
 import { beginChurn } from './churn.ts';
 import { accessLogIn, syncerCallsIn } from './nacos-calls.ts';
 import { lineOf, observe } from './observer.ts';
+import { openConsul, openEurekaPair } from './open-sites.ts';
 import { startPool } from './pool.ts';
-import { consulServer, eurekaPair, nacosPair, serviceCenterServer } from './sites.ts';
+import { nacosPair, serviceCenterServer } from './sites.ts';
 
 const seed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000);
 /** Below 1, it shortens all phases, to investigate a failure. */
@@ -30,7 +30,9 @@ const recoveryMs = 22_000 + limitMs;
 const renewMs = 5_000;
 const phasesMs = { calm: 25_000, storm: 30_000, outage: 20_000, end: 15_000 };
 
-const missing = [consulMissing, nacosMissing, javaMissing].filter((reason) => reason !== undefined);
+const missing = [consulMissing, nacosMissing, eurekaMissing].filter(
+  (reason) => reason !== undefined,
+);
 const title = `no copy is dead or missing for more than 5 s under heavy churn${missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`}`;
 
 const print = (lines: readonly string[]): boolean => process.stdout.write(`${lines.join('\n')}\n`);
@@ -43,8 +45,8 @@ it.skipIf(missing.length > 0)(
     const pool = await startPool([
       serviceCenterServer,
       () => nacosPair(renewMs, accessLogIn(folder)),
-      () => eurekaPair(renewMs),
-      consulServer,
+      () => openEurekaPair(renewMs),
+      openConsul,
     ]);
     const { sites } = pool;
     const [serviceCenter, nacos] = [sites[0]!, sites[1]!];

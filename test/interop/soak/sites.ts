@@ -11,7 +11,7 @@ import { layLoginLine, type LoginLine } from '../../support/login-line.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
-import { startConsul, startConsulCluster, type ConsulServer } from '../consul/consul-server.ts';
+import { startConsulCluster } from '../consul/consul-server.ts';
 import { eurekaLogin, startEurekaWithLogin } from '../eureka/with-login/server.ts';
 import { consulApplications } from '../kinds/consul-site.ts';
 import { eurekaApplications } from '../kinds/eureka-site.ts';
@@ -65,7 +65,7 @@ export function pausing(server: { freeze(): void; thaw(): void }): SoakServer['f
   };
 }
 
-const restarting =
+export const restarting =
   (server: { stop(): Promise<void>; start(): Promise<void> }) => async (): Promise<void> => {
     await server.stop();
     await server.start();
@@ -123,7 +123,7 @@ export async function nacosPair(
 }
 
 /** Two servers with logins that copy from each other. */
-export async function eurekaPair(renewMs?: number): Promise<SoakSite> {
+export async function eurekaPair(): Promise<SoakSite> {
   const [one, other] = [await freePort(), await freePort()];
   const servers = await Promise.all([
     startEurekaWithLogin(one, other),
@@ -134,7 +134,7 @@ export async function eurekaPair(renewMs?: number): Promise<SoakSite> {
   const origins = servers.map(({ url }) => new URL(url).origin);
   const all = await layLoginLine(origins, login);
   const lines = await Promise.all(origins.map((origin) => layLoginLine([origin], login)));
-  const applications = eurekaApplications(`${all.url}/eureka`, true, renewMs);
+  const applications = eurekaApplications(`${all.url}/eureka`, true);
   return {
     kind: 'eureka',
     addresses: servers.map(({ url }) => url),
@@ -161,19 +161,7 @@ export async function eurekaPair(renewMs?: number): Promise<SoakSite> {
 /** Three servers that keep their data, with access control. Applications use the agent of the first. */
 export async function consulCluster(): Promise<SoakSite> {
   const managementToken = randomUUID();
-  return consulSiteOf(await startConsulCluster({ managementToken }), managementToken);
-}
-
-/** One server with access control. */
-export async function consulServer(): Promise<SoakSite> {
-  const managementToken = randomUUID();
-  return consulSiteOf([await startConsul({ managementToken })], managementToken);
-}
-
-async function consulSiteOf(
-  servers: readonly ConsulServer[],
-  managementToken: string,
-): Promise<SoakSite> {
+  const servers = await startConsulCluster({ managementToken });
   const login = () => Promise.resolve({ 'x-consul-token': managementToken });
   const lines = await Promise.all(servers.map(({ url }) => layLoginLine([url], login)));
   const applications = await consulApplications(lines[0]!.url);

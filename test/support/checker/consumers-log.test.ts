@@ -133,6 +133,24 @@ describe('the log of what consumers could read', () => {
     expect(found()).toEqual([]);
   });
 
+  it.each([
+    [1, []],
+    [4, [['dead', 0, 4]]],
+  ])(
+    'accepts the return of a dead copy only just before its own registry lists it again (%i s)',
+    (seconds, wanted) => {
+      log.lives('west', address);
+      look(3, address);
+      log.ends(address, 'left');
+      atHome = false;
+      look(5);
+      look(seconds, address);
+      atHome = true;
+      look(3, address);
+      expect(found()).toEqual(wanted);
+    },
+  );
+
   it('does not expect copies of an instance that its own registry has lost', () => {
     log.lives('west', address);
     look(4, address);

@@ -80,6 +80,8 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   const troubles: Made[] = [];
   const open = new Map<string, Episode>();
   const episodes: Episode[] = [];
+  /** The episodes of copies that had gone, and came back. */
+  const hasReturned = new WeakSet<Episode>();
   const lastLookMs = new Map<string, number>();
   const worstAgesMs = new Map<string, number>();
   let lookedSeconds = 0;
@@ -124,15 +126,20 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
     if (life.state === 'crashed' && !isListed) life.state = 'dead';
     else if (isListed === wasListed) return;
     life.sinceMs = options.nowMs();
-    if (life.state === 'alive' && !isListed) withdrawVanished(address, life);
+    if (life.state === 'alive' && !isListed) withdraw('vanished', address);
+    if (life.state === 'dead' && isListed) withdraw('dead', address);
     life.shownBy.clear();
   };
 
-  /** A syncer may learn sooner than we do that a site has lost a running instance. Then its copies were right to go. */
-  const withdrawVanished = (address: string, { shownBy }: Life): void => {
-    for (const key of [...shownBy].map((reader) => `${reader} ${address}`)) {
+  /**
+   * A syncer may learn sooner than we do that a site has lost a running instance, or lists a dead one again, as Nacos
+   * does under load. Then its copies were right.
+   */
+  const withdraw = (kind: Episode['kind'], address: string): void => {
+    for (const key of [...lastLookMs.keys()].map((reader) => `${reader} ${address}`)) {
       const episode = open.get(key);
-      if (episode?.kind !== 'vanished' || options.nowMs() - episode.fromMs > lookLagMs) continue;
+      if (episode?.kind !== kind || options.nowMs() - episode.fromMs > lookLagMs) continue;
+      if (kind === 'dead' && !hasReturned.has(episode)) continue;
       open.delete(key);
       episodes.splice(episodes.indexOf(episode), 1);
     }
@@ -190,7 +197,10 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         const settled = ageMs > allowanceMs;
         const kind = kindAt(life, reader, isShown, settled);
         const wrong = kindAt(life, reader, isShown, true);
-        if (wrong !== undefined && wrong !== 'vanished' && !isExplained(wrong, site, life.origin)) {
+        const isBack = wrong === 'dead' && life.missedBy.has(reader);
+        // The age of a copy that came back is that of its episode.
+        const hasAge = wrong !== undefined && wrong !== 'vanished' && !isBack;
+        if (hasAge && !hasReturned.has(open.get(key)!) && !isExplained(wrong, site, life.origin)) {
           const row = `${site} | ${wrong} | ${life.origin}`;
           worstAgesMs.set(row, Math.max(worstAgesMs.get(row) ?? 0, ageMs));
         }
@@ -213,6 +223,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
           episode = { kind, origin, reader, address, fromMs: nowMs, toMs: nowMs, explainedMs: 0 };
           open.set(key, episode);
           episodes.push(episode);
+          if (isBack) hasReturned.add(episode);
         }
         if (isExplained(kind, site, life.origin)) episode.explainedMs += nowMs - episode.toMs;
         episode.toMs = nowMs;

@@ -26,9 +26,21 @@ export async function readConsul(url: string): Promise<RegistryContent> {
   const names = await getJson(`${url}/v1/catalog/services?consistent`, {});
   const services = new Map<string, FoundService>();
   const instances: FoundInstance[] = [];
-  for (const name of Object.keys(names).filter((each) => each !== 'consul')) {
-    const path = `/v1/health/service/${encodeURIComponent(name)}?consistent`;
-    for (const raw of (await getJson(url + path, {})) as unknown as Json[]) {
+  const found = new Map<string, Json[]>();
+  const left = Object.keys(names)
+    .filter((each) => each !== 'consul')
+    .values();
+  // On a busy machine, one call after the other would take longer than the delays that are looked for.
+  await Promise.all(
+    Array.from({ length: 16 }, async () => {
+      for (const name of left) {
+        const path = `/v1/health/service/${encodeURIComponent(name)}?consistent`;
+        found.set(name, (await getJson(url + path, {})) as unknown as Json[]);
+      }
+    }),
+  );
+  for (const name of Object.keys(names)) {
+    for (const raw of found.get(name) ?? []) {
       const meta: Texts = raw.Service.Meta ?? {};
       const content = whole(meta, 'syncer-service-content');
       const service = serviceSaidBy(meta, { name, usualName: name, content });
