@@ -60,6 +60,12 @@ describe('the copies of then', () => {
     expect(await copiesThen(daemon, { ...request, atMs: 99 })).toBeUndefined();
   });
 
+  it('are unknown if a large import may have brought them back', async () => {
+    const daemon = daemonWith([entry(500, 'imported', ''), entry(200, 'removed', 'stays')]);
+    expect((await copiesThen(daemon, { ...request, atMs: 300 }))?.unknown).toBe(1);
+    expect((await copiesThen(daemon, { ...request, atMs: 600 }))?.unknown).toBe(2);
+  });
+
   it('are read over many pages, though many were written in one millisecond', async () => {
     const many = Array.from({ length: 2_500 }, (_, at) =>
       entry(5_000 - Math.floor(at / 900), 'created', `i-${at}`),

@@ -17,7 +17,7 @@ export interface CopyThen {
 
 export interface CopiesThen {
   readonly there: readonly CopyThen[];
-  /** Copies that are here now and that the log does not name. */
+  /** Copies that are here now and of which the log proves nothing for that time. */
   readonly unknown: number;
 }
 
@@ -40,7 +40,7 @@ export async function copiesThen(
   if (entries.length >= pageSize * maxPages && oldestMs > atMs) return undefined;
   const page = { offset: 0, limit: 10_000, sortBy: '', descending: false };
   const { rows } = await daemon.instances({ page, text: service, cluster, state: '' });
-  const named = new Set(entries.map(({ instance }) => instance));
+  const named = new Set(proofsOf(entries, atMs).map(({ instance }) => instance));
   const unknown = rows.filter((row) => isCopyOf(row, service) && !named.has(row.instanceId));
   return { there: provenThere(entries, atMs), unknown: unknown.length };
 }
@@ -64,6 +64,13 @@ async function readAll(
 
 /** Returns the copies that existed at `atMs`. `entries` are sorted from new to old. */
 export function provenThere(entries: readonly Activity[], atMs: number): readonly CopyThen[] {
+  return proofsOf(entries, atMs)
+    .filter(({ action, timeMs }) => action !== (timeMs <= atMs ? 'removed' : 'created'))
+    .map((proof) => ({ instance: proof.instance, cluster: proof.cluster, proof }));
+}
+
+/** Returns for each copy the decision that shows whether it existed at `atMs`, if there is one. */
+function proofsOf(entries: readonly Activity[], atMs: number): readonly Activity[] {
   const proofs = new Map<string, Activity>();
   for (const entry of entries) {
     if (entry.instance === '' || !changes.has(entry.action)) continue;
@@ -71,16 +78,15 @@ export function provenThere(entries: readonly Activity[], atMs: number): readonl
     // The newest entry up to `atMs` counts, or otherwise the oldest one after it.
     if (known === undefined || known.timeMs > atMs) proofs.set(entry.instance, entry);
   }
-  // A large import names no copies, so a copy that changed after it may have come with it.
-  const importedLater = new Set(
-    entries
-      .filter(({ action, timeMs }) => action === 'imported' && timeMs > atMs)
-      .map(({ cluster }) => cluster),
-  );
-  return [...proofs.values()]
-    .filter(({ cluster, timeMs }) => timeMs <= atMs || !importedLater.has(cluster))
-    .filter(({ action, timeMs }) => action !== (timeMs <= atMs ? 'removed' : 'created'))
-    .map((proof) => ({ instance: proof.instance, cluster: proof.cluster, proof }));
+  // A large import names no copies. It may have brought one that changed later, or one that was removed before.
+  const imports = entries.filter(({ action }) => action === 'imported');
+  const isInDoubt = ({ action, cluster, timeMs }: Activity): boolean =>
+    imports.some((each) => {
+      if (each.cluster !== cluster) return false;
+      if (timeMs > atMs) return each.timeMs > atMs;
+      return action === 'removed' && each.timeMs > timeMs && each.timeMs <= atMs;
+    });
+  return [...proofs.values()].filter((proof) => !isInDoubt(proof));
 }
 
 const changes: ReadonlySet<string> = new Set(['created', 'updated', 'removed']);

@@ -51,7 +51,7 @@ export interface GroupObservation {
 }
 
 interface Run {
-  /** When it began, or when the group was last read in spite of it. */
+  /** When it began, or when the group was last read. */
   sinceMs: number;
   lastMs: number;
   writes: number;
@@ -83,6 +83,8 @@ export class GroupSchedule {
     const isAwaited = seen.changes > seen.ownWrites;
     if (isAwaited && seen.size <= smallGroup.maxSize) this.#chargeSmall(group, costMs, nowMs);
     else this.#content.spend(costMs, nowMs);
+    const run = this.#runs.get(group);
+    if (run !== undefined) run.sinceMs = nowMs;
     if (seen.changes > 0) touch(this.#changed, group, nowMs);
     if (isAwaited) touch(this.#hot, group, nowMs);
   }
@@ -111,8 +113,7 @@ export class GroupSchedule {
     const groups = new Set(this.#content.balanceMs(nowMs) < 0 ? this.#changed.keys() : []);
     for (const [group, run] of this.#runs) {
       if (nowMs - run.lastMs >= filling.pauseMs) this.#runs.delete(group);
-      else if (nowMs - run.sinceMs >= filling.maxMs) run.sinceMs = nowMs;
-      else if (run.isLeftOut) groups.add(group);
+      else if (run.isLeftOut && nowMs - run.sinceMs < filling.maxMs) groups.add(group);
     }
     return groups;
   }
@@ -123,7 +124,7 @@ export class GroupSchedule {
     return Math.min(hotGroupsPerRead.max, Math.max(hotGroupsPerRead.min, affordable));
   }
 
-  /** Returns the groups that changed last and are not throttled, the latest first. */
+  /** Returns the groups that changed last and are within the budget for content, the latest first. */
   hot(nowMs: number): readonly Group[] {
     expire(this.#hot, nowMs - hotForMs);
     expire(this.#changed, nowMs - maxThrottleMs);

@@ -400,6 +400,8 @@ describe('a source that polls group by group', () => {
     const writing = every(clock, 50, () => {
       schedule.wrote('copies', () => false);
       schedule.wrote('mixed', () => true);
+      if (reads.at(-1)?.read.throttled.has('copies') !== false) return;
+      schedule.observe('copies', { size: 1, changes: 1, ownWrites: 1 });
     });
     await clock.advanceAsync(8_000);
     writing.cancel();

@@ -53,8 +53,8 @@ export interface SourceTraits {
   /** If the newest registrations survive an interruption, the registry has kept its data (markers.ts). */
   readonly markersProveContinuity?: boolean;
   /**
-   * Copies are tracked from the moment that we write them, and a missing one needs the same proof as a native, unless we
-   * deleted it. Otherwise a missing copy is reported right after the confirmation read, and counts as no loss.
+   * Copies are tracked from the moment that we write them, and a missing one needs the same proof as a native.
+   * Otherwise it is reported right after the confirmation read, and counts as no loss. One that we deleted needs neither.
    */
   readonly judgesCopies?: boolean;
   /** A write of ours is a hint for its group. The canary is exempt, because it measures unexpected changes. */

@@ -52,7 +52,6 @@ const causesOfRemoval: Readonly<Record<string, readonly IncidentKind[]>> = {
 
 const counterOfAction: Readonly<Record<string, Counter>> = {
   created: 'added',
-  imported: 'added',
   updated: 'changed',
   removed: 'removed',
   held: 'held',
@@ -155,6 +154,18 @@ export class Incidents {
     }
     const counter = counterOfAction[action];
     if (counter !== undefined) yield this.#count(counter, entry);
+    if (action === 'imported') yield* this.#countImport(entry);
+  }
+
+  /** Of its copies, only as many can be back as were removed. */
+  *#countImport(entry: AuditEntry): Iterable<Incident> {
+    const { reason, timeMs } = entry;
+    const cause = this.#returnOf(entry);
+    const { removed, back } = cause?.counters ?? {};
+    const returned = Math.min(countOf(reason), (removed?.count ?? 0) - (back?.count ?? 0));
+    if (cause !== undefined) yield counted(cause, 'back', timeMs, returned);
+    const added = countOf(reason) - returned;
+    if (added > 0) yield counted(this.#period('changes', entry), 'added', timeMs, added);
   }
 
   #begin(
@@ -181,17 +192,16 @@ export class Incidents {
   /** Counts a decision in the incident that it belongs to. */
   #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
-    const copies = entry.action === 'imported' ? countOf(entry.reason) : 1;
     if (counter === 'removed' || counter === 'added') {
       const cause = counter === 'added' ? this.#returnOf(entry) : this.#causeOfRemoval(entry);
       if (cause !== undefined)
-        return counted(cause, counter === 'added' ? 'back' : counter, timeMs, copies);
+        return counted(cause, counter === 'added' ? 'back' : counter, timeMs);
     }
     if (counter === 'failed') {
       return { ...counted(this.#period('failed', entry), counter, timeMs), reason: entry.reason };
     }
     if (counter === 'added' || counter === 'changed' || counter === 'removed') {
-      return counted(this.#period('changes', entry), counter, timeMs, copies);
+      return counted(this.#period('changes', entry), counter, timeMs);
     }
     // A decision belongs to the removals that were held last, however late it comes.
     const decided = counter === 'held' ? undefined : this.#last.get(`held ${cluster}`);
@@ -292,12 +302,13 @@ function isBriefRestart(reason: Reason): boolean {
 }
 
 /** Returns how long an incident had lasted when it was noticed. */
-function countOf(reason: Reason): number {
-  const value = reason.arguments.find(({ name }) => name === 'count')?.value;
-  return value?.$case === 'number' ? value.number : 0;
-}
-
 function durationOf(reason: Reason): number {
   const value = reason.arguments.find(({ name }) => name === 'time')?.value;
   return value?.$case === 'durationMs' ? value.durationMs : 0;
+}
+
+/** Returns the number of copies in a decision `imported`. */
+function countOf(reason: Reason): number {
+  const value = reason.arguments.find(({ name }) => name === 'count')?.value;
+  return value?.$case === 'number' ? value.number : 0;
 }

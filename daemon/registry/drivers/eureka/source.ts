@@ -58,6 +58,7 @@ export function createSource(options: SourceOptions): Source<App> {
   let repairs = 0;
   /** The number of instances in the last answer. */
   let answerSize = 0;
+  let lastTookMs = 0;
 
   const readAll = async (output: PageOutput<App>): Promise<ListResult> => {
     const listing = await region.all();
@@ -110,6 +111,7 @@ export function createSource(options: SourceOptions): Source<App> {
       const needsAll = read.scope === 'all' || beganMs - lastReadMs > deltaReachMs;
       const result = await (needsAll ? readAll(output) : readDelta(read, output));
       if (result.ok) lastReadMs = beganMs;
+      lastTookMs = result.ok ? clock.monotonicMs() - beganMs : 0;
       return result;
     },
     lookUp: createLookUp({
@@ -121,7 +123,8 @@ export function createSource(options: SourceOptions): Source<App> {
     pacing: () => ({
       fullReadMs: clock.monotonicMs() < noDeltasUntilMs ? 0 : settings.fullReadMs,
       maxCostMs: maxCostMs.answer + answerSize * maxCostMs.instance,
-      minIntervalMs: monitor.minIntervalMs,
+      // If the server itself is slow, it still gets a pause.
+      minIntervalMs: Math.max(monitor.minIntervalMs, lastTookMs),
     }),
     status: () => ({ address: api.address().shown }),
     facts() {

@@ -43,6 +43,7 @@ export class ServerCheck {
   readonly #dumpStep: Step;
   #running: Promise<void> | undefined;
   #ranAtMs = -Infinity;
+  #dumpedAtMs = -Infinity;
   #instances = 0;
   /** Why the dump cannot be used, and until when it is not requested. */
   #dumpUnusable: { readonly reason: string; readonly untilMs: number } | undefined;
@@ -100,10 +101,7 @@ export class ServerCheck {
     const { settings, logger } = this.#options;
     // A syncer that is alone catches up when it is asked something. But servers that differ need an alert.
     const mayWait = read.quiet && settings.addresses.length === 1;
-    const isRecent = this.#now() - this.#ranAtMs < settings.auditMs;
-    if (!read.awaited && (mayWait || isRecent)) return;
-    // A dump would read the content that polls leave out, as during an import.
-    if (read.throttled.size > 0 && isRecent && this.#suspected.size === 0) return;
+    if (!read.awaited && (mayWait || this.#now() - this.#ranAtMs < settings.auditMs)) return;
     this.#ranAtMs = this.#now();
     this.#running ??= this.#check(read, hasCache)
       .catch((error: unknown) => logger.error({ err: error }, 'the server check failed'))
@@ -118,14 +116,18 @@ export class ServerCheck {
     return this.#options.clock.monotonicMs();
   }
 
-  async #check(read: Pick<Read, 'isDue' | 'run'>, hasCache: boolean): Promise<void> {
+  async #check(read: Pick<Read, 'throttled' | 'isDue' | 'run'>, hasCache: boolean): Promise<void> {
     const { api, catalogs, settings } = this.#options;
     this.#instances = catalogs.reduce((sum, { cache }) => sum + cache.size, 0);
+    // A dump would read the content that polls leave out, as during an import.
+    const mayWait = read.throttled.size > 0 && this.#now() - this.#dumpedAtMs < settings.auditMs;
     const isDumpWanted =
       hasCache &&
+      !mayWait &&
       this.#instances <= maxDumpedInstances &&
       this.#now() >= (this.#dumpUnusable?.untilMs ?? -Infinity);
     if (isDumpWanted && read.isDue(this.#dumpStep)) {
+      this.#dumpedAtMs = this.#now();
       const dump = await read.run(this.#dumpStep, () => api.dump());
       if (dump.ok) this.#applyDump(dump.value);
       else if (dump.error.kind === 'refused' && dump.error.status < 500) {
