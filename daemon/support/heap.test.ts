@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { heapLimitBytes } from './heap.ts';
 
-/** Keeps a million objects, in many steps like an import. Returns the largest space for new objects, in MB. */
+/** Keeps a million objects, in many steps like an import. Returns the largest capacity for new objects, in MB. */
 async function youngMb(setUp: string): Promise<number> {
   const code = `
     import { getHeapSpaceStatistics } from 'node:v8';
@@ -23,7 +23,8 @@ async function youngMb(setUp: string): Promise<number> {
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [...flags, code]);
   // V8 complains there about flags that it no longer knows.
   expect(stderr).toBe('');
-  return Number(stdout);
+  // The capacity is a power of two. At times V8 adds a page or two of 256 KB to it, until the next collection.
+  return 2 ** Math.round(Math.log2(Number(stdout)));
 }
 
 it('keeps the space for new objects small, which V8 would let grow', async () => {
