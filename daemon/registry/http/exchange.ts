@@ -13,8 +13,10 @@ const unzip = promisify(gunzip);
 /** Largest answer that is read: 150,000 instances with metadata are some 250 MB as JSON. */
 export const maxAnswerBytes = 512 * 1024 * 1024;
 const maxErrorBytes = 1024 * 1024;
-/** A packed answer of this size takes a few milliseconds to unpack. In the thread pool, every 16 KB wake two threads. */
+/** A packed answer of this size takes a few milliseconds to unpack, so it needs no thread pool. */
 const smallPackedBytes = 128 * 1024;
+/** Each chunk from the thread pool wakes two threads, which takes long on a busy machine. The default is 16 KB. */
+const chunkSize = 2 * 1024 * 1024;
 
 export interface ExchangeRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -123,5 +125,7 @@ export async function textOf({ headers, body }: ExchangeAnswer): Promise<string>
   if (headers['content-encoding'] !== 'gzip') return body.toString();
   const limit = { maxOutputLength: maxAnswerBytes };
   const isSmall = body.length <= smallPackedBytes;
-  return (isSmall ? gunzipSync(body, limit) : await unzip(body, limit)).toString();
+  return (
+    isSmall ? gunzipSync(body, limit) : await unzip(body, { ...limit, chunkSize })
+  ).toString();
 }
