@@ -10,6 +10,8 @@ export interface Churn extends Life {
   isStorm: boolean;
   /** How many instances have started or ended. */
   changes: number;
+  /** How many instances run before the first change. */
+  readonly size: number;
 }
 
 /** With four sites, 230 instances run. */
@@ -78,6 +80,9 @@ export async function beginChurn(
   const churn: Churn = {
     isStorm: false,
     changes: 0,
+    get size() {
+      return lives.length;
+    },
     async run(signal) {
       await Promise.all(lives.map((each) => each(signal)));
     },

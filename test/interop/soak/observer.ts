@@ -61,7 +61,7 @@ export function lineOf(episode: Episode): string {
 }
 
 /** Returns the addresses that consumers would call: the first one of each instance that is UP. */
-function addressesIn({ instances }: RegistryContent): ReadonlySet<string> {
+export function addressesIn({ instances }: RegistryContent): ReadonlySet<string> {
   return new Set(
     instances
       .filter(({ status }) => status === 'UP')

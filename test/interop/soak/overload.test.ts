@@ -15,7 +15,7 @@ import {
 import { consulMissing, eurekaMissing, nacosMissing } from '../servers/servers.ts';
 import { beginChurn } from './churn.ts';
 import { accessLogIn, syncerCallsIn } from './nacos-calls.ts';
-import { lineOf, observe } from './observer.ts';
+import { addressesIn, lineOf, observe } from './observer.ts';
 import { openConsul, openEurekaPair } from './open-sites.ts';
 import { startPool } from './pool.ts';
 import { nacosPair, serviceCenterServer } from './sites.ts';
@@ -61,8 +61,12 @@ it.skipIf(missing.length > 0)(
     const churns = await Promise.all(
       sites.map((site, index) => beginChurn({ ...site, index }, log, () => generator.next())),
     );
-    // The first import is not judged: the observer dates each instance from when it first sees it at home.
-    await wait(limitMs);
+    // The first import is not judged. A Nacos that has just started may even refuse the login of its syncer.
+    const instances = churns.reduce((sum, { size }) => sum + size, 0);
+    for (const { read } of sites.flatMap(({ servers }) => servers)) {
+      const listed = async (): Promise<number> => addressesIn(await read()).size;
+      await expect.poll(listed, { timeout: 90_000, interval: 1_000 }).toBe(instances);
+    }
     const ended = new AbortController();
     const { signal } = ended;
     const phase = (ms: number): Promise<void> => wait(ms * scale, undefined, { signal });
