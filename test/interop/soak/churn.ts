@@ -10,8 +10,7 @@ export interface Churn extends Life {
   isStorm: boolean;
   /** How many instances have started or ended. */
   changes: number;
-  /** How many instances run before the first change. */
-  readonly size: number;
+  readonly running: readonly Running[];
 }
 
 /** With four sites, 230 instances run. */
@@ -80,9 +79,7 @@ export async function beginChurn(
   const churn: Churn = {
     isStorm: false,
     changes: 0,
-    get size() {
-      return lives.length;
-    },
+    running: instances.running,
     async run(signal) {
       await Promise.all(lives.map((each) => each(signal)));
     },

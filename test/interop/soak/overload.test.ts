@@ -62,10 +62,15 @@ it.skipIf(missing.length > 0)(
       sites.map((site, index) => beginChurn({ ...site, index }, log, () => generator.next())),
     );
     // The first import is not judged. A Nacos that has just started may even refuse the login of its syncer.
-    const instances = churns.reduce((sum, { size }) => sum + size, 0);
-    for (const { read } of sites.flatMap(({ servers }) => servers)) {
-      const listed = async (): Promise<number> => addressesIn(await read()).size;
-      await expect.poll(listed, { timeout: 90_000, interval: 1_000 }).toBe(instances);
+    for (const [index, { kind, servers }] of sites.entries()) {
+      const copies = churns.toSpliced(index, 1).flatMap(({ running }) => running);
+      for (const { read } of servers) {
+        const absent = async (): Promise<readonly unknown[]> => {
+          const listed = addressesIn(await read());
+          return copies.filter(({ address }) => !listed.has(address));
+        };
+        await expect.poll(absent, { message: kind, timeout: 90_000, interval: 1_000 }).toEqual([]);
+      }
     }
     const ended = new AbortController();
     const { signal } = ended;
