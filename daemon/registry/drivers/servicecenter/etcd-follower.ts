@@ -10,7 +10,7 @@ import {
 } from './etcd-watch.ts';
 import type { Tenant } from './options.ts';
 import { noRevision } from './find-bodies.ts';
-import { type ServiceCatalog } from './service-catalog.ts';
+import type { ServiceCatalog } from './service-catalog.ts';
 
 /** How often the etcd is compared with the registry, until it is known whose it is. */
 const openCompareMs = 1_000;

@@ -12,7 +12,7 @@ import type { FoundItem, ServiceCenterApi } from './api.ts';
 import type { MongoDb } from './mongodb.ts';
 import type { ServerDefaults } from './server-defaults.ts';
 import { noRevision } from './find-bodies.ts';
-import { type Name, type ServiceCatalog } from './service-catalog.ts';
+import type { Name, ServiceCatalog } from './service-catalog.ts';
 import { decodeInstance, registeredIn } from './wire.ts';
 
 /** Names in one find if most are unchanged (§11). */
