@@ -6,8 +6,8 @@ import type { Instance } from '../../../daemon/model/service.ts';
 import type { RegistryDriver, WriteResult } from '../../../daemon/registry/driver.ts';
 import type { Random } from '../../../daemon/support/random.ts';
 import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
-import { call, type Link } from './network.ts';
-import type { ModelProcess } from './process.ts';
+import { call, type Link } from '../../../daemon/support/model-network.fixture.ts';
+import type { ModelProcess } from '../../../daemon/support/model-process.fixture.ts';
 
 const requestMs = 3_000;
 

@@ -16,9 +16,9 @@ import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
 import { HeldRemovals } from '../../../daemon/sync/removal/held-removals.ts';
 import { rebuildMappings } from '../../../daemon/sync/apply/mappings.ts';
 import { MemoryStore, type MemoryDisk } from '../../simulation/memory-store.ts';
-import type { EtcdLink, ModelEtcd } from './etcd-model.ts';
-import type { Link } from './network.ts';
-import { ModelProcess } from './process.ts';
+import type { EtcdLink, ModelEtcd } from '../../../daemon/support/etcd/model.fixture.ts';
+import type { Link } from '../../../daemon/support/model-network.fixture.ts';
+import { ModelProcess } from '../../../daemon/support/model-process.fixture.ts';
 import type { Questions } from './questions.ts';
 import { stampedCopy, type ModelCopy, type ModelRegistry } from './registry-model.ts';
 

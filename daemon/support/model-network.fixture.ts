@@ -1,9 +1,9 @@
 // Calls over a network that is slow, cut, or loses answers: a request may be carried out although its
 // caller gets no answer. The caller's deadline runs on its own clock.
 
-import type { Random } from '../../../daemon/support/random.ts';
-import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
-import type { ModelProcess } from './process.ts';
+import type { Random } from './random.ts';
+import type { VirtualClock } from './virtual-clock.ts';
+import type { ModelProcess } from './model-process.fixture.ts';
 
 /** The connection from one process to one server. */
 export interface Link {

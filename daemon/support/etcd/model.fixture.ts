@@ -1,19 +1,19 @@
 // A model of etcd on a virtual clock: revisions and their history, transactions under guards, leases that
 // expire, and watches that lag, hang, break and get compacted. Without a quorum it does not answer.
 
-import { unheardMsOf, type EtcdClient } from '../../../daemon/support/etcd/client.ts';
-import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv } from '../../../daemon/support/etcd/kv.ts';
-import type { EtcdWatchListener, EtcdWrite } from '../../../daemon/support/etcd/kv.ts';
-import type { Random } from '../../../daemon/support/random.ts';
-import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
-import { call, type Link } from './network.ts';
-import type { ModelProcess } from './process.ts';
+import { unheardMsOf, type EtcdClient } from './client.ts';
+import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv } from './kv.ts';
+import type { EtcdWatchListener, EtcdWrite } from './kv.ts';
+import type { Random } from '../random.ts';
+import type { VirtualClock } from '../virtual-clock.ts';
+import { call, type Link } from '../model-network.fixture.ts';
+import type { ModelProcess } from '../model-process.fixture.ts';
 
-/** Deadline of a call, as in `daemon/support/etcd/client.ts`. */
+/** Deadline of a call, as in `client.ts`. */
 const callMs = 2_000;
 const tickMs = 100;
 const watchLagMs = 40;
-/** How long a dead connection may go unnoticed (`daemon/support/etcd/client.ts`). */
+/** How long a dead connection may go unnoticed (`client.ts`). */
 const deadMs = 13_000;
 
 /** The connection of one replica to etcd, with its faults. */

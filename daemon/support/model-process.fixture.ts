@@ -1,8 +1,8 @@
 // One process of the model. It has its own clock, can be paused together with all incoming messages, and
 // can be killed. After a pause, messages are handled before timers, as in Node.
 
-import type { Clock, Timer } from '../../../daemon/support/clock.ts';
-import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
+import type { Clock, Timer } from './clock.ts';
+import type { VirtualClock } from './virtual-clock.ts';
 
 export class ModelProcess implements Clock {
   isPaused = false;
