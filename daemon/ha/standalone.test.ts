@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { MemoryEtcd } from './etcd.fixture.ts';
+import { ModelEtcd } from '../support/etcd/model.fixture.ts';
 import { standaloneKey } from './keys.ts';
 import {
   forgetStandalone,
@@ -37,11 +37,11 @@ describe('the record of a single syncer', () => {
 
   it('outlives the replica that wrote it, and is deleted when the syncer has left', async () => {
     const clock = new VirtualClock();
-    const memory = new MemoryEtcd(clock);
+    const memory = new ModelEtcd(clock);
     let pool: readonly PoolSyncer[] = [alone('alive')];
     const told: (string | undefined)[] = [];
     const begin = (signal: AbortSignal) => {
-      const parts = { etcd: memory.client(), clock, logger: silentLogger, pool: () => pool };
+      const parts = { etcd: memory.directClient(), clock, logger: silentLogger, pool: () => pool };
       const watch = watchStandalone({ ...parts, changed: () => told.push(watch.node) }, signal);
       return watch;
     };
@@ -67,8 +67,8 @@ describe('the record of a single syncer', () => {
 
   it('is written for a syncer that failed before etcd ran, but not again once it was forgotten', async () => {
     const clock = new VirtualClock();
-    const memory = new MemoryEtcd(clock);
-    const etcd = memory.client();
+    const memory = new ModelEtcd(clock);
+    const etcd = memory.directClient();
     const watch = watchStandalone(
       {
         etcd,
@@ -89,8 +89,8 @@ describe('the record of a single syncer', () => {
 
   it('can be deleted by hand, but only under the right name', async () => {
     const clock = new VirtualClock();
-    const memory = new MemoryEtcd(clock);
-    const etcd = memory.client();
+    const memory = new ModelEtcd(clock);
+    const etcd = memory.directClient();
     const put = etcd.commit([], [{ type: 'put', key: standaloneKey, value: '{"node":"one"}' }]);
     await clock.advanceAsync(10);
     await put;

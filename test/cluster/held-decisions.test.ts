@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { because } from '../../daemon/model/reason.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
@@ -21,10 +21,10 @@ const kept: HeldRemoval = { ...waiting, decision: 'keep' };
 const guard = { key: 'leader', createdRevision: 0 };
 
 let clock: VirtualClock;
-let etcd: MemoryEtcd;
+let etcd: ModelEtcd;
 beforeEach(() => {
   clock = new VirtualClock();
-  etcd = new MemoryEtcd(clock);
+  etcd = new ModelEtcd(clock);
 });
 
 async function replica(lags: () => boolean = () => false): Promise<EtcdHeldList> {
@@ -35,7 +35,7 @@ async function replica(lags: () => boolean = () => false): Promise<EtcdHeldList>
     logger: silentLogger,
   });
   onTestFinished(() => list.close());
-  list.attach(etcd.client(lags));
+  list.attach(etcd.directClient(lags));
   return list;
 }
 
@@ -72,8 +72,8 @@ it('decisions survive the loss of etcd under a running replica', async () => {
   follower.close();
   const survivor = await replica();
   await clock.advanceAsync(100);
-  etcd = new MemoryEtcd(clock);
-  survivor.attach(etcd.client());
+  etcd = new ModelEtcd(clock);
+  survivor.attach(etcd.directClient());
   await clock.advanceAsync(100);
   survivor.lead(guard);
   await clock.advanceAsync(1_000);

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -7,10 +7,10 @@ import { EtcdOverrides, overridesPrefix } from '../../daemon/store/etcd/override
 import { isOverride } from '../../daemon/store/overrides.ts';
 
 let clock: VirtualClock;
-let etcd: MemoryEtcd;
+let etcd: ModelEtcd;
 beforeEach(() => {
   clock = new VirtualClock();
-  etcd = new MemoryEtcd(clock);
+  etcd = new ModelEtcd(clock);
 });
 
 async function replica(state = new Map<string, string>(), watchHangs = false) {
@@ -24,7 +24,7 @@ async function replica(state = new Map<string, string>(), watchHangs = false) {
   onTestFinished(() => overrides.close());
   const changes: unknown[] = [];
   overrides.onChange((key, value) => changes.push([key, value]));
-  overrides.attach(etcd.client(() => watchHangs));
+  overrides.attach(etcd.directClient(() => watchHangs));
   return { overrides, state, changes };
 }
 
@@ -69,11 +69,11 @@ it('an override of the single syncer that they replace applies at all replicas',
 it('an override set while etcd is away applies here at once, and at the others once etcd is back', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
-  etcd.away = true;
+  etcd.failsCalls = true;
   one.overrides.putState('paused-all', '{}');
   await clock.advanceAsync(10_000);
   expect(one.state.get('paused-all')).toBe('{}');
-  etcd.away = false;
+  etcd.failsCalls = false;
   await clock.advanceAsync(3_000);
   expect(other.state.get('paused-all')).toBe('{}');
 });
@@ -81,11 +81,11 @@ it('an override set while etcd is away applies here at once, and at the others o
 it('a replica that returns does not count as current before it knows which overrides have ended', async () => {
   await replica();
   await clock.advanceAsync(5_000);
-  etcd.away = true;
+  etcd.failsCalls = true;
   const { overrides, changes } = await replica(new Map([['withdrawn', 'true']]));
   await clock.advanceAsync(5_000);
   expect(overrides.isCurrent).toBe(false);
-  etcd.away = false;
+  etcd.failsCalls = false;
   await clock.advanceAsync(300);
   expect([overrides.isCurrent, changes]).toEqual([true, [['withdrawn', undefined]]]);
 });
@@ -93,13 +93,13 @@ it('a replica that returns does not count as current before it knows which overr
 it('an override that etcd has not confirmed is reported, and survives a restart', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
-  etcd.away = true;
+  etcd.failsCalls = true;
   one.overrides.putState('paused-all', '{}');
   const flushed = one.overrides.flush().catch(String);
   await clock.advanceAsync(5_000);
   expect(await flushed).toContain('timed out');
   one.overrides.close();
-  etcd.away = false;
+  etcd.failsCalls = false;
   await replica(one.state);
   await clock.advanceAsync(3_000);
   expect([one.state.get('paused-all'), other.state.get('paused-all')]).toEqual(['{}', '{}']);
@@ -124,7 +124,7 @@ it('a pause survives the loss of etcd, even if a new replica is the first in the
   old.overrides.putState('paused-all', '{}');
   await clock.advanceAsync(1_000);
   old.overrides.close();
-  etcd = new MemoryEtcd(clock);
+  etcd = new ModelEtcd(clock);
   const fresh = await replica();
   await clock.advanceAsync(1_000);
   await replica(old.state);
@@ -139,7 +139,7 @@ it('a pause survives the deletion of all keys under running replicas', async () 
   await clock.advanceAsync(1_000);
   const keys = [overridesPrefix, `${overridesPrefix}paused-all`];
   const deletions = keys.map((key) => ({ type: 'delete', key }) as const);
-  void etcd.client().commit([], deletions);
+  void etcd.directClient().commit([], deletions);
   await clock.advanceAsync(3_000);
   expect([one.changes, other.changes]).toEqual([[], [['paused-all', '{}']]]);
   expect(etcd.value(`${overridesPrefix}paused-all`)).toBe('{}');

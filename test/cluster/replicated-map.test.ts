@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import {
   encodeWith,
   ReplicatedMap,
@@ -15,14 +15,14 @@ const resyncMs = 5_000;
 const guard = { key: 'leader', createdRevision: 0 };
 
 let clock: VirtualClock;
-let etcd: MemoryEtcd;
+let etcd: ModelEtcd;
 beforeEach(() => {
   clock = new VirtualClock();
-  etcd = new MemoryEtcd(clock);
+  etcd = new ModelEtcd(clock);
 });
 
 async function put(key: string, value: string): Promise<void> {
-  void etcd.client().commit([], [{ type: 'put', key, value }]);
+  void etcd.directClient().commit([], [{ type: 'put', key, value }]);
   await clock.advanceAsync(10);
 }
 
@@ -60,7 +60,7 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
     );
     onTestFinished(() => map.close());
     const link = { watchHangs: false };
-    const client = etcd.client(() => link.watchHangs);
+    const client = etcd.directClient(() => link.watchHangs);
     map.attach(client);
     await clock.advanceAsync(500);
     return { map, disk, link, client, cached: () => Object.fromEntries(values) };
@@ -92,12 +92,12 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
     const { map } = await replica();
     map.lead(guard);
     await clock.advanceAsync(100);
-    etcd.away = true;
+    etcd.failsCalls = true;
     map.write('p/a', '1');
     const flushed = map.flushed(1_000);
     await clock.advanceAsync(3_000);
     expect([await flushed, map.error]).toEqual([false, 'etcdserver: request timed out']);
-    etcd.away = false;
+    etcd.failsCalls = false;
     await clock.advanceAsync(3_000);
     expect([etcd.value('p/a'), map.error, await map.flushed(0)]).toEqual(['1', '', true]);
   });
@@ -127,7 +127,7 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
       const stopped = await replica();
       await put('p/a', '1');
       stopped.map.close();
-      void etcd.client().commit([], [{ type: 'delete', key: 'p/a' }]);
+      void etcd.directClient().commit([], [{ type: 'delete', key: 'p/a' }]);
       await put('p/b', '2');
       if (history === 'compacted') etcd.compact();
       const { map, cached } = await replica(stopped.disk);

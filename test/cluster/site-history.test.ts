@@ -1,7 +1,7 @@
 // The history of the sites across restarts, changes of leader and jumps of the clock, on a virtual clock.
 
 import { describe, expect, it } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { EtcdHistory } from '../../daemon/store/etcd/site-history.ts';
 import type { StateStore } from '../../daemon/store/ports.ts';
 import { openLocalHistory, type HistoryStore } from '../../daemon/store/site-history.ts';
@@ -50,10 +50,10 @@ function world() {
     return { history, stop, spans };
   };
   const single = async (disk = new Disk()) => ({ disk, ...start(await openLocalHistory(disk)) });
-  const replica = async (etcd: MemoryEtcd, disk = new Disk()) => {
+  const replica = async (etcd: ModelEtcd, disk = new Disk()) => {
     const context = { clock, random: seededRandom(1), logger: silentLogger };
     const store = await EtcdHistory.open(disk, context);
-    store.attach(etcd.client());
+    store.attach(etcd.directClient());
     return { disk, store, ...start(store) };
   };
   return { clock, sites, retired, set, single, replica };
@@ -182,7 +182,7 @@ describe('the history of replicas', () => {
 
   it('is whole after a hand-over, and every replica shows it', async () => {
     const { clock, set, replica } = world();
-    const etcd = new MemoryEtcd(clock);
+    const etcd = new ModelEtcd(clock);
     const [one, two, three] = [await replica(etcd), await replica(etcd), await replica(etcd)];
     one.store.lead(guard);
     await clock.advanceAsync(2 * minuteMs + 15_000);
@@ -202,7 +202,7 @@ describe('the history of replicas', () => {
 
   it('has the outward figures of a site that reads from a follower', async () => {
     const { clock, set, replica } = world();
-    const etcd = new MemoryEtcd(clock);
+    const etcd = new ModelEtcd(clock);
     const [leader, follower] = [await replica(etcd), await replica(etcd)];
     set('shanghai', 'connected', { delayOutMs: undefined, copiesOut: undefined });
     follower.stop();
@@ -221,7 +221,7 @@ describe('the history of replicas', () => {
 
   it('has a gap from the last save of a leader that crashed', async () => {
     const { clock, replica } = world();
-    const etcd = new MemoryEtcd(clock);
+    const etcd = new ModelEtcd(clock);
     const [one, two] = [await replica(etcd), await replica(etcd)];
     one.store.lead(guard);
     await clock.advanceAsync(3 * minuteMs);
@@ -237,7 +237,7 @@ describe('the history of replicas', () => {
     async (origin) => {
       const { clock, single, replica } = world();
       const isSingle = origin === 'a single syncer';
-      const lost = isSingle ? undefined : await replica(new MemoryEtcd(clock));
+      const lost = isSingle ? undefined : await replica(new ModelEtcd(clock));
       const earlier = lost ?? (await single());
       lost?.store.lead(guard);
       await clock.advanceAsync(3 * minuteMs);
@@ -245,7 +245,7 @@ describe('the history of replicas', () => {
       await clock.advanceAsync(minuteMs);
       lost?.store.close();
 
-      const etcd = new MemoryEtcd(clock);
+      const etcd = new ModelEtcd(clock);
       const leader = await replica(etcd);
       leader.store.lead(guard);
       // The single syncer becomes a replica last, when the leader has already written.

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import { overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
@@ -22,7 +22,7 @@ async function expectHidden(all: readonly RulesMachine[], ...services: string[])
 
 async function putRules(value: string): Promise<void> {
   const write = { type: 'put', key: `${overridesPrefix}rules`, value } as const;
-  await site.done(site.etcd.client().commit([], [write]));
+  await site.done(site.etcd.directClient().commit([], [write]));
 }
 
 describe('a change at one replica', () => {
@@ -234,7 +234,9 @@ describe('the first rules of a site', () => {
   });
 
   it('do not hide from the election that something else has written its term', async () => {
-    await site.done(site.etcd.client().commit([], [{ type: 'put', key: epochKey, value: '?' }]));
+    await site.done(
+      site.etcd.directClient().commit([], [{ type: 'put', key: epochKey, value: '?' }]),
+    );
     const [a] = await site.three();
     expect(a.running.overrides.isCurrent).toBe(true);
   });
@@ -263,7 +265,7 @@ describe('the rules of a site', () => {
 
   it('return to a new etcd, even if a replica without data is the first in it', async () => {
     for (const one of all) one.kill();
-    site.etcd = new MemoryEtcd(site.clock);
+    site.etcd = new ModelEtcd(site.clock);
     lose(all[2].dataDir);
     await all[2].start();
     await site.clock.advanceAsync(100);
@@ -295,7 +297,7 @@ describe('the rules of a site', () => {
     const single = site.machine('d');
     const loaded = loadChecked(single.input);
     const start = { input: single.input, loaded, config: loaded.config! };
-    await site.done(migrateRules(site.etcd.client(), start));
+    await site.done(migrateRules(site.etcd.directClient(), start));
     await expectHidden([await single.start('single')], 'payments');
   });
 

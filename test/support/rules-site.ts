@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import type { ConfigInput } from '../../daemon/config/load.ts';
@@ -36,7 +36,7 @@ export function fileHiding(...services: readonly string[]): string {
 export class RulesSite {
   readonly clock = new VirtualClock();
   readonly root = mkdtempSync(join(tmpdir(), 'syncer-rules-'));
-  etcd = new MemoryEtcd(this.clock);
+  etcd = new ModelEtcd(this.clock);
   /** The syncers that are alive, including those of an older version. */
   readonly alive = new Set<string>();
   single: string | undefined;
@@ -65,7 +65,7 @@ export class RulesSite {
   /** Records a term of an older version, which shares no rules. */
   async ledBy(node: string): Promise<void> {
     const value = JSON.stringify({ node, epoch: 1, lease: 'old', clear: true });
-    await this.done(this.etcd.client().commit([], [{ type: 'put', key: epochKey, value }]));
+    await this.done(this.etcd.directClient().commit([], [{ type: 'put', key: epochKey, value }]));
   }
 
   /** Lets files be read and changes spread. */
@@ -212,7 +212,7 @@ export class RulesMachine {
   #etcd(): EtcdKv {
     const client = (): EtcdKv => {
       if (this.isCutOff) throw new Error('no route to host');
-      return this.#site.etcd.client(() => this.watchHangs);
+      return this.#site.etcd.directClient(() => this.watchHangs);
     };
     return {
       get: async (...all) => client().get(...all),

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
-import { MemoryEtcd } from '../etcd.fixture.ts';
+import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import { standaloneKey } from '../keys.ts';
 import { Leadership } from './leadership.ts';
 import type { WritePermit } from './permits.ts';
@@ -30,11 +30,11 @@ interface Replica {
 
 function cluster(probe: Verdict = 'dead', later: readonly string[] = []) {
   const clock = new VirtualClock();
-  const memory = new MemoryEtcd(clock);
+  const memory = new ModelEtcd(clock);
   const verdicts = new Map<string, Verdict>();
   const replicas = ['one', 'two', 'three'].map((node): Replica => {
     const epochs: number[] = [];
-    const client = memory.client(() => replica.watchHangs || replica.cut);
+    const client = memory.directClient(() => replica.watchHangs || replica.cut);
     const reach =
       <A extends unknown[], T>(call: (...args: A) => Promise<T>) =>
       (...args: A): Promise<T> =>
@@ -218,11 +218,11 @@ describe('leadership', () => {
     const first = await leader();
     await clock.advanceAsync(5_000);
     first.cut = true;
-    memory.away = true;
+    memory.hasQuorum = false;
     for (const replica of replicas) if (replica !== first) replica.leadership.suspect(first.node);
     await clock.advanceAsync(1_500);
     expect(leaders()).toEqual([first]);
-    memory.away = false;
+    memory.hasQuorum = true;
     await leader(first, 1_000);
   });
 
@@ -239,13 +239,13 @@ describe('leadership', () => {
   it('stays while etcd is away, and its holder renews leases', async () => {
     const { clock, memory, leaders, leader } = cluster();
     const first = await leader();
-    memory.away = true;
+    memory.hasQuorum = false;
     await clock.advanceAsync(300_000);
     expect(leaders()).toEqual([first]);
     expect(first.leadership.mayRenew()).toBe(true);
     const signal = AbortSignal.abort();
     expect(await first.leadership.begin(signal)).toBeUndefined();
-    memory.away = false;
+    memory.hasQuorum = true;
     await leader();
     await clock.advanceAsync(10_000);
     expect(leaders()).toHaveLength(1);
@@ -262,7 +262,7 @@ describe('leadership', () => {
 
   it('belongs to no replica while etcd names a single syncer', async () => {
     const { clock, memory, leaders, leader } = cluster();
-    const etcd = memory.client();
+    const etcd = memory.directClient();
     const recorded = etcd.commit([], [standaloneWrite('one')]);
     await clock.advanceAsync(30_000);
     expect((await recorded).succeeded).toBe(true);
@@ -330,7 +330,7 @@ describe('leadership', () => {
     const second = await leader(first);
     await mayWrite(second, 10_000);
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(renewedMs + 1_200 + writeValidityMs);
-    expect(memory.away).toBe(false);
+    expect(memory.hasQuorum).toBe(true);
   });
 
   it('waits for a write under way, and otherwise ends without a mark', async () => {
@@ -381,7 +381,7 @@ describe('leadership', () => {
       await clock.advanceAsync(173);
       expect(await mayWrite(first, 10)).toBe(0);
     }
-    memory.latencyMs = 1;
+    memory.latencyMs = 0;
     first.cut = true;
     const writesUntil = clock.monotonicMs() + longValidityMs - 700;
     for (const { leadership } of replicas) {

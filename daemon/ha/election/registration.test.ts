@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { MemoryEtcd } from '../etcd.fixture.ts';
+import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import { register, type Registrant, type Registration } from './registration.ts';
 
 function setUp() {
   const clock = new VirtualClock();
-  const etcd = new MemoryEtcd(clock);
+  const etcd = new ModelEtcd(clock);
   const stops = new Map<string, AbortController>();
   /** Registers a node and returns the result. */
   const join = async (node: string, more: Partial<Registrant> = {}): Promise<Registration> => {
@@ -14,7 +14,7 @@ function setUp() {
     stops.set(node, stop);
     const who = { node, cluster: 'west', registry: 'r1', ...more };
     const parts = { clock, logger: silentLogger, signal: stop.signal };
-    const coming = register(etcd.client(), who, parts);
+    const coming = register(etcd.directClient(), who, parts);
     let over = false;
     coming.then(
       () => (over = true),
@@ -87,13 +87,13 @@ describe('the registration of replicas', () => {
 
   it('waits for an etcd that does not answer, and registers again after a lost quorum', async () => {
     const { clock, etcd, join } = setUp();
-    etcd.away = true;
-    clock.after(10_000, () => (etcd.away = false));
+    etcd.hasQuorum = false;
+    clock.after(10_000, () => (etcd.hasQuorum = true));
     await join('one');
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(10_000);
-    etcd.away = true;
+    etcd.hasQuorum = false;
     await clock.advanceAsync(120_000);
-    etcd.away = false;
+    etcd.hasQuorum = true;
     await clock.advanceAsync(20_000);
     expect(etcd.value('/servicecenter-syncer/v1/replicas/one')).toContain('r1');
   });

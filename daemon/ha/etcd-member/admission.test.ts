@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { admit, type Admission } from './admission.ts';
 import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
+import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const joiner = { name: 'three', peerUrl: 'http://three:1', incarnation: 'a' };
 
@@ -13,10 +15,11 @@ function setUp(names: readonly string[], scheme = 'http') {
     name,
     peerUrls: [`${scheme}://${name}:1`],
   }));
-  const values = new Map<string, string>();
+  const clock = new VirtualClock();
   const removed: string[] = [];
   let added = 0;
   const etcd: Parameters<typeof admit>[0] = {
+    ...new ModelEtcd(clock).directClient(),
     members: async () => members,
     async addMember(peerUrl) {
       added += 1;
@@ -28,24 +31,12 @@ function setUp(names: readonly string[], scheme = 'http') {
       removed.push(id);
       members = members.filter((one) => one.id !== id);
     },
-    async get(key) {
-      const value = values.get(key);
-      const revisions = { createdRevision: 1, changedRevision: 1 };
-      const entry =
-        value === undefined
-          ? undefined
-          : { key, value: Buffer.from(value), lease: '0', ...revisions };
-      return { entry, revision: 1 };
-    },
-    async commit(_guards, writes) {
-      for (const write of writes) {
-        if (write.type === 'put') values.set(write.key, Buffer.from(write.value).toString());
-      }
-      return { succeeded: true, revision: 1 };
-    },
   };
-  const ask = (incarnation: string): Promise<Admission> =>
-    admit(etcd, { ...joiner, incarnation }, silentLogger);
+  const ask = async (incarnation: string): Promise<Admission> => {
+    const admission = admit(etcd, { ...joiner, incarnation }, silentLogger);
+    await clock.advanceAsync(100);
+    return admission;
+  };
   /** The added member starts and reports its name. */
   const starts = (): void => {
     members = members.map((one) => (one.name === '' ? { ...one, name: 'three' } : one));

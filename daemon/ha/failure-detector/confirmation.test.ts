@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { MemoryEtcd } from '../etcd.fixture.ts';
+import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import type { Liveness } from './tcp-probe.ts';
 import { createConfirmation, type Verdict } from './confirmation.ts';
 
@@ -14,12 +14,12 @@ async function suspect(
   isEtcdAway = false,
 ) {
   const clock = new VirtualClock();
-  const memory = new MemoryEtcd(clock);
-  const etcd = memory.client();
+  const memory = new ModelEtcd(clock);
+  const etcd = memory.directClient();
   const granting = etcd.grant(6);
   await clock.advanceAsync(10);
   const lease = await granting;
-  memory.away = isEtcdAway;
+  memory.hasQuorum = !isEtcdAway;
   if (isHeard) {
     const renew = (): void => {
       void etcd.keepAlive(lease);
@@ -80,7 +80,7 @@ it('leaves silent leaders to their lease after two in quick succession, until a 
   let epoch = 0;
   let liveness: Liveness = 'silent';
   const ask = createConfirmation({
-    etcd: { ...new MemoryEtcd(clock).client(), unheardMs: () => Promise.resolve(2_000) },
+    etcd: { ...new ModelEtcd(clock).directClient(), unheardMs: () => Promise.resolve(2_000) },
     node: 'two',
     clock,
     probe: () => Promise.resolve(liveness),

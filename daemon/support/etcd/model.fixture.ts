@@ -7,7 +7,7 @@ import type { EtcdWatchListener, EtcdWrite } from './kv.ts';
 import type { Random } from '../random.ts';
 import type { VirtualClock } from '../virtual-clock.ts';
 import { call, type Link } from '../model-network.fixture.ts';
-import type { ModelProcess } from '../model-process.fixture.ts';
+import { ModelProcess } from '../model-process.fixture.ts';
 
 /** Deadline of a call, as in `client.ts`. */
 const callMs = 2_000;
@@ -35,12 +35,21 @@ interface Watch {
 
 type Judge = (node: string, writes: readonly EtcdWrite[]) => void;
 
-type ModelClient = EtcdKv & Pick<EtcdClient, 'grant' | 'keepAlive' | 'revoke' | 'unheardMs'>;
+type ModelClient = EtcdKv &
+  Pick<EtcdClient, 'grant' | 'keepAlive' | 'revoke' | 'status' | 'unheardMs'>;
+
+/** Makes every delay the shortest possible one. */
+const noJitter: Random = { next: () => 0 };
 
 export class ModelEtcd {
   hasQuorum = true;
-  /** The longest time that an answer takes, as with a slow disk. */
+  /** Every call fails with an error of the server, so that no caller waits for its deadline. */
+  failsCalls = false;
+  /** The time that every answer takes. */
+  latencyMs = 0;
+  /** The longest time that an answer takes beyond that, as with a slow disk. */
   slowMs = 0;
+  version = '3.4.23';
   readonly #clock: VirtualClock;
   readonly #random: Random;
   readonly #entries = new Map<string, EtcdEntry>();
@@ -53,7 +62,7 @@ export class ModelEtcd {
   #granted = 0;
 
   /** `judge` sees the writes of each transaction as they are carried out. */
-  constructor(clock: VirtualClock, random: Random, judge: Judge) {
+  constructor(clock: VirtualClock, random: Random = noJitter, judge: Judge = () => undefined) {
     this.#clock = clock;
     this.#random = random;
     this.#judge = judge;
@@ -71,6 +80,11 @@ export class ModelEtcd {
 
   entries(prefix: string): readonly EtcdEntry[] {
     return [...this.#entries.values()].filter(({ key }) => key.startsWith(prefix));
+  }
+
+  value(key: string): string | undefined {
+    const entry = this.#entries.get(key);
+    return entry && Buffer.from(entry.value).toString();
   }
 
   /** Forgets the history before now. */
@@ -91,12 +105,26 @@ export class ModelEtcd {
     this.#commit([], [{ type: 'put', key, value }]);
   }
 
+  /** Returns a client whose only fault is that its watches are silent while `watchesHang` returns true. */
+  directClient(watchesHang: () => boolean = () => false): ModelClient {
+    return this.client('', new ModelProcess(this.#clock), {
+      isCut: false,
+      travelMs: 1,
+      get watchesHang() {
+        return watchesHang();
+      },
+    });
+  }
+
   client(node: string, process: ModelProcess, link: EtcdLink): ModelClient {
     const serverMs = (): number | undefined =>
-      this.hasQuorum ? this.#random.next() * this.slowMs : undefined;
+      this.hasQuorum ? this.latencyMs + this.#random.next() * this.slowMs : undefined;
     const common = { clock: this.#clock, random: this.#random, deadlineMs: callMs };
     const ask = <T>(apply: () => T): Promise<T> =>
-      call({ ...common, process, link, serverMs }, apply);
+      call({ ...common, process, link, serverMs }, () => {
+        if (this.failsCalls) throw new Error('etcdserver: request timed out');
+        return apply();
+      });
     return {
       get: (key) => ask(() => ({ entry: this.#entries.get(key), revision: this.#revision })),
       read: (prefix) => ask(() => ({ entries: this.entries(prefix), revision: this.#revision })),
@@ -128,6 +156,14 @@ export class ModelEtcd {
           const left = Math.floor((held.endsMs - this.#clock.monotonicMs()) / 1_000);
           return unheardMsOf(held.ttlMs / 1_000, left);
         }),
+      status: () =>
+        ask(() => ({
+          version: this.version,
+          dbBytes: 1,
+          usedBytes: 1,
+          memberId: '1',
+          leaderId: '1',
+        })),
       revoke: (lease) => ask(() => this.#end(lease)),
       watch: (prefix, fromRevision, listener) => {
         const watch: Watch = {
