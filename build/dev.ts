@@ -4,7 +4,6 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, watch } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -103,8 +102,7 @@ const server = await createServer({
   },
 });
 await server.listen();
-const { port } = server.httpServer?.address() as AddressInfo;
-link.port = String(port);
+link.port = new URL(server.resolvedUrls?.local[0] ?? '').port;
 process.stdout.write(`\n${link.href}\n\nCtrl-C ends everything.\n`);
 
 process.once('SIGINT', () => {

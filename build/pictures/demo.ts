@@ -55,7 +55,7 @@ ${body}
 
 /** Bold and faint text as classes; other escapes are left out. */
 function spans(line: string): string {
-  // eslint-disable-next-line no-control-regex -- the escapes of a terminal are what is looked for
+  // oxlint-disable-next-line no-control-regex -- the escapes of a terminal are what is looked for
   return line.split(/\u001b\[(\d*)m/).reduce((drawn, part, index, parts) => {
     if (index % 2 === 1) return drawn;
     const code = parts[index - 1];
@@ -66,7 +66,7 @@ function spans(line: string): string {
 }
 
 function plain(line: string): string {
-  // eslint-disable-next-line no-control-regex -- as above
+  // oxlint-disable-next-line no-control-regex -- as above
   return line.replaceAll(/\u001b\[\d*m/g, '');
 }
 

@@ -52,6 +52,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
     } catch (error) {
       if (before === undefined) throw error;
       present = { ...before, failure: asSyncerError(error) };
+      // oxlint-disable-next-line no-useless-assignment -- the next round reads it
       before = undefined;
     }
   }

@@ -27,7 +27,7 @@ it('reads thousands of rules that merge the same keys', () => {
     'f',
   );
   expect(problems).toEqual([]);
-  expect((values.get('rules.export')?.value as unknown[]).at(-1)).toEqual({
+  expect((values.get('rules.export')!.value as unknown[]).at(-1)).toEqual({
     match: { service: 's2999' },
     action: 'exclude',
   });

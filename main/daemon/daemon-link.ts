@@ -62,6 +62,7 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
   const follow = async (signal: AbortSignal): Promise<void> => {
     const isOver = (): boolean => signal.aborted;
     // The first attempt counts, too: the daemon may have ended while the machine was asleep.
+    // oxlint-disable-next-line no-useless-assignment -- the next round reads it
     for (let isFirst = true; !isOver(); isFirst = false) {
       let heard = false;
       const hung = new AbortController();

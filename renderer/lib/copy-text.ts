@@ -30,7 +30,7 @@ async function write(text: string): Promise<void> {
   // Nothing outside an open dialog can be selected.
   (document.querySelector('dialog[open]') ?? document.body).append(field);
   field.select();
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- the only way without HTTPS
+  // oxlint-disable-next-line typescript/no-deprecated -- the only way without HTTPS
   const isCopied = document.execCommand('copy');
   field.remove();
   if (before instanceof HTMLElement) before.focus();

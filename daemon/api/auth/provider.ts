@@ -43,7 +43,7 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
   let clockOffsetMs: number | undefined;
   const discovered = await oidc.discovery(new URL(issuer), clientId, undefined, undefined, {
     timeout: timeoutSeconds,
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
+    // oxlint-disable-next-line typescript/no-deprecated -- marked so only to stand out
     execute: isPlain ? [oidc.allowInsecureRequests] : [],
     async [oidc.customFetch](url, options) {
       const answer = await request(url, options);
@@ -67,7 +67,7 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
     const config = new oidc.Configuration(server, clientId, client, authentication);
     config.timeout = timeoutSeconds;
     config[oidc.customFetch] = request;
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
+    // oxlint-disable-next-line typescript/no-deprecated -- marked so only to stand out
     if (isPlain) oidc.allowInsecureRequests(config);
     return config;
   };

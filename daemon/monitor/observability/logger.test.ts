@@ -59,7 +59,7 @@ describe('the log', () => {
     const output = { isTTY: true, write: (text: string) => lines.push(text) };
     logTo({ output }).logger.child({ part: 'sync' }).info({ copies: 3 }, 'written');
     // Colours aside, which are SGR sequences.
-    // eslint-disable-next-line no-control-regex
+    // oxlint-disable-next-line no-control-regex
     expect(lines[0]?.replaceAll(/\u001b\[\d+m/g, '')).toMatch(/INFO: sync: written \{"copies":3\}/);
   });
 

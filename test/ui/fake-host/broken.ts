@@ -13,7 +13,7 @@ export function breakAll(handlers: DaemonHandlers): DaemonHandlers {
   const reject = async (): Promise<never> => {
     throw failure();
   };
-  // eslint-disable-next-line require-yield -- it fails before its first item
+  // oxlint-disable-next-line require-yield -- it fails before its first item
   const end = async function* (): AsyncGenerator<never> {
     throw failure();
   };

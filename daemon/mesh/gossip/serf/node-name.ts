@@ -30,6 +30,6 @@ export function checkNodeName(name: string): void {
  * log.
  */
 export function isPlainName(name: string): boolean {
-  // eslint-disable-next-line no-control-regex
+  // oxlint-disable-next-line no-control-regex
   return name !== '' && !/[\u0000-\u001f\u007f]/.test(name);
 }

@@ -47,7 +47,7 @@ export async function runHelper(
         ? '; it needs a terminal (interactiveMode: Always), which the syncer does not have: ' +
           'run kubectl once if the helper keeps its result, or use a token'
         : '';
-    // eslint-disable-next-line preserve-caught-error -- it contains the arguments and the output of the helper
+    // oxlint-disable-next-line preserve-caught-error -- it contains the arguments and the output of the helper
     throw new Error(
       `the login helper '${command}' of the kubeconfig failed: ${reason}${hint}${terminal}`,
     );

@@ -100,7 +100,7 @@ export function valuesIn(source: string): unknown {
   try {
     return withoutEmpty(document.toJS({ maxAliasCount: 10_000 }));
   } catch (error) {
-    // eslint-disable-next-line preserve-caught-error -- it quotes the file
+    // oxlint-disable-next-line preserve-caught-error -- it quotes the file
     throw new Error(yamlCause(error));
   }
 }

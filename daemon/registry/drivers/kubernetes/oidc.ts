@@ -67,7 +67,7 @@ export function oidcTokens(user: OidcUser, nowMs: () => number): Issue {
         errorMessage(error),
         secrets.filter((each) => each !== undefined),
       );
-      // eslint-disable-next-line preserve-caught-error -- the provider may repeat a secret
+      // oxlint-disable-next-line preserve-caught-error -- the provider may repeat a secret
       throw new Error(`the id-token of '${user.name}' in ${user.file} was not renewed: ${reason}`);
     }
   };

@@ -25,7 +25,7 @@ export function nameIn(serviceId: string): string {
 }
 
 // Control characters, and those that ZooKeeper itself rejects (PathUtils.java).
-// eslint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex
 const refusedInNames = /[/\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/;
 
 /** Returns true if the text can be the name of a node without encoding. */

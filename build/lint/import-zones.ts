@@ -1,8 +1,15 @@
-// Which folder of the daemon may import which. eslint.config.js enforces it for the source; daemon/README.md explains it.
+// Which folder may import which. The rule `syncer/import-zones` enforces it; daemon/README.md explains it.
 
 import path from 'node:path';
 
-/** All folders, from the top. A folder may import only those after it. A subfolder that is not listed belongs to its parent. */
+/** The programs share only `proto`. Tests and build scripts may import everything. */
+const programs = ['daemon', 'main', 'renderer'];
+const forbiddenTo: Readonly<Record<string, readonly string[]>> = {
+  proto: [...programs, 'test'],
+  ...Object.fromEntries(programs.map((name) => [name, [...programs, 'test', 'build']])),
+};
+
+/** All folders of the daemon, from the top. A folder may import only those after it. A subfolder that is not listed belongs to its parent. */
 export const layers = [
   'cli',
   'lab',
@@ -60,13 +67,24 @@ export function layerOf(file: string): string | undefined {
   return layers.filter((layer) => isWithin(file, layer)).sort((a, b) => b.length - a.length)[0];
 }
 
-/** Returns why a file must not import another one, or `undefined` if it may. Paths are below daemon/, with slashes. */
-export function importViolation(importer: string, imported: string): string | undefined {
+/** Returns why a file must not import another one, or `undefined` if it may. Paths are below the root, with slashes. */
+export function zoneViolation(importer: string, imported: string): string | undefined {
+  const [from = '', ...inFrom] = importer.split('/');
+  const [to = '', ...inTo] = imported.split('/');
+  if (from !== to)
+    return forbiddenTo[from]?.includes(to) ? `${from} must not import ${to}.` : undefined;
+  // A test may connect its subject to the parts above it.
+  if (from !== 'daemon' || !/(?<!\.test|\.fixture)\.ts$/.test(importer)) return undefined;
+  return layerViolation(inFrom.join('/'), inTo.join('/'));
+}
+
+/** The same for paths below daemon/. */
+function layerViolation(importer: string, imported: string): string | undefined {
   const [from, to] = [layerOf(importer), layerOf(imported)];
   if (from === undefined) {
     return path.posix.dirname(importer) === '.'
       ? undefined
-      : 'Add this folder to build/import-zones.ts.';
+      : 'Add this folder to build/lint/import-zones.ts.';
   }
   if (from === 'registry/drivers' && to === from) {
     return importer.split('/')[2] === imported.split('/')[2]

@@ -1,9 +1,9 @@
 import { globSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { importViolation, layerOf, layers } from './import-zones.ts';
+import { layerOf, layers, zoneViolation } from './import-zones.ts';
 
-const root = path.join(import.meta.dirname, '..');
+const root = path.join(import.meta.dirname, '..', '..');
 const sources = globSync('{daemon,main,proto,renderer}/**/*.{ts,svelte}', { cwd: root })
   .map((file) => file.replaceAll(path.sep, '/'))
   .filter((file) => !/\.(test|fixture)\.ts$|\/dist\//.test(file));
@@ -20,7 +20,20 @@ it.each([
   ['app/syncer.ts', 'lab/lab.ts', false],
   ['new-folder/file.ts', 'support/clock.ts', false],
 ])('%s may import %s: %s', (importer, imported, isAllowed) => {
-  expect(importViolation(importer, imported) === undefined).toBe(isAllowed);
+  expect(zoneViolation(`daemon/${importer}`, `daemon/${imported}`) === undefined).toBe(isAllowed);
+});
+
+it.each([
+  ['daemon/app/syncer.ts', 'proto/errors.ts', true],
+  ['proto/errors.ts', 'daemon/app/syncer.ts', false],
+  ['main/index.ts', 'daemon/index.ts', false],
+  ['renderer/App.svelte', 'main/index.ts', false],
+  ['daemon/app/syncer.test.ts', 'test/support/poll.ts', false],
+  ['daemon/app/syncer.ts', 'build/daemon.ts', false],
+  ['daemon/sync/plan/plan.test.ts', 'daemon/sync/apply/writer.ts', true],
+  ['test/support/poll.ts', 'daemon/app/syncer.ts', true],
+])('%s may import %s: %s', (importer, imported, isAllowed) => {
+  expect(zoneViolation(importer, imported) === undefined).toBe(isAllowed);
 });
 
 it('has a layer for every folder of the daemon, and files in every layer', () => {
