@@ -25,6 +25,7 @@ export function followIdleness(): void {
     const no = isIdle ? '' : 'no-';
     setFlagsFromString(`--${no}efficiency-mode --${no}memory-saver-mode`);
   };
+  // Processor time is real time, so the window must be, too, whichever clock the daemon has.
   every(systemClock, windowMs, () => {
     setIdle(!isBusy());
     since = process.cpuUsage();

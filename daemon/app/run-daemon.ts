@@ -9,7 +9,7 @@ import { createLogger } from '../monitor/observability/logger.ts';
 import { LogRing } from '../monitor/observability/log-ring.ts';
 import { RotatingFile } from '../monitor/observability/rotating-file.ts';
 import { createSyncer, type Syncer } from './syncer.ts';
-import { systemClock } from '../support/clock.ts';
+import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
 import { dataDirGone } from './data-dir-watch.ts';
@@ -25,6 +25,7 @@ export interface DaemonRun {
   readonly loaded: LoadedConfig;
   readonly input: ConfigInput;
   readonly version: string;
+  readonly clock: Clock;
   /** Aborted by SIGINT and SIGTERM. */
   readonly interrupt: AbortSignal;
 }
@@ -65,7 +66,7 @@ interface OneRun extends DaemonRun {
 
 /** Returns the exit code, or `restart`. */
 async function runOnce(run: OneRun): Promise<number | 'restart'> {
-  const { interrupt, failure } = run;
+  const { clock, interrupt, failure } = run;
   const inForce = await openRules(run, (error) =>
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
@@ -111,6 +112,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   });
   const syncer = createSyncer(config, {
     version: run.version,
+    clock,
     logger,
     logs: ring,
     configAccess,
@@ -136,8 +138,8 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
       'the rules have changed since the last run: the old ones apply until all sites are heard';
     logger.info({}, text);
   }
-  const unfollow = followConfig(configAccess, { clock: systemClock, logger });
-  const directory = dataDirGone(config.dataDir, systemClock);
+  const unfollow = followConfig(configAccess, { clock, logger });
+  const directory = dataDirGone(config.dataDir, clock);
   const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');

@@ -12,6 +12,7 @@ import type { Random } from '../support/random.ts';
 /** What a syncer needs in addition to its configuration. */
 export interface SyncerDependencies {
   readonly version: string;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
@@ -28,7 +29,6 @@ export type ExitReason = 'shutdown' | 'restart' | 'leave' | 'evicted' | 'refused
 
 export interface StartContext extends SyncerDependencies {
   readonly config: Config;
-  readonly clock: Clock;
   readonly random: Random;
   readonly loggerOf: (part: string) => Logger;
   /** Adds a step to the shutdown, which runs its steps in reverse order, also after a failed start. */

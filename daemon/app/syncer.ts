@@ -8,7 +8,6 @@ import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
-import { systemClock } from '../support/clock.ts';
 import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { startApi } from './start-api.ts';
@@ -65,7 +64,6 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   const context: StartContext = {
     ...deps,
     config,
-    clock: systemClock,
     random: systemRandom,
     loggerOf: (part) => logger.child({ part }),
     onStop: (name, run) => stopSteps.push({ name, run }),

@@ -11,6 +11,8 @@ export interface Clock {
   monotonicMs(): number;
   /** Calls `run` once after `delayMs`. Never keeps the process alive by itself. */
   after(delayMs: number, run: () => void): Timer;
+  /** The URL of a module that exports this clock as `clock`. Without it, worker threads use the system's. */
+  readonly module?: string | undefined;
 }
 
 export const systemClock: Clock = {
@@ -22,6 +24,11 @@ export const systemClock: Clock = {
     return { cancel: () => clearTimeout(timer) };
   },
 };
+
+/** Returns the clock of a `Clock.module`. A clock consists of functions, so it cannot be sent to a thread itself. */
+export async function loadClock(module: string | undefined): Promise<Clock> {
+  return module === undefined ? systemClock : ((await import(module)) as { clock: Clock }).clock;
+}
 
 /** Waits `delayMs`; rejects with the signal's reason when aborted. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {

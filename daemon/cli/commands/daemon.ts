@@ -29,11 +29,12 @@ export const daemonCommand: CommandSpec = {
     printNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
     // Loaded here, so that the other commands start without the daemon's parts.
     const { runDaemon } = await import('../../app/run-daemon.ts');
-    const { interrupt, outliveOutput } = session.io;
+    const { clock, interrupt, outliveOutput } = session.io;
     // The log must not end what it reports on.
     outliveOutput?.();
     const input = configInput(options, session.io);
-    const ended = await runDaemon({ config, loaded, input, version: session.version, interrupt });
+    const { version } = session;
+    const ended = await runDaemon({ config, loaded, input, version, clock, interrupt });
     // systemd ends its journal like this, and only starts a service again that ended with an error.
     return interrupt.reason === outputClosed ? exitCodes.io : ended;
   },

@@ -10,6 +10,7 @@ import { loadConfig } from '../../config/load.ts';
 import { thisMachine } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
 import { LogRing } from '../../monitor/observability/log-ring.ts';
+import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { createSyncer } from '../../app/syncer.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
@@ -109,6 +110,7 @@ function demoSyncer(
   if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
   return createSyncer(loaded.config, {
     version,
+    clock: systemClock,
     forwardedRpcPort,
     logger: silentLogger,
     logs: new LogRing(),

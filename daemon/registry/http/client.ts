@@ -1,6 +1,7 @@
 // The JSON-over-HTTP client for the servers of one registry, with connection pools, timeouts, TLS and failover.
 
 import { setImmediate as endOfTurn } from 'node:timers/promises';
+import type { Clock } from '../../support/clock.ts';
 import type { Result } from '../result.ts';
 import { readAnswer, type Answer, type AnswerFormat } from './answer.ts';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
@@ -47,6 +48,8 @@ export interface HttpClientOptions<Address, Request> extends AnswerFormat {
   };
   /** Pass `context.events`: the informer must know when the registry may have restarted. */
   readonly events: FailoverEvents;
+  /** Measures the timeout of a request. The default is the system's clock. */
+  readonly clock?: Clock;
   /** The most connections to one server. */
   readonly connections?: Readonly<Partial<Record<Use, number>>>;
   /** Sent with every request. */
@@ -112,6 +115,7 @@ export function createHttpClient<
         timeoutMs,
         signal,
         silence,
+        options.clock,
       );
       // Not for reads: their order relative to cut connections shows whether the registry was away.
       if (use === 'write') await nextBatch();

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { errors, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/redact.ts';
-import { systemClock } from '../../support/clock.ts';
+import { systemClock, type Clock } from '../../support/clock.ts';
 import { credentialsOf } from './credentials.ts';
 
 const unzip = promisify(gunzip);
@@ -43,6 +43,7 @@ export function exchange(
   timeoutMs: number,
   signal: AbortSignal | undefined,
   silence?: AbortSignal,
+  clock: Clock = systemClock,
 ): Promise<ExchangeAnswer> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -68,7 +69,7 @@ export function exchange(
       const reason = silence?.reason as Error;
       abort(controller === undefined ? new errors.ConnectTimeoutError(reason.message) : reason);
     };
-    const timer = systemClock.after(timeoutMs, () =>
+    const timer = clock.after(timeoutMs, () =>
       abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError')),
     );
     signal?.addEventListener('abort', onAbort, { once: true });

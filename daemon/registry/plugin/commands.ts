@@ -9,6 +9,8 @@ export interface WorkerSettings {
   readonly url: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly registry: RegistryAccess;
+  /** For `loadClock`. */
+  readonly clockModule?: string | undefined;
 }
 
 export type Command =

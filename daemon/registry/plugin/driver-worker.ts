@@ -3,7 +3,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import type { RegistryChange, RegistryCondition } from '../driver.ts';
-import { systemClock } from '../../support/clock.ts';
+import { loadClock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
 import { errorTextOf, type PluginDriver } from './definition.ts';
@@ -48,7 +48,7 @@ function createLogger(): Logger {
 async function createDriver(): Promise<PluginDriver> {
   const { definition, description } = await loadDefinition(settings.url);
   return definition.create(completeOptions(description, settings.options), {
-    clock: systemClock,
+    clock: await loadClock(settings.clockModule),
     random: systemRandom,
     logger: createLogger(),
     registry: settings.registry,

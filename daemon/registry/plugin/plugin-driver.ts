@@ -117,7 +117,7 @@ export function createPluginDriver(
   const spawn = (): DriverThread => {
     spawnedMs = clock.monotonicMs();
     unknownSinceMs = spawnedMs;
-    const settings = { url: location.url, options, registry };
+    const settings = { url: location.url, options, registry, clockModule: clock.module };
     const spawned = new DriverThread(settings, {
       clock,
       logger,

@@ -46,6 +46,8 @@ export interface WorkerStart {
   readonly settings: PoolSettings;
   /** Names of the queries that the main thread answers. */
   readonly answers: readonly string[];
+  /** For `loadClock`. */
+  readonly clockModule: string | undefined;
 }
 
 export type ToWorker =

@@ -150,7 +150,11 @@ class WorkerPool implements BlockingPool {
     this.#advertised = host;
     const settings =
       host === undefined ? others : { ...others, advertise: { host, port: wanted?.port ?? 0 } };
-    const start: WorkerStart = { settings, answers: [...this.#handlers.keys()] };
+    const start: WorkerStart = {
+      settings,
+      answers: [...this.#handlers.keys()],
+      clockModule: this.#clock.module,
+    };
     const worker = new Worker(workerFile(), {
       workerData: start,
       execArgv: [],

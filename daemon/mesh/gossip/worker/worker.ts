@@ -1,7 +1,7 @@
 // The gossip worker: a member of the pool in its own thread.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { systemClock } from '../../../support/clock.ts';
+import { every, loadClock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
 import { netTransport } from '../transport/net-transport.ts';
@@ -27,14 +27,15 @@ const maxPendingQueries = 64;
 
 const port = parentPort;
 if (port === null) throw new Error('this file runs as a worker thread');
-const { settings, answers } = workerData as WorkerStart;
+const { settings, answers, clockModule } = workerData as WorkerStart;
+const clock = await loadClock(clockModule);
 
 const post = (message: ToMain): void => port.postMessage(message);
 const pool = createInProcessPool(settings, {
   logger: portLogger({}),
-  clock: systemClock,
+  clock,
   random: systemRandom,
-  openTransport: netTransport(systemClock),
+  openTransport: netTransport(clock),
 });
 const outbox = new Outbox({
   post: (batch, awaited) => post({ kind: 'batch', ...batch, awaited }),
@@ -65,9 +66,8 @@ port.on('message', (message: ToWorker) => {
 });
 
 const reportedRoundTrips = new Map<string, number>();
-const roundTripTimer = setInterval(
-  () => outbox.setRoundTrips(changedRoundTrips()),
-  roundTripIntervalMs,
+const roundTripTimer = every(clock, roundTripIntervalMs, () =>
+  outbox.setRoundTrips(changedRoundTrips()),
 );
 
 async function call(id: number, wanted: Call): Promise<void> {
@@ -85,7 +85,7 @@ async function call(id: number, wanted: Call): Promise<void> {
     });
   }
   if (wanted.op === 'leave' || wanted.op === 'close') {
-    clearInterval(roundTripTimer);
+    roundTripTimer.cancel();
     port?.close();
   }
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../support/clock.ts';
 import { createClient, unchanged, type Call, type Client } from './client.ts';
 import type { Credentials } from './options.ts';
 
@@ -42,7 +43,7 @@ describe('http client', () => {
   ): Client => {
     const client = createClient(
       { addresses, requestTimeoutMs: 10_000, writeConnections: 2, ...more },
-      nowMs,
+      { ...systemClock, monotonicMs: nowMs },
       {
         interrupted: (detail) => events.push(`interrupted: ${detail}`),
         answered: () => events.push('answered'),

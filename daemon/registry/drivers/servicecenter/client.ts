@@ -2,6 +2,7 @@
 // repeated answers that need not be parsed (servicecenter.md §2, §14).
 
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Clock } from '../../../support/clock.ts';
 import { readAnswer, type Answer, type AnswerFormat } from '../../http/answer.ts';
 import { createHttpClient, type HttpRequest } from '../../http/client.ts';
 import type { ExchangeAnswer } from '../../http/exchange.ts';
@@ -43,11 +44,11 @@ export function createClient(
     ServiceCenterSettings,
     'addresses' | 'tls' | 'credentials' | 'requestTimeoutMs' | 'writeConnections'
   >,
-  nowMs: () => number,
+  clock: Clock,
   events: FailoverEvents,
 ): Client {
   const connections = { read: readConnections, write: settings.writeConnections };
-  const http = createHttpClient({ settings, events, connections, ...format });
+  const http = createHttpClient({ settings, events, clock, connections, ...format });
   /** The last answers to repeated calls, as they were received, by domain, address and path. */
   const lastBodies = new Map<string, Buffer>();
 
@@ -82,8 +83,10 @@ export function createClient(
 
   const login =
     settings.credentials &&
-    createLogin(settings.credentials, nowMs, (body) =>
-      send({ method: 'POST', path: '/v4/token', domain: 'default', body, use: 'read' }),
+    createLogin(
+      settings.credentials,
+      () => clock.monotonicMs(),
+      (body) => send({ method: 'POST', path: '/v4/token', domain: 'default', body, use: 'read' }),
     );
 
   return {

@@ -20,8 +20,8 @@ export const driver = defineDriver({
   renewBatchSize,
   create(options, environment) {
     const settings = serviceCenterSettings({ ...options, ...environment.registry });
-    const nowMs = (): number => environment.clock.monotonicMs();
-    return createDriver(settings, environment, (events) => createClient(settings, nowMs, events));
+    const { clock } = environment;
+    return createDriver(settings, environment, (events) => createClient(settings, clock, events));
   },
 });
 
