@@ -1,7 +1,8 @@
 import { createServer } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock, type Clock } from '../../../support/clock.ts';
+import { FastClock } from '../../../support/fast-clock.fixture.ts';
 import { useDns } from '../../../support/dns.fixture.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import {
@@ -240,11 +241,9 @@ describe('the advertised address', () => {
   /** Moves a member by changing what its advertised name resolves to. Returns what another member saw. */
   async function move(tags: PoolSettings['tags']): Promise<readonly string[]> {
     resolved = undefined;
-    const quick: Clock = {
-      ...systemClock,
-      monotonicMs: () => 50 * systemClock.monotonicMs(),
-      after: (ms, run) => systemClock.after(ms / 50, run),
-    };
+    const quick = new FastClock();
+    const fast = quick.speedUp(50);
+    onTestFinished(() => fast.cancel());
     const advertise = { host: 'site.example', port: 0 };
     const one = create('one', { bind: { host: '0.0.0.0', port: 0 }, advertise, tags }, quick);
     const two = create('two', { profile: 'lan' });

@@ -4,12 +4,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach } from 'vitest';
+import { afterEach, beforeEach, onTestFinished } from 'vitest';
 import { sampleInstance, value } from '../../../driver-kit/conformance/native-application.ts';
 import { observe, type ObservedDriver } from '../../../driver-kit/conformance/observed-driver.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { Instance, Service } from '../../../model/service.ts';
-import { systemClock } from '../../../support/clock.ts';
+import { FastClock } from '../../../support/fast-clock.fixture.ts';
 import { useDns } from '../../../support/dns.fixture.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
@@ -19,11 +19,14 @@ import { completeOptions } from '../../plugin/option-values.ts';
 import { driver } from './index.ts';
 import { FakeApiServer } from './fake-api-server.fixture.ts';
 
-/**
- * The address that DNS gives for any name, how far the clock of the driver is ahead, and how many
- * times as fast it runs.
- */
-export const world = { address: '10.0.0.1', aheadMs: 0, speed: 1 };
+/** The address that DNS gives for any name, and the clock of the driver. */
+export const world = { address: '10.0.0.1', clock: new FastClock() };
+
+/** Makes the clock run so many times as fast, until the test ends. */
+export function speedUp(times: number): void {
+  const fast = world.clock.speedUp(times);
+  onTestFinished(() => fast.cancel());
+}
 
 export const never = new AbortController().signal;
 export let server: FakeApiServer;
@@ -42,7 +45,7 @@ export function useApiServer(): void {
   afterEach(async () => {
     await observed?.stop();
     observed = undefined;
-    world.speed = 1;
+    world.clock = new FastClock();
     await server.shut();
     rmSync(folder, { recursive: true });
   });
@@ -72,11 +75,7 @@ export function start(
       ...options,
     }),
     {
-      clock: {
-        ...systemClock,
-        monotonicMs: () => systemClock.monotonicMs() * world.speed + world.aheadMs,
-        after: (delayMs, run) => systemClock.after(delayMs / world.speed, run),
-      },
+      clock: world.clock,
       background,
       random: systemRandom,
       logger: silentLogger,

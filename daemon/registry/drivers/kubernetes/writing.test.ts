@@ -12,6 +12,7 @@ import {
   putPods,
   putService,
   server,
+  speedUp,
   start,
   useApiServer,
   world,
@@ -123,7 +124,7 @@ it('leaves the name of a Service free for an application that deletes and create
 });
 
 it('lets pods call the copies when the application that these stood by for is uninstalled', async () => {
-  world.speed = 20;
+  speedUp(20);
   putService('orders', { ports: [{ name: 'web', port: 8080 }] });
   putPods('orders', { 'orders-1': {} });
   const seen = start({ everyMs: 1_000 });
@@ -143,7 +144,7 @@ it('lets pods call the copies when the application that these stood by for is un
 });
 
 it('follows a host to its new address with all of its copies', async () => {
-  world.speed = 200;
+  speedUp(200);
   const seen = start({ everyMs: 10_000 });
   await seen.untilCondition('answering');
   const endpoints = ['rest://gate.example.com:80'];
@@ -156,7 +157,7 @@ it('follows a host to its new address with all of its copies', async () => {
 });
 
 it('creates a Service again that somebody deletes, with its Endpoints, which Kubernetes deletes, too', async () => {
-  world.speed = 20;
+  speedUp(20);
   const seen = start({ everyMs: 1_000 });
   await seen.untilCondition('answering');
   await put(sampleService({ name: 'orders' }), { endpoints: ['rest://10.0.0.5:9090'] });
@@ -168,7 +169,7 @@ it('creates a Service again that somebody deletes, with its Endpoints, which Kub
 });
 
 it('leaves the Services alone while this replica does not lead', async () => {
-  world.speed = 20;
+  speedUp(20);
   const seen = start({ everyMs: 1_000 });
   await seen.untilCondition('answering');
   const write = () =>
@@ -296,7 +297,7 @@ it('does not take the Lease from another process when it only adapts a copy to i
   await seen.until(() => server.all('leases')[0]);
   const leaseCalls = () => server.asked.filter((each) => each.includes('/leases')).length;
   const before = leaseCalls();
-  world.aheadMs += 11_000;
+  world.clock.skip(11_000);
   for (const name of ['web', 'api']) {
     putService('orders', { ports: [{ name, port: 8080 }] });
     await expect
