@@ -11,6 +11,8 @@ import manifest from '../package.json' with { type: 'json' };
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
 const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'daemon');
+/** Further entries that the command line names after the folder, by their file names. Releases have none. */
+const moreEntries = process.argv.slice(3).map((file) => [path.parse(file).name, file] as const);
 
 /**
  * Parses each section of a catalogue when it is first read. Most threads and commands need few sections or none, and
@@ -80,6 +82,7 @@ await build({
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',
     'driver-kit/index': 'daemon/driver-kit/index.ts',
     'driver-kit/testing': 'daemon/driver-kit/testing.ts',
+    ...Object.fromEntries(moreEntries),
   },
   outdir,
   bundle: true,

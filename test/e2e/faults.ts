@@ -4,7 +4,6 @@
 
 import { readdir, writeFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import {
   afterAll,
   describe,
@@ -36,16 +35,17 @@ export async function busySites(
   kind: RegistryKind,
   more?: Parameters<typeof startSites>[2],
 ): Promise<Sites> {
-  const sites = await startBusy(kind, more);
+  const sites = await startBusy(kind, 'real', more);
   onTestFinished(() => sites.close());
   return sites;
 }
 
 async function startBusy(
   kind: RegistryKind,
+  time: 'real' | 'fast',
   more?: Parameters<typeof startSites>[2],
 ): Promise<Sites> {
-  const sites = await startSites(kind, 2, more);
+  const sites = await startSites(kind, 2, more, time);
   try {
     for (const [index, { applications }] of sites.all.entries())
       await populate(applications, index);
@@ -71,7 +71,7 @@ function sharedSites(kind: RegistryKind): () => Promise<Sites> {
   afterAll(close, 60_000);
   return async () => {
     onTestFailed(close, 60_000);
-    sites ??= await startBusy(kind);
+    sites ??= await startBusy(kind, 'fast');
     await sites.inSync();
     return sites;
   };
@@ -112,7 +112,7 @@ export function describeFaults(kind: RegistryKind): void {
         for (const site of struckIn(sites)) {
           const watched = await sites.watchNothingGoes();
           await site.daemon.stop('SIGKILL');
-          await wait(absenceMs);
+          await sites.clock.pass(absenceMs);
           await site.startAgain();
           await sites.inSync();
           await watched.end();
@@ -125,7 +125,7 @@ export function describeFaults(kind: RegistryKind): void {
       const [here] = sites.all as [Site, Site];
       const watched = await sites.watchNothingGoes();
       expect(await here.daemon.stop()).toBe(0);
-      await wait(3_000);
+      await sites.clock.pass(3_000);
       await here.startAgain();
       await sites.inSync();
       await watched.end();
@@ -158,12 +158,12 @@ export function describeFaults(kind: RegistryKind): void {
         const watched = await sites.watchNothingGoes();
         const content = await readRegistry(here.registry.url);
         // The empty registry has lost its own instances, but the other site must keep everything.
-        watched.monitor.release(
+        watched.release(
           here.cluster,
           content.instances.map((one) => `${one.serviceId}/${one.instanceId}`),
         );
         await here.registry.restart({ emptyData: true, downMs: 1_000 });
-        await wait(8_000);
+        await sites.clock.pass(8_000);
         expect((await countCopies([there]))[0]).toBe(20);
         await here.applications.reviveLost();
         await sites.inSync(90_000);
@@ -178,7 +178,7 @@ export function describeFaults(kind: RegistryKind): void {
         const watched = await sites.watchNothingGoes();
         for (const { daemon } of struckIn(sites)) {
           daemon.signal('SIGSTOP');
-          await wait(frozenMs);
+          await sites.clock.pass(frozenMs);
           daemon.signal('SIGCONT');
           await sites.inSync(60_000);
         }
@@ -235,7 +235,7 @@ export function describeFaults(kind: RegistryKind): void {
 
     fault(`a mass restart of ${swarm} instances ends in sync`, async () => {
       // Fresh sites with nothing else in them, so that a registry loses everything at once.
-      const sites = await startSites(kind, 2);
+      const sites = await startSites(kind, 2, undefined, 'fast');
       onTestFinished(() => sites.close());
       const [here] = sites.all as [Site, Site];
       const serviceId = await here.applications.service({ serviceName: 'swarm' });
@@ -290,7 +290,7 @@ export function describeInjectedFaults(): void {
         const [here, there] = sites.all as [Site, Site];
         const watched = await sites.watchNothingGoes();
         await here.registry.faults(faults);
-        await wait(troubleMs);
+        await sites.clock.pass(troubleMs);
         // Applications of the other site go on meanwhile.
         const serviceId = await there.applications.service({ serviceName: 'late', appId: 'late' });
         await there.applications.instance(serviceId);

@@ -6,11 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApplications, type Applications } from '../support/application.ts';
 import { compareSites } from '../support/checker/compare.ts';
-import { monitorSites, type Monitor } from '../support/checker/monitor.ts';
+import {
+  watchByHistory,
+  watchByReading,
+  type InstanceWatch,
+} from '../support/checker/nothing-goes.ts';
+import { realTime, startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
 import { copiesIn } from '../support/copies-in.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
-import { poll } from '../support/poll.ts';
+import { pollHurrying } from '../support/poll.ts';
 import { startRegistry, type RegistryKind, type TestRegistry } from '../support/registry.ts';
 
 export interface Site {
@@ -25,91 +30,106 @@ export interface Site {
 
 export interface Sites {
   readonly all: readonly Site[];
-  /** Waits until the registries hold exactly what they should; returns how long that took, milliseconds. */
+  /** That of the daemons, registries and applications. */
+  readonly clock: TestClock;
+  /** Waits until the registries hold exactly what they should; returns how long that took. Both are by `clock`. */
   inSync(limitMs?: number): Promise<number>;
-  /** Checks from now on that nothing disappears; `end` rejects if something did. */
-  watchNothingGoes(): Promise<{ end(): Promise<void>; readonly monitor: Monitor }>;
+  /** Checks from now on that nothing disappears, unless it is released; `end` rejects if something did. */
+  watchNothingGoes(): Promise<{ end(): Promise<void>; readonly release: InstanceWatch['release'] }>;
   close(): Promise<void>;
 }
 
-/** Reading everything takes fifty calls for two sites, so it is not done more often than this. */
-const wholeEveryMs = 250;
-
 const clusters = ['beijing', 'shanghai', 'lab-1', 'edge-2'];
 
-/** Starts `count` sites of one kind, which all join the first one. `more`: further options of each daemon. */
+/**
+ * Starts `count` sites of one kind, which all join the first one. `more`: further options of each daemon. With `fast`,
+ * the clock of labs and their daemons skips through waits (test/support/clock).
+ */
 export async function startSites(
   kind: RegistryKind,
   count: number,
   more: (index: number) => Partial<DaemonOptions> = () => ({}),
+  time: 'real' | 'fast' = 'real',
 ): Promise<Sites> {
-  const all: Site[] = [];
-  const closers: (() => Promise<void>)[] = [];
+  const clock = time === 'fast' && kind === 'lab' ? await startSharedClock() : realTime;
+  const closers: (() => unknown)[] = [() => clock.close()];
   const close = async (): Promise<void> => {
-    for (const closer of closers.reverse()) await closer();
+    for (const closer of closers.splice(0).reverse()) await closer();
   };
-  try {
-    for (const [index, cluster] of clusters.slice(0, count).entries()) {
-      const registry = await startRegistry(kind);
-      closers.push(() => registry.close());
-      const applications = startApplications(registry.url);
-      closers.push(async () => applications.stop());
-      const dataDir = await mkdtemp(join(tmpdir(), `syncer-${cluster}-`));
-      closers.push(() => rm(dataDir, { recursive: true, force: true }));
-      const first = all[0];
-      const options: DaemonOptions = {
-        cluster,
-        registries: [registry.url],
-        dataDir,
-        ...(first === undefined ? {} : { join: [first.daemon.gossip] }),
-        ...more(index),
-      };
-      let daemon = await startDaemon(options);
-      closers.push(async () => {
-        await daemon.stop();
-      });
-      all.push({
-        cluster,
-        registry,
-        applications,
-        dataDir: options.dataDir ?? dataDir,
-        get daemon() {
-          return daemon;
-        },
-        async startAgain(changed = {}) {
-          daemon = await startDaemon({
-            ...options,
-            gossipPort: portOf(daemon.gossip),
-            rpcPort: portOf(daemon.rpc),
-            ...changed,
-          });
-        },
-      });
-    }
-  } catch (error) {
+  const startSite = async (
+    cluster: string,
+    index: number,
+    first?: Promise<Site>,
+  ): Promise<Site> => {
+    const registry = await startRegistry(kind, { clock });
+    closers.push(() => registry.close());
+    const applications = startApplications(registry.url, undefined, clock);
+    closers.push(() => applications.stop());
+    const dataDir = await mkdtemp(join(tmpdir(), `syncer-${cluster}-`));
+    closers.push(() => rm(dataDir, { recursive: true, force: true, maxRetries: 5 }));
+    const options: DaemonOptions = {
+      cluster,
+      registries: [registry.url],
+      dataDir,
+      clock,
+      ...(first === undefined ? {} : { join: [(await first).daemon.gossip] }),
+      ...more(index),
+    };
+    let daemon = await startDaemon(options);
+    // Leaving the pool takes seconds, and nobody is left to care.
+    closers.push(() => daemon.stop('SIGKILL'));
+    return {
+      cluster,
+      registry,
+      applications,
+      dataDir: options.dataDir ?? dataDir,
+      get daemon() {
+        return daemon;
+      },
+      async startAgain(changed = {}) {
+        daemon = await startDaemon({
+          ...options,
+          gossipPort: portOf(daemon.gossip),
+          rpcPort: portOf(daemon.rpc),
+          ...changed,
+        });
+      },
+    };
+  };
+  const starting: Promise<Site>[] = [];
+  for (const [index, cluster] of clusters.slice(0, count).entries()) {
+    starting.push(startSite(cluster, index, starting[0]));
+  }
+  const all = await Promise.all(starting).catch(async (error: unknown) => {
+    await Promise.allSettled(starting);
     await close();
     throw error;
-  }
+  });
   return {
     all,
-    inSync: (limitMs) => waitInSync(all, limitMs),
-    watchNothingGoes: () => watch(all),
+    clock,
+    inSync: (limitMs) => waitInSync(all, clock, limitMs),
+    watchNothingGoes: () => watch(all, kind),
     close,
   };
 }
 
-async function waitInSync(all: readonly Site[], limitMs = 30_000): Promise<number> {
-  const start = performance.now();
-  await poll(
+async function waitInSync(
+  all: readonly Site[],
+  clock: TestClock,
+  limitMs = 60_000,
+): Promise<number> {
+  const startMs = clock.monotonicMs();
+  await pollHurrying(
     async () => {
       const findings = await look(all);
       if (findings.length > 0) throw new Error(findings.slice(0, 10).join('\n'));
       return true;
     },
     limitMs,
-    wholeEveryMs,
+    clock,
   );
-  return performance.now() - start;
+  return clock.monotonicMs() - startMs;
 }
 
 /** What is wrong now, by the registries' own answers. */
@@ -127,21 +147,16 @@ async function look(all: readonly Site[]): Promise<readonly string[]> {
   return [...native, ...copies];
 }
 
-async function watch(all: readonly Site[]): ReturnType<Sites['watchNothingGoes']> {
-  const monitor = monitorSites(
-    all.map(({ cluster, registry }) => ({ cluster, url: registry.url })),
-  );
-  for (const { cluster, registry } of all) {
-    const { instances } = await readRegistry(registry.url);
-    monitor.expect(
-      cluster,
-      instances.map(({ serviceId, instanceId }) => `${serviceId}/${instanceId}`),
-    );
-  }
+async function watch(
+  all: readonly Site[],
+  kind: RegistryKind,
+): ReturnType<Sites['watchNothingGoes']> {
+  const sites = all.map(({ cluster, registry }) => ({ cluster, url: registry.url }));
+  const watched = await (kind === 'lab' ? watchByHistory : watchByReading)(sites);
   return {
-    monitor,
+    release: (site, ids) => watched.release(site, ids),
     async end() {
-      const violations = await monitor.stop();
+      const violations = await watched.stop();
       if (violations.length > 0) {
         const lines = violations.map(
           ({ site, atMs, detail }) => `${new Date(atMs).toISOString()} ${site} ${detail}`,

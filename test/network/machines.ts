@@ -8,11 +8,12 @@ import { join } from 'node:path';
 import type { TestContext } from 'vitest';
 import { startApplications } from '../support/application.ts';
 import { compareSites } from '../support/checker/compare.ts';
-import { monitorSites } from '../support/checker/monitor.ts';
+import { watchByHistory } from '../support/checker/nothing-goes.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
+import { realTime, startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { createNetwork, hostsUnavailable, type Host } from '../support/netns.ts';
-import { poll } from '../support/poll.ts';
+import { pollHurrying } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 
@@ -27,6 +28,7 @@ export interface Machine {
   readonly url: string;
   readonly address: string;
   readonly daemon: TestDaemon;
+  readonly clock: TestClock;
   start(flags?: readonly string[], hostname?: string): Promise<void>;
   /** Runs `ip` on this machine. */
   ip(words: string): void;
@@ -44,7 +46,7 @@ export interface Machine {
   logged(pattern: RegExp): readonly string[];
 }
 
-/** Skips the test where namespaces cannot be created. */
+/** They share a clock that can skip through waits. Skips the test where namespaces cannot be created. */
 export async function createMachines<const Names extends readonly string[]>(
   context: TestContext,
   ...names: Names
@@ -53,8 +55,10 @@ export async function createMachines<const Names extends readonly string[]>(
   if (reason !== undefined) context.skip(reason);
   const network = createNetwork(names.length);
   context.onTestFinished(() => network.close());
+  const clock = await startSharedClock();
+  context.onTestFinished(() => clock.close());
   const machines = network.hosts.map((host, index) =>
-    createMachine(context, names[index] ?? '', host, network.ownAddress),
+    createMachine(context, names[index] ?? '', host, network.ownAddress, { clock }),
   );
   return (await Promise.all(machines)) as never;
 }
@@ -66,6 +70,8 @@ export interface MachineOptions {
   readonly settings?: object;
   /** The program to run, if it is not the version under test. */
   readonly program?: string;
+  /** The default is real time. */
+  readonly clock?: TestClock;
   /** Makes it a new machine without any settings, which is to become a replica of that site. */
   readonly replicaOf?: Machine;
 }
@@ -74,9 +80,10 @@ async function createRegistry(
   { onTestFinished }: TestContext,
   cluster: string,
   bridge: string,
+  clock: TestClock,
 ): Promise<Pick<Machine, 'url' | 'register'>> {
-  const registry = await startRegistry('lab', { host: bridge });
-  const applications = startApplications(registry.url);
+  const registry = await startRegistry('lab', { host: bridge, clock });
+  const applications = startApplications(registry.url, undefined, clock);
   onTestFinished(async () => {
     applications.stop();
     await registry.close();
@@ -99,11 +106,11 @@ export async function createMachine(
   name: string,
   host: Host,
   bridge: string,
-  { env, settings, program, replicaOf }: MachineOptions = {},
+  { env, settings, program, replicaOf, clock = realTime }: MachineOptions = {},
 ): Promise<Machine> {
   const home = await mkdtemp(join(tmpdir(), 'syncer-'));
   const cluster = replicaOf?.cluster ?? name;
-  const { url, register } = replicaOf ?? (await createRegistry(context, cluster, bridge));
+  const { url, register } = replicaOf ?? (await createRegistry(context, cluster, bridge, clock));
   let daemon: TestDaemon | undefined;
   let { address } = host;
   context.onTestFinished(async () => {
@@ -122,6 +129,7 @@ export async function createMachine(
     cluster,
     url,
     home,
+    clock,
     get address() {
       return address;
     },
@@ -135,6 +143,7 @@ export async function createMachine(
         cluster,
         registries: [],
         dataDir: home,
+        clock,
         env: { XDG_STATE_HOME: home, ...env },
         ...(program === undefined ? {} : { program }),
         wrap: (command) => host.wrap([...named, ...command.slice(0, 3), ...typed, ...flags]),
@@ -188,21 +197,27 @@ export async function changesCross(
     if (first !== undefined) throw new Error(`${first.site} ${first.kind} ${first.detail}`);
     return true;
   };
-  await poll(differences, limitMs, 250);
+  await eventually(machines, differences);
+}
+
+/** Waits until `check` no longer throws. */
+export async function eventually(
+  machines: readonly Machine[],
+  check: () => unknown,
+): Promise<void> {
+  const clock = machines[0]?.clock ?? realTime;
+  const passes = async (): Promise<true> => {
+    await check();
+    return true;
+  };
+  await pollHurrying(passes, limitMs, clock);
 }
 
 /** Watches the present instances. The returned function ends that, and lists those that were missing at any time. */
 export async function watchInstances(
   machines: readonly Machine[],
 ): Promise<() => Promise<unknown>> {
-  const monitor = monitorSites(machines);
-  for (const { cluster, url } of machines) {
-    const { instances } = await readRegistry(url);
-    monitor.expect(
-      cluster,
-      instances.map((one) => `${one.serviceId}/${one.instanceId}`),
-    );
-  }
+  const monitor = await watchByHistory(machines);
   return () => monitor.stop();
 }
 

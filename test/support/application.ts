@@ -1,6 +1,7 @@
 // Plays the applications of one registry. Like those with an SDK, they register, renew their leases, change and
 // leave, and know nothing about syncers. The registry must hold exactly what they registered.
 
+import { every, systemClock, type Clock } from '../../daemon/support/clock.ts';
 import { sortedJson, type FoundInstance, type RegistryContent } from './checker/read-registry.ts';
 import { nativesOf } from './checker/compare.ts';
 
@@ -52,6 +53,8 @@ export interface Applications {
     properties: Record<string, string>,
   ): Promise<void>;
   remove(serviceId: string, instanceId: string): Promise<void>;
+  /** Renews all leases now. Never rejects. */
+  renew(): Promise<void>;
   /** Stops renewing the lease, so that it expires. */
   abandon(serviceId: string, instanceId: string): void;
   /** Returns the ids (`serviceId/instanceId`) of the running instances. */
@@ -64,7 +67,11 @@ export interface Applications {
 }
 
 /** Returns an empty set of applications for the registry at `url`. Their leases are renewed every `renewMs`. */
-export function startApplications(url: string, renewMs = 5_000): Applications {
+export function startApplications(
+  url: string,
+  renewMs = 5_000,
+  clock: Clock = systemClock,
+): Applications {
   const base = `${url}/v4/default/registry`;
   const ledger = new Map<string, LedgerEntry>();
   const wishes = new Map<string, ServiceWish>();
@@ -78,7 +85,7 @@ export function startApplications(url: string, renewMs = 5_000): Applications {
     // Tests stop registries and make them lose data, so a failed renewal is no error here.
     await call('PUT', `${base}/heartbeats`, { instances }).catch(() => undefined);
   };
-  const timer = setInterval(() => void renew(), renewMs);
+  const timer = every(clock, renewMs, () => void renew());
 
   const post = async (entry: LedgerEntry): Promise<string> => {
     const { serviceId, instanceId, wish } = entry;
@@ -140,6 +147,7 @@ export function startApplications(url: string, renewMs = 5_000): Applications {
       ledger.delete(`${serviceId}/${instanceId}`);
       await call('DELETE', at(serviceId, instanceId));
     },
+    renew,
     abandon: (serviceId, instanceId) => void ledger.delete(`${serviceId}/${instanceId}`),
     ids: () => [...ledger.keys()],
     differences(content) {
@@ -166,7 +174,7 @@ export function startApplications(url: string, renewMs = 5_000): Applications {
         ledger.set(`${serviceId}/${entry.instanceId}`, { ...entry, serviceId });
       }
     },
-    stop: () => clearInterval(timer),
+    stop: () => timer.cancel(),
   };
 }
 

@@ -11,6 +11,10 @@ import { renameWithRetry } from '../../proto/replace-file.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const dist = path.join(root, 'dist');
+/** Built beside the program, with which they share their modules. */
+const testEntries = ['lab-process.ts', 'clock/clocked-syncer.ts', 'clock/followed-clock.ts'].map(
+  (file) => `test/support/${file}`,
+);
 const keptMs = 24 * 3_600_000;
 
 /** The folder is not part of the pattern, because its path may contain brackets. */
@@ -21,7 +25,10 @@ function filesIn(folder: string, pattern: string): string[] {
 export function setup(): void {
   if (process.env.TEST_PROGRAM !== undefined) return;
   const fresh = path.join(dist, `program-new-${process.pid}`);
-  execFileSync(process.execPath, ['build/daemon.ts', fresh], { cwd: root, stdio: 'inherit' });
+  execFileSync(process.execPath, ['build/daemon.ts', fresh, ...testEntries], {
+    cwd: root,
+    stdio: 'inherit',
+  });
   const hash = createHash('sha256');
   for (const file of filesIn(fresh, '**/*.js').sort()) hash.update(readFileSync(file));
   const built = path.join(dist, `program-${hash.digest('hex').slice(0, 12)}`);

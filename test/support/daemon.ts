@@ -8,8 +8,9 @@ import { createInterface } from 'node:readline';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
 import { cleanEnvironment } from './clean-environment.ts';
+import { realTime, type TestClock } from './clock/shared-clock.ts';
 import { poll } from './poll.ts';
-import { syncerProgram } from './syncer-program.ts';
+import { syncerProgram, testProgram } from './syncer-program.ts';
 
 export interface DaemonOptions {
   readonly cluster: string;
@@ -26,6 +27,8 @@ export interface DaemonOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The program to run, if it is not the version under test. */
   readonly program?: string;
+  /** The default is real time. With another one, the program has the entry of `clock/clocked-syncer.ts`. */
+  readonly clock?: TestClock;
   /** Changes the command line, for example to run it on a host of `netns.ts`. */
   readonly wrap?: (command: readonly string[]) => readonly string[];
 }
@@ -54,9 +57,11 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
   const host = options.host ?? '127.0.0.1';
   const node = options.node ?? `${options.cluster}-${process.pid}`;
   const dataDir = options.dataDir ?? (await mkdtemp(join(tmpdir(), 'syncer-')));
+  const { clock = realTime } = options;
+  const program = clock === realTime ? syncerProgram : testProgram('clock/clocked-syncer.ts');
   const command = [
     process.execPath,
-    options.program ?? syncerProgram,
+    options.program ?? program,
     'daemon',
     ...['--sc-addr', options.registries.join(',')],
     ...['--bind-addr', `${host}:${options.gossipPort ?? 0}`],
@@ -68,7 +73,7 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
   ];
   const [file = '', ...args] = options.wrap?.(command) ?? command;
   const child = spawn(file, args, {
-    env: { ...cleanEnvironment(), ...options.env },
+    env: { ...cleanEnvironment(), TEST_CLOCK: clock.module, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const log: LogLine[] = [];
@@ -100,7 +105,11 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     rpc: String(ready.rpc),
     dataDir,
     log,
-    signal: (name) => void child.kill(name),
+    signal(name) {
+      child.kill(name);
+      if (name === 'SIGSTOP' || name === 'SIGCONT')
+        clock.setFrozen(child.pid ?? 0, name === 'SIGSTOP');
+    },
     async stop(signal = 'SIGTERM') {
       if (signal === 'SIGKILL') child.kill(signal);
       else if (process.platform === 'win32')

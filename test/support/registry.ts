@@ -4,9 +4,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { realTime, type TestClock } from './clock/shared-clock.ts';
 import { poll } from './poll.ts';
 import { serviceCenterBinary, startServiceCenter } from './servicecenter.ts';
+import { testProgram } from './syncer-program.ts';
 
 export type RegistryKind = 'lab' | 'servicecenter';
 
@@ -30,10 +31,11 @@ export function registryUnavailable(kind: RegistryKind): string | undefined {
     : undefined;
 }
 
-/** Starts a registry. `wrap` and `host` put a lab on a host of `netns.ts`. */
+/** Starts a registry. `wrap` and `host` put a lab on a host of `netns.ts`. Only a lab can follow a `clock`. */
 export async function startRegistry(
   kind: RegistryKind,
   place: {
+    readonly clock?: TestClock;
     readonly host?: string;
     readonly wrap?: (command: readonly string[]) => readonly string[];
   } = {},
@@ -42,10 +44,14 @@ export async function startRegistry(
 }
 
 async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promise<TestRegistry> {
-  const entry = fileURLToPath(new URL('lab-process.ts', import.meta.url));
-  const command = [process.execPath, entry, place.host ?? '127.0.0.1'];
+  const { clock = realTime } = place;
+  const command = [process.execPath, testProgram('lab-process.ts'), place.host ?? '127.0.0.1'];
   const [file = '', ...args] = place.wrap?.(command) ?? command;
-  const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(file, args, {
+    env: { ...process.env, TEST_CLOCK: clock.module },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const { pid = 0 } = child;
   const lines = createInterface({ input: child.stdout });
   const first = await Promise.race([
     once(lines, 'line') as Promise<[string]>,
@@ -62,15 +68,17 @@ async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promis
   return {
     kind: 'lab',
     url,
-    pid: child.pid ?? 0,
+    pid,
     async restart({ emptyData, downMs }) {
       await faults({ restart: { data: emptyData ? 'lose' : 'keep', downMs } });
-      await wait(downMs);
+      await clock.pass(downMs);
       await answers(url);
     },
     async freeze(forMs) {
       child.kill('SIGSTOP');
-      await wait(forMs);
+      clock.setFrozen(pid, true);
+      await clock.pass(forMs);
+      clock.setFrozen(pid, false);
       child.kill('SIGCONT');
     },
     faults,
@@ -111,8 +119,8 @@ async function startReal(): Promise<TestRegistry> {
 async function answers(url: string): Promise<void> {
   await poll(async () => {
     const response = await fetch(`${url}/v4/default/registry/version`, {
-      signal: AbortSignal.timeout(1_000),
+      signal: AbortSignal.timeout(10_000),
     });
     return response.ok ? true : undefined;
-  }, 20_000);
+  }, 60_000);
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { startApplications, type Applications } from './application.ts';
 import { compareSites } from './checker/compare.ts';
-import { monitorSites } from './checker/monitor.ts';
+import { watchByReading } from './checker/nothing-goes.ts';
 import { readRegistry } from './checker/read-registry.ts';
 import { startDaemon, type TestDaemon } from './daemon.ts';
 import { freePort } from './free-port.ts';
@@ -123,32 +123,31 @@ export async function prepareSites(
     },
 
     async inSync(limitMs = 60_000) {
-      await poll(async () => {
-        const read = await Promise.all(
-          sites.map(async ({ cluster, registry }) => ({
-            cluster,
-            content: await readRegistry(registry.url),
-          })),
-        );
-        const native = sites.flatMap(({ applications }, index) => {
-          const content = read[index]?.content;
-          return content === undefined ? [] : applications.differences(content);
-        });
-        const findings = [...native, ...compareSites(read).map((one) => JSON.stringify(one))];
-        if (findings.length > 0) throw new Error(findings.slice(0, 8).join('\n'));
-        return true;
-      }, limitMs);
+      await poll(
+        async () => {
+          const read = await Promise.all(
+            sites.map(async ({ cluster, registry }) => ({
+              cluster,
+              content: await readRegistry(registry.url),
+            })),
+          );
+          const native = sites.flatMap(({ applications }, index) => {
+            const content = read[index]?.content;
+            return content === undefined ? [] : applications.differences(content);
+          });
+          const findings = [...native, ...compareSites(read).map((one) => JSON.stringify(one))];
+          if (findings.length > 0) throw new Error(findings.slice(0, 8).join('\n'));
+          return true;
+        },
+        limitMs,
+        200,
+      );
     },
 
     async watchNothingGoes() {
-      const monitor = monitorSites(
+      const monitor = await watchByReading(
         sites.map(({ cluster, registry }) => ({ cluster, url: registry.url })),
       );
-      for (const { cluster, registry } of sites) {
-        const { instances } = await readRegistry(registry.url);
-        const ids = instances.map(({ serviceId, instanceId }) => `${serviceId}/${instanceId}`);
-        monitor.expect(cluster, ids);
-      }
       return () => monitor.stop();
     },
 

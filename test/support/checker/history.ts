@@ -12,6 +12,8 @@ export interface PastChange {
   readonly cause: string;
   readonly who: string;
   readonly what: string;
+  readonly serviceId?: string;
+  readonly instanceId?: string;
   readonly instance?: {
     readonly instanceId: string;
     readonly endpoints?: readonly string[];

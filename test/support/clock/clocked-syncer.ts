@@ -1,0 +1,8 @@
+// The command line of the syncer, with the clock that `TEST_CLOCK` names.
+
+import { processIo } from '../../../daemon/cli/io.ts';
+import { runCli } from '../../../daemon/cli/run-cli.ts';
+import { loadClock } from '../../../daemon/support/clock.ts';
+
+const clock = await loadClock(process.env.TEST_CLOCK);
+process.exitCode = await runCli(process.argv.slice(2), Object.assign(processIo(), { clock }));
