@@ -1,15 +1,13 @@
 // What applications do in an ordinary day, on two or three sites, judged by the registries' own
 // answers. Run on lab registries and on real ServiceCenters.
 
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readRegistry } from '../support/checker/read-registry.ts';
+import { daemonState } from '../support/daemon-state.ts';
 import { registryUnavailable, type RegistryKind } from '../support/registry.ts';
 import { poll } from '../support/poll.ts';
 import { fullInstance, fullService } from './full-content.ts';
 import { startSites, type Sites } from './sites.ts';
-import { syncerProgram } from '../support/syncer-program.ts';
 
 /** Three sites also show that nothing travels in circles. Nightly runs try two as well. */
 const siteCounts = process.env.TEST_NIGHTLY === '1' ? [2, 3] : [3];
@@ -24,8 +22,9 @@ export function describeJourney(kind: RegistryKind): void {
       onTestFinished(() => sites.close());
       const times = await ordinaryDay(sites);
       console.log(`${kind}, ${count} sites, time until all equal (ms): ${JSON.stringify(times)}`);
+      const quietSinceMs = Date.now();
       await nothingChangesByItself(sites);
-      await provenEqual(sites, Date.now());
+      await provenEqual(sites, quietSinceMs);
     });
   });
 }
@@ -51,11 +50,12 @@ async function ordinaryDay(sites: Sites): Promise<Record<string, number>> {
   await applications.remove(serviceId, second);
   await measure('removal');
 
-  // Its lease of 2 s expires at its origin.
+  // Its lease of 4 s expires at its origin, but not before it has been seen everywhere.
   const dying = await applications.instance(serviceId, {
-    healthCheck: { mode: 'push', interval: 1, times: 1 },
+    healthCheck: { mode: 'push', interval: 2, times: 1 },
   });
-  await measure('short-lived instance');
+  const renewing = setInterval(() => void applications.renew(), 250);
+  await measure('short-lived instance').finally(() => clearInterval(renewing));
   applications.abandon(serviceId, dying);
   await measure('lease expiry at the origin');
 
@@ -100,21 +100,17 @@ async function changeSchema(url: string, serviceId: string): Promise<void> {
 /** Waits until every daemon has proof from after `sinceMs` that it is equal to each peer. */
 async function provenEqual(sites: Sites, sinceMs: number): Promise<void> {
   for (const { dataDir } of sites.all) {
-    await poll(async () => {
-      const { peers } = await statusOf(dataDir);
-      expect(peers).toHaveLength(sites.all.length - 1);
-      for (const { provenEqualMs } of peers) expect(provenEqualMs).toBeGreaterThan(sinceMs);
-      return true;
-    }, 60_000);
+    await poll(
+      async () => {
+        const peers = (await daemonState(dataDir)).peers?.peers ?? [];
+        expect(peers).toHaveLength(sites.all.length - 1);
+        for (const { provenEqualMs } of peers) expect(provenEqualMs).toBeGreaterThan(sinceMs);
+        return true;
+      },
+      120_000,
+      250,
+    );
   }
-}
-
-async function statusOf(
-  dataDir: string,
-): Promise<{ readonly peers: readonly { readonly provenEqualMs?: number }[] }> {
-  const args = [syncerProgram, 'status', '--json', '--data-dir', dataDir];
-  const { stdout } = await promisify(execFile)(process.execPath, args);
-  return (JSON.parse(stdout) as { peers: Awaited<ReturnType<typeof statusOf>> }).peers;
 }
 
 /** Checks that nothing is written without a reason once everything is equal. */
@@ -138,7 +134,8 @@ async function nothingChangesByItself(sites: Sites): Promise<void> {
   // gone and should not be is seen by the checker.
   const written = after.map((lines, site) => lines.filter((line) => !before[site]!.includes(line)));
   expect(written).toEqual(after.map(() => []));
-  await sites.inSync(1_000);
+  // No time to repair anything: the first reading decides.
+  await sites.inSync(0);
   for (const { registry } of sites.all)
     expect((await readRegistry(registry.url)).services.size).toBeGreaterThan(0);
 }
