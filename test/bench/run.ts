@@ -71,6 +71,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./measuring/run.ts')).runMeasuringBench(context),
     hasQuick: true,
   },
+  accuracy: {
+    run: async (context) => (await import('./accuracy/run.ts')).runAccuracyBench(context),
+    hasQuick: true,
+  },
   storm: {
     run: async (context) => (await import('./storm/run.ts')).runStormBench(context),
     hasQuick: true,
