@@ -73,11 +73,15 @@ async function start(
 
 /** Waits until `syncer cluster` prints this, and returns its exit code. */
 function says({ dataDir }: TestDaemon, words: RegExp): Promise<number> {
-  return poll(async () => {
-    const { out, error, code } = await askSyncer(dataDir, ['cluster']);
-    expect(out.replaceAll(/\s+/g, ' ') + error).toMatch(words);
-    return { code };
-  }, 100_000).then(({ code }) => code);
+  return poll(
+    async () => {
+      const { out, error, code } = await askSyncer(dataDir, ['cluster']);
+      expect(out.replaceAll(/\s+/g, ' ') + error).toMatch(words);
+      return { code };
+    },
+    100_000,
+    500,
+  ).then(({ code }) => code);
 }
 
 /** Waits until the daemon ends by itself, and returns the reason that it gives. */

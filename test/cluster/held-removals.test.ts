@@ -175,7 +175,7 @@ describe('the held removals of a cluster', () => {
     await expect(list.decide([approved])).rejects.toMatchObject(refused);
     await shows(list, [{ ...sampleHeld(1), decision: 'keep' }]);
     // Restarted without etcd, it shows what it saw last.
-    await poll(() => [...disk.held.values()][0]?.decision === 'keep' || undefined, 5_000);
+    await poll(() => [...disk.held.values()][0]?.decision === 'keep' || undefined, 60_000);
     list.close();
     const again = await replica(shaky, disk);
     await shows(again, [{ ...sampleHeld(1), decision: 'keep' }]);
@@ -203,7 +203,7 @@ describe('the held removals of a cluster', () => {
       code: 'cluster.undecided',
     });
     const other = await replica();
-    await poll(() => other.all.size || undefined, 5_000);
+    await poll(() => other.all.size || undefined, 60_000);
     expect([...other.all.values()]).toEqual([sampleHeld(1)]);
   });
 

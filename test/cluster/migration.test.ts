@@ -22,6 +22,7 @@ import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
 import { startLoneEtcd } from '../support/lone-etcd.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { syncerProgram } from '../support/syncer-program.ts';
 
 const parts = { clock: systemClock, random: systemRandom, logger: silentLogger };
@@ -57,28 +58,23 @@ interface Run {
   readonly error: string;
 }
 
-/** Runs the command. Kills it when it prints `killAt`. */
-function migrate(target: string, words: readonly string[] = [], killAt?: RegExp): Promise<Run> {
-  const argv = [syncerProgram, 'cluster', 'migrate', target, '--data-dir', directory];
-  const child = spawn(
-    process.execPath,
-    [
-      ...argv,
-      '--lang',
-      'en',
-      '--cluster-name',
-      'beijing',
-      '--etcd-addr',
-      member.clientUrl,
-      ...words,
-    ],
-    { stdio: ['ignore', 'pipe', 'pipe'] },
-  );
+const command = (target: string): readonly string[] => [
+  ...['cluster', 'migrate', target],
+  ...['--cluster-name', 'beijing', '--etcd-addr', member.clientUrl],
+];
+
+const migrate = (target: string, words: readonly string[] = []): Promise<Run> =>
+  askSyncer(directory, [...command(target), ...words]);
+
+/** Runs the command in a process, and kills that when it prints `killAt`. */
+function migrateUntil(target: string, killAt: RegExp): Promise<Run> {
+  const argv = [syncerProgram, ...command(target), '--data-dir', directory, '--lang', 'en'];
+  const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'pipe'] });
   let [out, error] = ['', ''];
   child.stdout.on('data', (data: Buffer) => (out += data.toString()));
   child.stderr.on('data', (data: Buffer) => {
     error += data.toString();
-    if (killAt?.test(error) === true) child.kill('SIGKILL');
+    if (killAt.test(error)) child.kill('SIGKILL');
   });
   return new Promise((resolve) => child.once('close', (code) => resolve({ code, out, error })));
 }
@@ -131,7 +127,7 @@ describe('syncer cluster migrate', () => {
   it('moves to etcd and back, although it is killed halfway each time and run again', async () => {
     const count = 4_000;
     await fill(range(0, count));
-    const killed = await migrate('etcd', [], /of 4,000/);
+    const killed = await migrateUntil('etcd', /of 4,000/);
     expect(killed.code).toBeNull();
     const half = await inEtcd();
     expect(half.size).toBeGreaterThan(0);
@@ -142,7 +138,7 @@ describe('syncer cluster migrate', () => {
     expect(await inEtcd()).toEqual(await inSqlite());
 
     directory = mkdtempSync(path.join(root, 'back-'));
-    const killedBack = await migrate('sqlite', [], /of 4,000/);
+    const killedBack = await migrateUntil('sqlite', /of 4,000/);
     expect(killedBack.code).toBeNull();
     const halfBack = await inSqlite();
     expect(halfBack.size).toBeGreaterThan(0);

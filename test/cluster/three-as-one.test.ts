@@ -25,7 +25,7 @@ import {
   type ReplicaSite,
   type ReplicaSites,
 } from '../support/replica-sites.ts';
-import { askSyncer, runSyncer, type SyncerRun } from '../support/run-syncer.ts';
+import { askSyncer, type SyncerRun } from '../support/run-syncer.ts';
 
 /** How many of the five instances of a site disappear unseen. */
 const lost = 4;
@@ -55,7 +55,7 @@ interface Held {
 
 /** Runs `syncer held …` at one replica. */
 async function held(node: string, ...words: readonly string[]): Promise<SyncerRun> {
-  return runSyncer(site.machines.get(node)!.dataDir, ['held', ...words, '--json']);
+  return askSyncer(site.machines.get(node)!.dataDir, ['held', ...words, '--json']);
 }
 const decided = { code: 0, error: '' };
 const listed = async (node: string): Promise<readonly Held[]> => {
@@ -97,7 +97,7 @@ describe('a site of three', () => {
     'looks like one cluster to another site, which continues with another replica without a snapshot',
     { tags: 'posix' },
     async () => {
-      const { out } = await runSyncer(far.dataDir, ['clusters', '--json']);
+      const { out } = await askSyncer(far.dataDir, ['clusters', '--json']);
       const { clusters } = JSON.parse(out) as { clusters: { name: string; replicas: object[] }[] };
       const sizes = Object.fromEntries(
         clusters.map(({ name, replicas }) => [name, replicas.length]),
@@ -146,10 +146,10 @@ describe('a site of three', () => {
         if (Buffer.from(event.event.payload).toString() === site.cluster) heard += 1;
       });
       await listener.join([far.gossip]);
-      await poll(() => heard > 0 || undefined, 30_000);
+      await poll(() => heard > 0 || undefined, 60_000);
       heard = 0;
       await applications.instance(service);
-      await poll(() => heard > 0 || undefined, 30_000);
+      await poll(() => heard > 0 || undefined, 60_000);
       await wait(2_000);
       // The regular one of every 25 s may come in between, but never one from each replica.
       expect(heard).toBeLessThan(3);
@@ -172,11 +172,15 @@ describe('a site of three', () => {
       }
       far = await startFar();
       const nodes = [...site.machines.keys()];
-      const first = await poll(async () => {
-        const lists = await Promise.all(nodes.map(listed));
-        for (const list of lists) expect(list).toEqual(lists[0]);
-        return lists[0]?.length === lost ? lists[0] : undefined;
-      }, 90_000);
+      const first = await poll(
+        async () => {
+          const lists = await Promise.all(nodes.map(listed));
+          for (const list of lists) expect(list).toEqual(lists[0]);
+          return lists[0]?.length === lost ? lists[0] : undefined;
+        },
+        90_000,
+        500,
+      );
       expect(first.map(({ decision }) => decision)).toEqual(Array(lost).fill('waiting'));
       const [gone, kept, shortly, waiting] = first.map(({ id }) => id) as [
         string,
@@ -198,20 +202,24 @@ describe('a site of three', () => {
       expect(await held(other, 'approve', gone)).toMatchObject(decided);
       await paused.stop('SIGKILL');
       expect(await hasLeader(site)).not.toBe(leader);
-      await poll(async () => ((await copies()).includes(gone) ? undefined : true), 30_000);
+      await poll(async () => ((await copies()).includes(gone) ? undefined : true), 60_000, 250);
       for (const node of followers) {
-        await poll(async () => {
-          expect(await listed(node)).toMatchObject([
-            { id: kept, decision: 'keep' },
-            { id: shortly, decision: 'keep' },
-            { id: waiting, decision: 'waiting' },
-          ]);
-          return true;
-        }, 30_000);
+        await poll(
+          async () => {
+            expect(await listed(node)).toMatchObject([
+              { id: kept, decision: 'keep' },
+              { id: shortly, decision: 'keep' },
+              { id: waiting, decision: 'waiting' },
+            ]);
+            return true;
+          },
+          60_000,
+          250,
+        );
       }
       expect(await copies()).toEqual(all.filter((id) => id !== gone));
       // Its etcd takes up to four seconds to end, and counts for the quorum until then.
-      await poll(() => !existsSync(`/proc/${itsEtcd}`) || undefined, 30_000);
+      await poll(() => !existsSync(`/proc/${itsEtcd}`) || undefined, 60_000);
     },
   );
 

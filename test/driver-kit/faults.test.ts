@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { runSyncer } from './run-syncer.ts';
 
 const zoo = join(import.meta.dirname, '../driver-zoo/zoo');
@@ -25,12 +26,16 @@ it('copes with a driver that sends nonsense, and status names the fault', async 
     env: { SYNCER_REGISTRY_MAX_READ_SHARE: '5%' },
   });
   try {
-    const said = await poll(async () => {
-      const { out } = await runSyncer(['status', '--data-dir', daemon.dataDir]);
-      // Lines are broken at the width of a terminal.
-      const text = out.replaceAll(/\s+/g, ' ');
-      return text.includes('garbage: what it tells has the wrong shape') ? text : undefined;
-    }, limitMs);
+    const said = await poll(
+      async () => {
+        const { out } = await askSyncer(daemon.dataDir, ['status']);
+        // Lines are broken at the width of a terminal.
+        const text = out.replaceAll(/\s+/g, ' ');
+        return text.includes('garbage: what it tells has the wrong shape') ? text : undefined;
+      },
+      limitMs,
+      250,
+    );
     expect(said).toMatch(/faults so far: [1-9]/);
     expect(said).toContain('read load unknown, limit 5 % · read delay unknown');
   } finally {

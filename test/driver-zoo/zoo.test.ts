@@ -38,7 +38,7 @@ async function release(name: string, limits: Partial<PluginLimits> = {}): Promis
       location,
       description: describeDriver(location),
       options: {},
-      limits: { callMs: 2_000, stopMs: 500, restartMs: 100, maxRestartMs: 500, ...limits },
+      limits: { callMs: limitMs, stopMs: 500, restartMs: 100, maxRestartMs: 500, ...limits },
     },
     { clock: systemClock, random: systemRandom, logger: silentLogger },
   );
@@ -160,7 +160,7 @@ describe('a driver that breaks', () => {
     ['exits', 'unreachable', /^exited: .*code 7/],
     ['crashes', 'unreachable', /^crashed: thrown into the void/],
   ])('in a write: %s', async (name, code, fault) => {
-    const observed = await release(name);
+    const observed = await release(name, code === 'timeout' ? { callMs: 2_000 } : {});
     expect(failureCode(await put(observed))).toBe(code);
     await untilFault(observed, fault);
     expect(observed.removed).toEqual([]);
@@ -168,7 +168,7 @@ describe('a driver that breaks', () => {
   });
 
   it('in an endless loop: its thread is ended, and a new one sees everything again', async () => {
-    const observed = await release('spins', { pingEveryMs: 500, silentPings: 8, callMs: 60_000 });
+    const observed = await release('spins', { pingEveryMs: 500, silentPings: 8 });
     const writing = put(observed);
     await observed.untilCondition('driver-fault', limitMs);
     expect(lastFault(observed)).toMatch(/^hangs/);

@@ -43,7 +43,7 @@ it('a syncer refuses a site that it has no memory for, both say so, and it follo
     env: { NODE_OPTIONS: '--max-old-space-size=64' },
   });
 
-  const patience = { timeout: 60_000 };
+  const patience = { timeout: 120_000, interval: 500 };
   await expect
     .poll(() => said(daemon, 'status'), patience)
     .toMatch(

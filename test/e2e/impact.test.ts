@@ -6,7 +6,7 @@ import { readRegistry } from '../support/checker/read-registry.ts';
 import { skipNote } from '../support/missing.ts';
 import { poll } from '../support/poll.ts';
 import { registryUnavailable } from '../support/registry.ts';
-import { runSyncer } from '../support/run-syncer.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
 /** Registers a service with one instance. Its address is local, so that no syncer probes another machine. */
@@ -28,7 +28,12 @@ for (const kind of ['lab', 'servicecenter'] as const) {
   const skipped = skipNote(registryUnavailable(kind));
   describe.skipIf(skipped !== '')(`${kind}${skipped}`, () => {
     it('names the services that are lost when the site fails, and their callers', async () => {
-      const sites = await startSites(kind, 2, () => ({ env: { SYNCER_RULES_ABSENCE: 'drop' } }));
+      const sites = await startSites(
+        kind,
+        2,
+        () => ({ env: { SYNCER_RULES_ABSENCE: 'drop' } }),
+        'fast',
+      );
       onTestFinished(() => sites.close());
       const [beijing, shanghai] = sites.all as [Site, Site];
       await register(shanghai, 'tax', 1);
@@ -45,27 +50,36 @@ for (const kind of ['lab', 'servicecenter'] as const) {
         await fetch(beijing.registry.url + find, { headers: { 'x-consumerid': consumer } });
       }
 
-      await poll(async () => {
-        const { out, code } = await runSyncer(beijing.dataDir, [
-          'impact',
-          'shanghai',
-          '--check',
-          '--json',
-        ]);
-        expect(JSON.parse(out)).toMatchObject({
-          unaffected: 1,
-          services: [
-            { name: 'stock', outcome: 'lost', callers: { names: [] } },
-            { name: 'tax', outcome: 'lost', callers: { names: ['orders'] } },
-          ],
-        });
-        expect(code).toBe(exitCodes.failure);
-        return true;
-      }, 60_000);
+      await poll(
+        async () => {
+          const { out, code } = await askSyncer(beijing.dataDir, [
+            'impact',
+            'shanghai',
+            '--check',
+            '--json',
+          ]);
+          expect(JSON.parse(out)).toMatchObject({
+            unaffected: 1,
+            services: [
+              { name: 'stock', outcome: 'lost', callers: { names: [] } },
+              { name: 'tax', outcome: 'lost', callers: { names: ['orders'] } },
+            ],
+          });
+          expect(code).toBe(exitCodes.failure);
+          return true;
+        },
+        60_000,
+        250,
+      );
       expect(await servicesUp(beijing)).toEqual(['orders', 'stock', 'tax']);
       await shanghai.daemon.stop('SIGKILL');
       shanghai.applications.stop();
-      await expect.poll(() => servicesUp(beijing), { timeout: 90_000 }).toEqual(['orders']);
+      const dropped = async (): Promise<void> => {
+        await expect
+          .poll(() => servicesUp(beijing), { timeout: 90_000, interval: 250 })
+          .toEqual(['orders']);
+      };
+      await sites.clock.hurry(dropped(), 30_000);
     });
   });
 }

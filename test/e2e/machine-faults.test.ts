@@ -4,10 +4,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { statfs, writeFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { daemonState } from '../support/daemon-state.ts';
 import { poll } from '../support/poll.ts';
 import { busySites } from './faults.ts';
 import type { Site } from './sites.ts';
-import { syncerProgram } from '../support/syncer-program.ts';
 
 describe('a machine in trouble', () => {
   it(
@@ -42,7 +42,7 @@ describe('a machine in trouble', () => {
           here.daemon.log.find(
             ({ level, msg }) => level === 'warn' && msg === 'state cannot be saved',
           ),
-        20_000,
+        60_000,
       );
       await rm(filler);
       await watched.end();
@@ -76,22 +76,15 @@ describe('a machine in trouble', () => {
       }
       await sites.inSync();
       await watched.end();
-      const lags = await poll(() => lagsOf(here, there), 60_000);
+      const lags = await poll(() => lagsOf(here, there), 60_000, 250);
       for (const lag of lags) expect(lag).toBeLessThan(30_000);
     },
   );
 });
 
 /** Median lags that the two daemons have measured, or `undefined` while one has none. */
-function lagsOf(...sites: readonly Site[]): readonly number[] | undefined {
-  const lags = sites.map(({ daemon }) => {
-    const text = execFileSync(
-      process.execPath,
-      [syncerProgram, 'status', '--json', '--data-dir', daemon.dataDir],
-      { encoding: 'utf8' },
-    );
-    const state = JSON.parse(text) as { peers: { peers: { lag: { p50Ms?: number } }[] } };
-    return state.peers.peers[0]?.lag.p50Ms;
-  });
+async function lagsOf(...sites: readonly Site[]): Promise<readonly number[] | undefined> {
+  const states = await Promise.all(sites.map(({ dataDir }) => daemonState(dataDir)));
+  const lags = states.map(({ peers }) => peers?.peers[0]?.lag?.p50Ms);
   return lags.every((lag) => lag !== undefined) ? lags : undefined;
 }

@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startSites, type Site } from './sites.ts';
 
 it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async () => {
-  const sites = await startSites('lab', 2);
+  const sites = await startSites('lab', 2, undefined, 'fast');
   onTestFinished(() => sites.close());
   const [other, moved] = sites.all as [Site, Site];
   const services = await Promise.all(

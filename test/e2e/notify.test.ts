@@ -53,7 +53,7 @@ it('an alert waits for a busy robot, visibly, over a crash', { timeout: 240_000 
     60_000,
     500,
   );
-  const status = await syncer(dataDir, 'status', '--lang', 'en');
+  const status = await syncer(dataDir, 'status');
   expect(status.replaceAll(/\s+/g, ' ')).toContain(`not reached ${host}: 130101`);
   const shown = [status, await syncer(dataDir, 'config', 'show'), JSON.stringify(first.log)];
   expect(shown.join()).not.toContain('hunter2');

@@ -6,7 +6,12 @@ import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
 it('sites stay in sync through a relay, and keep everything while it is away', async () => {
-  const sites = await startSites('lab', 3, () => ({ env: { SYNCER_PEERS_THROUGH: 'beijing' } }));
+  const sites = await startSites(
+    'lab',
+    3,
+    () => ({ env: { SYNCER_PEERS_THROUGH: 'beijing' } }),
+    'fast',
+  );
   onTestFinished(() => sites.close());
   const [relay, leaf] = sites.all as [Site, Site];
   const register = (): Promise<unknown> =>
@@ -20,7 +25,10 @@ it('sites stay in sync through a relay, and keep everything while it is away', a
   await sites.inSync();
   // The relay tells the origin with its next answer to a heartbeat.
   await expect
-    .poll(async () => (await askSyncer(leaf.dataDir, ['status'])).out, { timeout: 20_000 })
+    .poll(async () => (await askSyncer(leaf.dataDir, ['status'])).out, {
+      timeout: 60_000,
+      interval: 250,
+    })
     .toMatch(/shanghai → lab-1 +● connected/);
   const state = JSON.parse((await askSyncer(leaf.dataDir, ['status', '--json'])).out) as State;
   expect(state.peers?.peers.toSorted((a, b) => a.cluster.localeCompare(b.cluster))).toMatchObject([

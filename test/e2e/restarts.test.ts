@@ -2,12 +2,11 @@
 // a syncer was away meanwhile. Nobody has to be asked, and no dead address remains.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { sleep, systemClock } from '../../daemon/support/clock.ts';
 import { poll } from '../support/poll.ts';
 import { startSites, type Sites } from './sites.ts';
 
-/** The last change arrives within 2 s. The rest is a reserve for busy machines. */
-const soonMs = 8_000;
+/** Far less than the lease of 120 s, which a syncer in doubt would wait. `npm run bench -- storm` measures the time. */
+const soonMs = 30_000;
 
 let all: Awaited<ReturnType<typeof twoSites>>;
 beforeAll(async () => {
@@ -20,7 +19,7 @@ it('during a restart loop, and when most deregister at once', async () => {
   for (let round = 0; round < 4; round += 1) {
     await leave(3);
     await register(3);
-    await sleep(systemClock, 700);
+    await sites.clock.pass(700);
   }
   await sites.inSync(soonMs);
   await register(9);
@@ -35,13 +34,17 @@ it('while either the syncer of the origin or the one with the copies was away', 
   await register(9);
   await sites.inSync();
   // Every five seconds it records how to recognise the registry. On a busy machine, one record may be late.
-  await sleep(systemClock, 11_000);
+  await sites.clock.pass(11_000);
   for (const away of sites.all) {
     await away.daemon.stop();
     await leave(4);
     await away.startAgain();
     // The first site has no join address. The other one calls it back, the later the longer it was away.
-    await poll(() => away.daemon.log.find(({ msg }) => msg.startsWith('member joined')), 60_000);
+    const joined = poll(
+      () => away.daemon.log.find(({ msg }) => msg.startsWith('member joined')),
+      60_000,
+    );
+    await sites.clock.hurry(joined, 30_000);
     await sites.inSync(soonMs);
   }
   expect(doubtsOf(sites)).toEqual([]);
@@ -49,7 +52,7 @@ it('while either the syncer of the origin or the one with the copies was away', 
 
 /** Starts two sites in sync, the first one with `count` instances. */
 async function twoSites(count: number) {
-  const sites = await startSites('lab', 2);
+  const sites = await startSites('lab', 2, undefined, 'fast');
   const { applications } = sites.all[0]!;
   const service = await applications.service({ serviceName: 'orders' });
   let address = 0;

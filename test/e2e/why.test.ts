@@ -10,7 +10,7 @@ import { connectControl } from '../../proto/control/client.ts';
 import { renderText } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { poll } from '../support/poll.ts';
-import { runSyncer } from '../support/run-syncer.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
 /** A local address, so that tests never try to connect to another machine. */
@@ -21,11 +21,15 @@ async function askerAt({ dataDir }: Site) {
   const client = await connectControl(controlAddress(dataDir), { version: 'test' });
   onTestFinished(() => client.close());
   return (subject: string, wanted: string): Promise<string> =>
-    poll(async () => {
-      const { code, sentence } = await client.call('why', { subject });
-      expect(code).toBe(wanted);
-      return renderText(sentence!, createTranslator('en'), Date.now());
-    }, 30_000);
+    poll(
+      async () => {
+        const { code, sentence } = await client.call('why', { subject });
+        expect(code).toBe(wanted);
+        return renderText(sentence!, createTranslator('en'), Date.now());
+      },
+      60_000,
+      200,
+    );
 }
 
 it('says at one site what happened to the services of the other', async () => {
@@ -63,7 +67,7 @@ it('says at one site what happened to the services of the other', async () => {
   expect(await ask('payments', 'gone')).toMatch(
     /^shanghai offered payments until .+, and no site offers it here now\.$/,
   );
-  const { code, out } = await runSyncer(beijing.dataDir, ['why', 'payments']);
+  const { code, out } = await askSyncer(beijing.dataDir, ['why', 'payments']);
   expect(out).toContain('Show what happened: syncer activity --service payments');
   expect(code).toBe(exitCodes.notFound);
 

@@ -1,10 +1,10 @@
 // A site on a laptop: its address and its host name change, and it sleeps.
 
-import { setTimeout as wait } from 'node:timers/promises';
 import { describe, it, type TestContext } from 'vitest';
 import {
   changesCross,
   createMachines,
+  eventually,
   invite,
   limitMs,
   watchInstances,
@@ -31,73 +31,66 @@ async function startPool(context: TestContext, pool: (typeof pools)[number]) {
 
 async function allAreAlive({ expect }: TestContext, machines: readonly Machine[]): Promise<void> {
   const expected = machines.map(({ cluster, address }) => `${cluster} ${address}:30190 alive`);
-  for (const machine of machines) {
-    await expect
-      .poll(() => machine.members(), { timeout: limitMs, interval: 250 })
-      .toEqual(expected);
+  await eventually(machines, async () => {
+    for (const machine of machines) expect(await machine.members()).toEqual(expected);
+  });
+}
+
+type Pair = readonly [laptop: Machine, server: Machine];
+
+async function changesItsAddress(context: TestContext, machines: Pair): Promise<void> {
+  const { expect } = context;
+  const [laptop, server] = machines;
+  for (let round = 0; round < 2; round += 1) {
+    laptop.changeAddress();
+    await allAreAlive(context, machines);
+    await changesCross(machines);
+    expect(server.logged(/^member moved/).at(-1)).toBe(`member moved to ${laptop.address}: laptop`);
   }
+  expect(await laptop.ask('doctor advertise-address')).toContain(`${laptop.address}:30190`);
+  // Longer than a member needs to be declared dead.
+  await laptop.clock.pass(10_000);
+  expect(machines.flatMap((one) => one.logged(/^member (failed|left)|are named/))).toEqual([]);
+}
+
+async function sleepsAndWakesElsewhere(context: TestContext, machines: Pair): Promise<void> {
+  const { expect } = context;
+  const [laptop, server] = machines;
+  laptop.daemon.signal('SIGSTOP');
+  laptop.changeAddress();
+  await eventually(machines, () => expect(server.logged(/^member failed/)).toHaveLength(1));
+  // After 30 s, memberlist sends nothing more to a dead member.
+  await laptop.clock.pass(32_000);
+  laptop.daemon.signal('SIGCONT');
+  await allAreAlive(context, machines);
+  await changesCross(machines);
+  expect(server.logged(/^member (failed|left)|are named/)).toEqual(['member failed: laptop']);
+}
+
+/** It keeps its data directory, its pool and its name. */
+async function getsAnotherHostName(context: TestContext, machines: Pair): Promise<void> {
+  const [laptop] = machines;
+  await laptop.daemon.stop();
+  laptop.changeAddress();
+  await laptop.start([], 'dhcp-17.example');
+  context.expect(await laptop.dataDirs()).toEqual(['laptop']);
+  await changesCross(machines);
+  await allAreAlive(context, machines);
 }
 
 describe('a laptop', () => {
   it.for(pools)(
-    'changes its address in a pool that is %s, without failing',
+    'changes its address without failing, sleeps, and loses nothing, in a pool that is %s',
+    { timeout: 600_000 },
     async (pool, context) => {
-      const { expect } = context;
       const machines = await startPool(context, pool);
-      const [laptop, server] = machines;
       const missing = await watchInstances(machines);
-      for (let round = 0; round < 2; round += 1) {
-        laptop.changeAddress();
-        await allAreAlive(context, machines);
-        await changesCross(machines);
-        expect(server.logged(/^member moved/).at(-1)).toBe(
-          `member moved to ${laptop.address}: laptop`,
-        );
-      }
-      expect(await laptop.ask('doctor advertise-address')).toContain(`${laptop.address}:30190`);
-      // Longer than a member needs to be declared dead.
-      await wait(10_000);
-      expect(machines.flatMap((one) => one.logged(/^member (failed|left)|are named/))).toEqual([]);
-      expect(await missing()).toEqual([]);
+      await changesItsAddress(context, machines);
+      await sleepsAndWakesElsewhere(context, machines);
+      if (pool === 'closed') await getsAnotherHostName(context, machines);
+      context.expect(await missing()).toEqual([]);
     },
   );
-
-  // Mostly waiting, so both run at once.
-  it.concurrent.for(pools)(
-    'sleeps, and wakes at another address in a pool that is %s',
-    async (pool, context) => {
-      const { expect } = context;
-      const machines = await startPool(context, pool);
-      const [laptop, server] = machines;
-      const missing = await watchInstances(machines);
-      laptop.daemon.signal('SIGSTOP');
-      laptop.changeAddress();
-      await expect
-        .poll(() => server.logged(/^member failed/), { timeout: limitMs })
-        .toHaveLength(1);
-      // After 30 s, memberlist sends nothing more to a dead member.
-      await wait(32_000);
-      laptop.daemon.signal('SIGCONT');
-      await allAreAlive(context, machines);
-      await changesCross(machines);
-      expect(server.logged(/^member (failed|left)|are named/)).toEqual(['member failed: laptop']);
-      expect(await missing()).toEqual([]);
-    },
-  );
-
-  it('keeps its data directory, its pool and its name under another host name', async (context) => {
-    const { expect } = context;
-    const machines = await startPool(context, 'closed');
-    const [laptop] = machines;
-    const missing = await watchInstances(machines);
-    await laptop.daemon.stop();
-    laptop.changeAddress();
-    await laptop.start([], 'dhcp-17.example');
-    expect(await laptop.dataDirs()).toEqual(['laptop']);
-    await changesCross(machines);
-    await allAreAlive(context, machines);
-    expect(await missing()).toEqual([]);
-  });
 
   it('finds a site again that joined just before it stopped and moved', async (context) => {
     const machines = await createMachines(context, 'laptop', 'server');
@@ -125,9 +118,11 @@ describe('a laptop', () => {
       expect(await laptop.ask('doctor advertise-address')).toMatch(
         /is not an address of this machine|this machine does not have that address/,
       );
-      await expect
-        .poll(() => laptop.logged(/no longer has/), { timeout: limitMs })
-        .toEqual([expect.stringContaining(`${pinned}: correct ${flag}`)]);
+      await eventually([laptop], () =>
+        expect(laptop.logged(/no longer has/)).toEqual([
+          expect.stringContaining(`${pinned}: correct ${flag}`),
+        ]),
+      );
     },
   );
 });

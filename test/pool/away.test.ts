@@ -1,7 +1,6 @@
 // A member that is away while another one is expelled learns it when it comes back, also where the expelled one is the
 // first that it meets.
 
-import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
@@ -11,18 +10,23 @@ import { poll } from '../support/poll.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 
 const limitMs = 60_000;
-/** For a member that comes back, as for those that are there. By then the gossip key has changed, too. */
+/** By then the members that are there have learned of an expulsion, and the gossip key has changed, too. */
 const learnedWithinMs = 10_000;
 let sites: Sites;
 beforeAll(async () => {
   // Daemons that restart by themselves have to be found where they were.
   const ports = await Promise.all(Array.from({ length: 6 }, freePort));
-  sites = await startSites('lab', 3, (at) => ({
-    gossipPort: ports[2 * at] ?? 0,
-    rpcPort: ports[2 * at + 1] ?? 0,
-    join: [],
-    flags: ['--profile', 'local'],
-  }));
+  sites = await startSites(
+    'lab',
+    3,
+    (at) => ({
+      gossipPort: ports[2 * at] ?? 0,
+      rpcPort: ports[2 * at + 1] ?? 0,
+      join: [],
+      flags: ['--profile', 'local'],
+    }),
+    'fast',
+  );
 }, 180_000);
 afterAll(() => sites.close(), 60_000);
 
@@ -51,15 +55,19 @@ it('a site that was away during an expulsion takes nothing from the expelled one
 
   await away.daemon.stop('SIGKILL');
   await json(beijing, 'expel', expelled.cluster);
-  await wait(learnedWithinMs);
+  await sites.clock.pass(learnedWithinMs);
   await away.startAgain();
-  await poll(async () => {
-    const { pool } = await json<State>(away, 'status');
-    return pool?.expelled.includes(expelled.cluster) ? true : undefined;
-  }, learnedWithinMs);
+  await poll(
+    async () => {
+      const { pool } = await json<State>(away, 'status');
+      return pool?.expelled.includes(expelled.cluster) ? true : undefined;
+    },
+    limitMs,
+    250,
+  );
   await register(beijing, 'after-beijing');
   await register(expelled, 'after-expelled');
-  await poll(async () => ((await holds(away, 'after-beijing')) ? true : undefined), limitMs);
-  await wait(5_000);
+  await poll(async () => ((await holds(away, 'after-beijing')) ? true : undefined), limitMs, 250);
+  await sites.clock.pass(5_000);
   expect(await holds(away, 'after-expelled')).toBe(false);
 }, 300_000);

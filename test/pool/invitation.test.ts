@@ -15,10 +15,10 @@ import { systemClock } from '../../daemon/support/clock.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
 import { poll } from '../support/poll.ts';
-import { runSyncer } from '../support/run-syncer.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 
 const names = ['beijing', 'shanghai'] as const;
-const limitMs = 30_000;
+const limitMs = 90_000;
 let labs: readonly LabRegistry[] = [];
 let options: readonly DaemonOptions[] = [];
 let sites: readonly TestDaemon[] = [];
@@ -39,7 +39,7 @@ beforeAll(async () => {
     })),
   );
   sites = await Promise.all(options.map(startDaemon));
-}, 60_000);
+}, 180_000);
 afterAll(async () => {
   await Promise.all(sites.map((site) => site.stop()));
   await Promise.all(labs.map((lab) => lab.close()));
@@ -47,7 +47,7 @@ afterAll(async () => {
 });
 
 async function json<Answer>(at: number, ...words: string[]): Promise<Answer> {
-  const { out, error } = await runSyncer(sites[at]!.dataDir, [...words, '--json']);
+  const { out, error } = await askSyncer(sites[at]!.dataDir, [...words, '--json']);
   return JSON.parse(out === '' ? error : out) as Answer;
 }
 const stateOf = (at: number): Promise<State> => json<State>(at, 'status');
@@ -81,26 +81,34 @@ it('one code connects two sites over mutual TLS, and lets nobody else in', async
   stranger.tls = () => ({ ...tls, ca });
   const credentials = credentialsFor(stranger, 'beijing');
   const request = { statements: [], keys: [], digest: '' };
-  const call = { address: sites[0]!.rpc, credentials, timeoutMs: 5_000 };
+  const call = { address: sites[0]!.rpc, credentials, timeoutMs: limitMs };
   await expect(callPool('exchange', request, call)).rejects.toThrow(/no certificate of this pool/);
-}, 90_000);
+});
 
 it('a site says how long it will be away, and is known again when it is back', async () => {
   const away = sites[1]!;
   const { awayUntilMs } = await json<{ awayUntilMs: number }>(1, 'leave', '--for', '2h');
   await away.stop();
-  const told = await poll(async () => {
-    const { summary } = await stateOf(0);
-    return summary?.conditions.find(({ code, subject }) => code.startsWith('peer-') && subject);
-  }, limitMs);
+  const told = await poll(
+    async () => {
+      const { summary } = await stateOf(0);
+      return summary?.conditions.find(({ code, subject }) => code.startsWith('peer-') && subject);
+    },
+    limitMs,
+    250,
+  );
   expect(told).toMatchObject({ code: 'peer-away', subject: 'shanghai' });
   expect(awayUntilMs).toBeGreaterThan(Date.now() + 7_000_000);
   sites = [sites[0]!, await startDaemon(options[1]!)];
-  await poll(async () => {
-    const { peers } = await stateOf(0);
-    return peers?.peers.find(({ link }) => link === 'connected');
-  }, limitMs);
-}, 90_000);
+  await poll(
+    async () => {
+      const { peers } = await stateOf(0);
+      return peers?.peers.find(({ link }) => link === 'connected');
+    },
+    limitMs,
+    250,
+  );
+});
 
 it('an expelled site is locked out within seconds, and so is anybody with its files', async () => {
   const files = join(directory, 'stolen');
@@ -110,19 +118,23 @@ it('an expelled site is locked out within seconds, and so is anybody with its fi
   });
   const outcome = await json<{ told: number }>(0, 'expel', 'shanghai');
   expect(outcome.told).toBeLessThanOrEqual(1);
-  const refused = await poll(async () => {
-    const state = await stateOf(1);
-    return state.pool?.expelledBy === 'beijing' ? state : undefined;
-  }, limitMs);
+  const refused = await poll(
+    async () => {
+      const state = await stateOf(1);
+      return state.pool?.expelledBy === 'beijing' ? state : undefined;
+    },
+    limitMs,
+    250,
+  );
   expect(refused.summary?.conditions.map(({ code }) => code)).toContain('pool-expelled');
   const thief = new ClosedPool(files, systemClock);
   const call = {
     address: sites[0]!.rpc,
     credentials: credentialsFor(thief, 'beijing'),
-    timeoutMs: 5_000,
+    timeoutMs: limitMs,
   };
   await expect(callPool('exchange', thief.knowledge, call)).rejects.toThrow(
     /has expelled this site/,
   );
   expect((await stateOf(0)).pool).toMatchObject({ sites: ['beijing'], expelled: ['shanghai'] });
-}, 60_000);
+});

@@ -15,7 +15,7 @@ import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { createNetwork, hostsUnavailable, type Host, type Network } from '../support/netns.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../support/registry.ts';
-import { runSyncer } from '../support/run-syncer.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 
 const missing = hostsUnavailable();
 const names = ['beijing', 'shanghai', 'outsider'] as const;
@@ -71,7 +71,7 @@ describe.skipIf(skipped !== '')(`a closed pool on a network${skipped}`, () => {
     daemons.push(await startDaemon({ ...options, wrap }));
   }
   async function json<Answer>(site: Site, ...words: string[]): Promise<Answer> {
-    const { out, error } = await runSyncer(site.dataDir, [...words, '--json']);
+    const { out, error } = await askSyncer(site.dataDir, [...words, '--json']);
     return JSON.parse(out === '' ? error : out) as Answer;
   }
   const servicesOf = async ({ registry }: Site): Promise<readonly string[]> =>
@@ -85,12 +85,16 @@ describe.skipIf(skipped !== '')(`a closed pool on a network${skipped}`, () => {
     const { code } = await json<{ code: string }>(here, 'invite');
     const joined = await json<{ connected: string[] }>(there, 'join', code);
     expect(joined.connected, JSON.stringify(joined)).toEqual(['beijing']);
-    await poll(async () => {
-      const [ours, theirs] = await Promise.all([servicesOf(here), servicesOf(there)]);
-      const isThere = (found: readonly string[], name: string): boolean =>
-        found.some((key) => key.includes(`${secret}-${name}`));
-      return (isThere(ours, names[1]) && isThere(theirs, names[0])) || undefined;
-    }, limitMs);
+    await poll(
+      async () => {
+        const [ours, theirs] = await Promise.all([servicesOf(here), servicesOf(there)]);
+        const isThere = (found: readonly string[], name: string): boolean =>
+          found.some((key) => key.includes(`${secret}-${name}`));
+        return (isThere(ours, names[1]) && isThere(theirs, names[0])) || undefined;
+      },
+      limitMs,
+      250,
+    );
     for (const site of [here, there]) {
       expect((await json<State>(site, 'status')).pool?.standing).toBe('closed');
     }
@@ -109,7 +113,7 @@ describe.skipIf(skipped !== '')(`a closed pool on a network${skipped}`, () => {
       { stdio: 'inherit' },
     );
     expect(await once(asked, 'exit')).toEqual([0, null]);
-    await poll(async () => (await listener.heard()).secrets > 0 || undefined, 10_000);
+    await poll(async () => (await listener.heard()).secrets > 0 || undefined, limitMs);
     listener.end();
   }, 240_000);
 });

@@ -1,6 +1,5 @@
 // A pool that runs open is closed, site by site, and one of its sites is expelled; the registries say who misses what.
 
-import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { SecureResponse, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { countCopies, startSites, type Site, type Sites } from '../e2e/sites.ts';
@@ -15,11 +14,16 @@ let sites: Sites;
 beforeAll(async () => {
   // A daemon that restarts by itself has to be found where it was.
   const ports = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
-  sites = await startSites('lab', 2, (at) => ({
-    gossipPort: ports[2 * at] ?? 0,
-    rpcPort: ports[2 * at + 1] ?? 0,
-    flags: ['--profile', 'local'],
-  }));
+  sites = await startSites(
+    'lab',
+    2,
+    (at) => ({
+      gossipPort: ports[2 * at] ?? 0,
+      rpcPort: ports[2 * at + 1] ?? 0,
+      flags: ['--profile', 'local'],
+    }),
+    'fast',
+  );
 }, 180_000);
 afterAll(() => sites.close(), 60_000);
 
@@ -41,28 +45,36 @@ it('closes while everything stays in sync, and an expelled site hears nothing wi
   const watched = await sites.watchNothingGoes();
   const { invitations } = await json<SecureResponse>(beijing, 'secure');
   expect(invitations.map(({ site }) => site)).toEqual(['shanghai']);
-  await poll(async () => {
-    const state = await json<State>(beijing, 'status');
-    return state.pool?.standing === 'closing' || undefined;
-  }, limitMs);
+  await poll(
+    async () => {
+      const state = await json<State>(beijing, 'status');
+      return state.pool?.standing === 'closing' || undefined;
+    },
+    limitMs,
+    250,
+  );
   // Whoever has no certificate yet is still served.
   await register(beijing, 'while-it-closes');
   await sites.inSync(limitMs);
   await json(shanghai, 'join', invitations[0]?.code ?? '');
-  await poll(async () => {
-    const states = await Promise.all(sites.all.map((site) => json<State>(site, 'status')));
-    return states.every(({ pool }) => pool?.standing === 'closed') || undefined;
-  }, limitMs);
+  await poll(
+    async () => {
+      const states = await Promise.all(sites.all.map((site) => json<State>(site, 'status')));
+      return states.every(({ pool }) => pool?.standing === 'closed') || undefined;
+    },
+    limitMs,
+    250,
+  );
   for (const site of sites.all) await register(site, `after-${site.cluster}`);
   await sites.inSync(limitMs);
   await watched.end();
 
   await json(beijing, 'expel', 'shanghai', '--remove-copies');
-  const expelledMs = performance.now();
-  await poll(async () => (await countCopies([beijing]))[0] === 0 || undefined, expelledWithinMs);
-  await wait(Math.max(0, expelledWithinMs - (performance.now() - expelledMs)));
+  const expelledMs = sites.clock.monotonicMs();
+  await poll(async () => (await countCopies([beijing]))[0] === 0 || undefined, limitMs, 250);
+  await sites.clock.pass(Math.max(0, expelledWithinMs - (sites.clock.monotonicMs() - expelledMs)));
   const [before] = await countCopies([shanghai]);
   await register(beijing, 'after-the-expulsion');
-  await wait(5_000);
+  await sites.clock.pass(5_000);
   expect(await countCopies([shanghai])).toEqual([before]);
 }, 300_000);

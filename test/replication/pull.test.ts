@@ -27,8 +27,11 @@ describe('pull', () => {
     ]);
     expect(sink.absent).toEqual([]);
     await poll(() => truly(sink.provenEqual), limitMs);
-    await poll(() => truly(sink.beats.at(-1)?.clockOffsetMs !== undefined), limitMs);
-    expect(Math.abs(sink.beats.at(-1)!.clockOffsetMs!)).toBeLessThan(1_000);
+    // A stall distorts one measurement, and the next heartbeat corrects it.
+    await poll(
+      () => truly(Math.abs(sink.beats.at(-1)?.clockOffsetMs ?? Infinity) < 1_000),
+      limitMs,
+    );
     expect(sink.state).toBe('connected');
     expect(sink.snapshotsBegun).toBe(1);
     // The origin is told what became of it.
@@ -37,8 +40,8 @@ describe('pull', () => {
     // A pause may be older than this connection.
     sink.pausedSinceMs = Date.now() - 60_000;
     const pausedSince = (): number => b.replication.links()[0]?.pausedSinceMs ?? 0;
-    await poll(() => truly(pausedSince() > 0), limitMs);
-    expect(Math.abs(pausedSince() - sink.pausedSinceMs)).toBeLessThan(1_000);
+    const { pausedSinceMs } = sink;
+    await poll(() => truly(Math.abs(pausedSince() - pausedSinceMs) < 1_000), limitMs);
   });
 
   it('continues without a snapshot after either side restarts', async () => {

@@ -1,16 +1,14 @@
 // A browser's side of the page, by hand: what a browser sends, and what a page of another site would.
 
-import { execFile } from 'node:child_process';
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { promisify } from 'node:util';
-import { syncerProgram } from '../support/syncer-program.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 
-/** Runs `syncer <args>` against a daemon and gives what it printed. */
+/** Runs `syncer <args>` against a daemon and gives what it printed. Rejects if the command fails. */
 export async function syncer(dataDir: string, ...args: readonly string[]): Promise<string> {
-  const run = promisify(execFile);
-  const command = [syncerProgram, ...args, '--data-dir', dataDir];
-  return (await run(process.execPath, command)).stdout.trim();
+  const { code, out, error } = await askSyncer(dataDir, args);
+  if (code !== 0) throw new Error(`syncer ${args.join(' ')} ended with ${code}: ${error}`);
+  return out.trim();
 }
 
 export interface Answer {
