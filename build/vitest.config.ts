@@ -1,4 +1,4 @@
-// The projects: `unit` beside the source, `across` in test/, `browser` with Chromium, `accuracy` for measured figures,
+// The projects: `unit` beside the source, `across` in test/, `browser` with Chromium,
 // `interop` with real peers, `desktop` with a real Electron, and `alone`, whose nightly tests need the machine for themselves.
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
@@ -34,9 +34,6 @@ const alone = [
   ...(process.env.TEST_NIGHTLY === '1' ? ['test/driver-kit/conformance.test.ts'] : []),
 ];
 
-/** These compare what the daemon measures with an observer, to some milliseconds. Other tests would disturb both. */
-const accuracy = ['test/e2e/figures.test.ts'];
-
 const common = {
   root,
   environment: 'node',
@@ -65,7 +62,7 @@ export default defineConfig({
           name: 'across',
           globalSetup: 'test/support/build-program.ts',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/ui/**', 'test/interop/**', 'test/desktop/**', ...accuracy, ...alone],
+          exclude: ['test/ui/**', 'test/interop/**', 'test/desktop/**', ...alone],
           testTimeout: limitMs(240_000),
         },
       },
@@ -116,17 +113,6 @@ export default defineConfig({
           include: alone,
           maxWorkers: 1,
           sequence: { groupOrder: 4 },
-        },
-      },
-      {
-        test: {
-          ...common,
-          name: 'accuracy',
-          globalSetup: 'test/support/build-program.ts',
-          include: accuracy,
-          testTimeout: limitMs(240_000),
-          maxWorkers: 1,
-          sequence: { groupOrder: 5 },
         },
       },
     ],
