@@ -22,19 +22,20 @@ export default defineConfig(
   svelte.configs.recommended,
   {
     files: ['**/*.svelte', '**/*.svelte.ts'],
+    languageOptions: { parserOptions: { parser: tseslint.parser } },
+    // Reactivity goes through runes; a Map or URLSearchParams made in passing is no state.
+    rules: { 'svelte/prefer-svelte-reactivity': 'off' },
+  },
+  {
+    // oxlint checks the types of `.svelte.ts`. Here, each of them would make TypeScript load the project again.
+    files: ['**/*.svelte'],
     languageOptions: {
       parserOptions: {
-        parser: tseslint.parser,
         projectService: true,
         tsconfigRootDir: import.meta.dirname,
         extraFileExtensions: ['.svelte'],
       },
     },
-    // Reactivity goes through runes; a Map or URLSearchParams made in passing is no state.
-    rules: { 'svelte/prefer-svelte-reactivity': 'off' },
-  },
-  {
-    files: ['**/*.svelte'],
     plugins: { '@typescript-eslint': tseslint.plugin, syncer },
     rules: {
       ...Object.fromEntries(rules.map(([name, setting]) => [nameInEslint(name), setting])),

@@ -7,5 +7,7 @@ const seedByDay = 20_261;
 fc.configureGlobal({
   // Otherwise, a list with `maxLength: 200` never gets more than 10 entries.
   defaultSizeToMaxWhenMaxSpecified: true,
-  ...(process.env.TEST_NIGHTLY === '1' ? { numRuns: 2000 } : { seed: seedByDay, numRuns: 50 }),
+  ...(process.env.TEST_NIGHTLY === '1'
+    ? { numRuns: Number(process.env.TEST_PROPERTY_RUNS ?? 2000) }
+    : { seed: seedByDay, numRuns: 50 }),
 });

@@ -1,0 +1,104 @@
+// The longer suites: which test files each one runs, and which changes call for it. Every test file is in exactly one.
+
+export interface Suite {
+  /** Its test files, as globs. A file belongs to the first suite that matches it. */
+  readonly tests: readonly string[];
+  /** A change to one of these files or folders calls for the suite. So does a change to its tests and their folders. */
+  readonly paths: readonly string[];
+}
+
+const drivers = 'daemon/registry/drivers';
+
+/** What every kind of registry shares. */
+const registryCore = [
+  'daemon/registry/{*.ts,catalog,codec,http,informer,writer}',
+  'daemon/driver-kit/conformance',
+  'test/contract',
+  'test/interop/servers',
+];
+
+const kind = (name: string, more: readonly string[] = []): Suite => ({
+  tests: [`test/interop/${name}/**`, ...more],
+  paths: [`${drivers}/${name}`, ...registryCore],
+});
+
+export const suites: Readonly<Record<string, Suite>> = {
+  consul: kind('consul'),
+  eureka: kind('eureka'),
+  kubernetes: {
+    tests: ['test/interop/kubernetes/**'],
+    paths: [`${drivers}/kubernetes`, ...registryCore, 'docs/kubernetes'],
+  },
+  nacos: kind('nacos'),
+  zookeeper: kind('zookeeper'),
+  servicecenter: {
+    tests: [
+      'test/interop/{servicecenter,e2e,java-client}/**',
+      'test/interop/{held-removals,lab-differential,servicecenter-transcripts}.test.ts',
+    ],
+    paths: [`${drivers}/servicecenter`, ...registryCore, 'daemon/{lab,sync}', 'test/e2e'],
+  },
+  kinds: {
+    tests: ['test/interop/kinds/**'],
+    paths: ['daemon/{registry,model}', 'daemon/sync/{plan,rules,export}'],
+  },
+  move: {
+    tests: ['test/interop/{move,import}/**'],
+    paths: ['daemon/{app,api/control,cli}/move', 'daemon/cli/import', 'daemon/model/move*'],
+  },
+  replicas: {
+    tests: ['test/interop/cluster/**', 'test/cluster/**'],
+    paths: ['daemon/{app,ha}', 'daemon/{store,support}/etcd', 'renderer/replicas'],
+  },
+  gossip: {
+    tests: ['test/interop/serf/**', 'test/gossip/**', 'daemon/mesh/gossip/**'],
+    paths: ['daemon/mesh/membership'],
+  },
+  network: {
+    tests: ['test/interop/{edge,proxy}/**', 'test/{network,pool,replication,fail-closed}/**'],
+    paths: ['daemon/mesh', 'daemon/support/{proxy,dial*}', 'proto/syncer/{link,pool,replication}'],
+  },
+  'go-syncer': {
+    tests: ['test/interop/go-syncer/**'],
+    paths: ['daemon/{config,mesh,store}/go-syncer', 'proto/syncer/go'],
+  },
+  install: {
+    tests: ['test/interop/{install,upgrade,windows}/**', 'test/{bundle,package}/**'],
+    paths: [
+      'package{,-lock}.json',
+      'daemon/{*.mjs,store}',
+      'build/{daemon.ts,prepare.mjs,etcd,package,release}',
+      'proto/service',
+    ],
+  },
+  overload: {
+    tests: ['test/interop/soak/overload.test.ts'],
+    paths: ['daemon/registry/{informer,writer}', 'daemon/sync/apply'],
+  },
+  soak: { tests: ['test/interop/soak/**'], paths: ['daemon/{registry,sync}'] },
+  simulation: {
+    tests: ['test/simulation/**'],
+    paths: ['daemon/{sync,model}', 'daemon/registry/{*.ts,informer,writer}'],
+  },
+  browser: { tests: ['test/ui/**'], paths: ['renderer', 'proto', 'daemon/{api,monitor}'] },
+  desktop: { tests: ['test/desktop/**'], paths: ['main', 'proto/ipc', 'build/{main.ts,package}'] },
+  system: {
+    tests: ['test/*/**'],
+    paths: ['daemon', 'proto', 'test/support', 'docs/monitoring'],
+  },
+  unit: { tests: ['{daemon,proto,build,renderer,main}/**'], paths: [] },
+};
+
+/** How much the random and the long tests do. Variables that the caller has set win. */
+export const sizes = {
+  short: {
+    TEST_NIGHTLY: '1',
+    TEST_SEEDS: '30',
+    TEST_PROPERTY_RUNS: '100',
+    TEST_CHAOS_ROUNDS: '5',
+    TEST_OFFLINE_SECONDS: '30',
+    TEST_SHORT_CACHES: '1',
+    SOAK_MINUTES: '3',
+  },
+  full: { TEST_NIGHTLY: '1', TEST_SEEDS: '2000', TEST_FUZZ_RUNS: '1000000' },
+};
