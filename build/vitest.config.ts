@@ -61,8 +61,8 @@ function project(name: string, include: string[], options: Options): { test: Opt
       isolate: false,
       testTimeout: limitMs(240_000),
       hookTimeout: 120_000,
-      // Like the limits above, this one only ends what hangs.
-      expect: { poll: { timeout: 60_000 } },
+      // The default of one second is too little for a busy machine.
+      expect: { poll: { timeout: 20_000 } },
       ...options,
     },
   };

@@ -71,7 +71,7 @@ it('still connects directly after the head start, if the proxy refuses', async (
   const way = wayTo('near.test');
   clock.advance(1_500);
   expect(await way).toBe('direct');
-  await vi.waitFor(() => expect(proxy.open()).toBe(0));
+  await expect.poll(() => proxy.open()).toBe(0);
 });
 
 it.each([
@@ -93,12 +93,12 @@ it('ends both attempts with its signal', async () => {
   const attempt = new AbortController();
   const failure = failureOf('silent.test', { signal: attempt.signal });
   clock.advance(1_500);
-  await vi.waitFor(() => expect(proxy.open()).toBe(1));
+  await expect.poll(() => proxy.open()).toBe(1);
   attempt.abort();
   expect((await failure).message).toBe(
     `silent.test:${port} is silent, and the proxy ${proxy.address}: no answer`,
   );
-  await vi.waitFor(() => expect(proxy.open()).toBe(0));
+  await expect.poll(() => proxy.open()).toBe(0);
 });
 
 it.each([

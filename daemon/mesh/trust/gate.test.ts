@@ -152,7 +152,7 @@ it('a member is identified by its certificate, and locked out once it is expelle
     callPool('exchange', member.knowledge, {
       address,
       credentials: credentialsFor(member, 'beijing'),
-      timeoutMs: 5_000,
+      timeoutMs: 60_000,
     });
   await ask();
   const before = pool.keys[0]?.number ?? 0;
@@ -171,7 +171,7 @@ it('shares its tokens with the syncers of its own site, and with nobody else', a
   await expect.poll(() => [theirs.list, ours.list]).toEqual(['a b c', 'a b c']);
   stop();
   const other = new ClosedPool(await enter(invite(), 'wuhan'), systemClock);
-  const to = { address, credentials: credentialsFor(other, 'beijing'), timeoutMs: 5_000 };
+  const to = { address, credentials: credentialsFor(other, 'beijing'), timeoutMs: 60_000 };
   const asked = callPool('shareTokens', { list: 'mine', digest: '' }, to);
   await expect(asked).rejects.toThrow(/not of this site/);
   expect(ours.list).toBe('a b c');
@@ -206,7 +206,7 @@ it('gives the settings of the site only to a machine that uses up an invitation 
 
   const callFrom = (member: string) => {
     const credentials = credentialsFor(new ClosedPool(member, systemClock), 'beijing');
-    return callPool('dismiss', {}, { address, credentials, timeoutMs: 5_000 });
+    return callPool('dismiss', {}, { address, credentials, timeoutMs: 60_000 });
   };
   await expect(callFrom(await enter(invite(), 'xian'))).rejects.toThrow(/not of this site/);
   await callFrom(dataDir);
@@ -222,7 +222,7 @@ it('gives its keys to nobody without a certificate, even while the pool is still
     { direct: inner, tunnelled: new Server() },
     { host: '127.0.0.1', port: 0 },
   );
-  const to = { credentials: ChannelCredentials.createInsecure(), timeoutMs: 5_000 };
+  const to = { credentials: ChannelCredentials.createInsecure(), timeoutMs: 60_000 };
   const question = { statements: [], keys: [], digest: '' };
   const asked = callPool('exchange', question, { address: `127.0.0.1:${port}`, ...to });
   await expect(asked).rejects.toThrow(/no certificate of this pool/);

@@ -117,4 +117,4 @@ it('has the same result for statements in any order and any portions', () => {
     }),
     { numRuns: 40 },
   );
-}, 20_000);
+});

@@ -53,5 +53,5 @@ it('passes on how a driver proves that its registry has kept its content', async
     driver.start({ changed, condition: () => undefined }, { known: 1, witnesses: ['7 s/i'] });
   });
   expect(first).toMatchObject({ kept: true, doubted: ['s/j'] });
-  await expect.poll(() => driver.witnesses?.(), { timeout: 20_000 }).toEqual(['7 s/i']);
+  await expect.poll(() => driver.witnesses?.()).toEqual(['7 s/i']);
 });

@@ -46,10 +46,7 @@ describe('addresses', () => {
     expect(await two.member.join([one.address])).toEqual({ joined: 1, failures: [] });
     expect(hostsSeen(two.member)).toEqual({ one: '::1', two: '::1' });
     expect(two.member.localNode().addr).toHaveLength(16);
-    for (let tries = 0; (two.member.stats().datagramsReceived ?? 0) === 0; tries += 1) {
-      expect(tries, 'a datagram over IPv6 within 20 s').toBeLessThan(1000);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    await expect.poll(() => two.member.stats().datagramsReceived ?? 0).toBeGreaterThan(0);
   });
 
   it('that are advertised may differ from the bound one', async () => {
@@ -62,10 +59,7 @@ describe('addresses', () => {
     expect(one.address).toMatch(/^127\.0\.0\.1:[1-9]\d*$/);
     expect(await one.member.join([two.address])).toMatchObject({ joined: 1 });
     // The server merges after its answer.
-    for (let tries = 0; hostsSeen(two.member).one === undefined && tries < 1000; tries += 1) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    expect(hostsSeen(two.member)).toEqual({ one: '127.0.0.1', two: '127.0.0.1' });
+    await expect.poll(() => hostsSeen(two.member)).toEqual({ one: '127.0.0.1', two: '127.0.0.1' });
   });
 
   it('of a name are all tried, and each that answers counts', async () => {

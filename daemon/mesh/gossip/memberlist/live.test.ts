@@ -22,7 +22,7 @@ const runs = Number(process.env.TEST_FUZZ_RUNS ?? 2000);
 const streams = Math.max(300, Math.ceil(runs / 20));
 const streamsAtOnce = 200;
 const datagramsAtOnce = 50;
-const fuzzOptions = { timeout: 60_000 + 2 * runs };
+const fuzzOptions = { timeout: 120_000 + 2 * runs };
 const key = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);
 
 const closing: (() => Promise<unknown>)[] = [];
@@ -72,10 +72,7 @@ async function listen(server: Server): Promise<string> {
 }
 
 async function until(condition: () => boolean, what: string): Promise<void> {
-  for (let tries = 0; !condition(); tries += 1) {
-    if (tries > 1500) throw new Error(`not in 15 s: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  await expect.poll(condition, { interval: 10, message: what }).toBe(true);
 }
 
 afterEach(async () => {

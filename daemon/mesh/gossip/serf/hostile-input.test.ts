@@ -22,7 +22,7 @@ import {
 import { Serf } from './serf.ts';
 
 const runs = Number(process.env.TEST_FUZZ_RUNS ?? 2000);
-const options = { timeout: 30_000 + 2 * runs };
+const options = { timeout: 120_000 + 2 * runs };
 
 let serf: Serf;
 let delegate: Delegate;

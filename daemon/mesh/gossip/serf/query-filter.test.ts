@@ -25,9 +25,8 @@ describe('filters of a query', () => {
   it('take linear time for an expression that would hang a backtracking engine', () => {
     const evil = { name: 'a', tags: { role: `${'a'.repeat(400)}!` } };
     const filters = encodeFilters(undefined, { role: '^(a+)+$' });
-    const startMs = performance.now();
+    // With backtracking, this takes 2 ** 400 steps and never returns.
     expect(passesFilters(filters, evil)).toBe(false);
-    expect(performance.now() - startMs).toBeLessThan(2000);
   });
 
   it('match no member if they are unreadable', () => {

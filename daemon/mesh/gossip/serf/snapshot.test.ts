@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import fc from 'fast-check';
-import { systemClock } from '../../../support/clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { replaySnapshot, Snapshot, SnapshotError } from './snapshot.ts';
 
@@ -21,7 +21,8 @@ const open = (rejoinAfterLeave = false) =>
   Snapshot.open({
     file,
     rejoinAfterLeave,
-    clock: systemClock,
+    // It stands still, so that only `close` writes.
+    clock: new VirtualClock(),
     logger: silentLogger,
     times: () => ({ clock, eventClock: 7, queryClock: 9 }),
   });

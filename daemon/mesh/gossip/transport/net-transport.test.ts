@@ -28,12 +28,8 @@ async function open(host: string, changes = {}): Promise<[Transport, Seen]> {
   return [transport, seen];
 }
 
-/** Waits until the condition holds. */
 async function until(condition: () => boolean): Promise<void> {
-  for (let tries = 0; !condition(); tries += 1) {
-    if (tries > 1000) throw new Error('it did not happen in 10 s');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  await expect.poll(condition, { interval: 10 }).toBe(true);
 }
 
 afterEach(async () => {

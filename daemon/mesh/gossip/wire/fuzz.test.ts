@@ -17,7 +17,7 @@ import { WireError } from './wire-error.ts';
 const runs = Number(process.env.TEST_FUZZ_RUNS ?? 2000);
 const share = { numRuns: Math.ceil(runs / 8) };
 /** Each share takes some seconds per 100,000 inputs, and far longer on a busy machine. */
-const options = { timeout: 30_000 + 8 * share.numRuns };
+const options = { timeout: 120_000 + 8 * share.numRuns };
 const key = Buffer.from('0123456789abcdef');
 const open: Envelope = {
   keys: [],

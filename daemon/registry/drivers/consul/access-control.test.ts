@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { fakeConsul, pollOptions, started } from './fake-consul.fixture.ts';
+import { fakeConsul, started } from './fake-consul.fixture.ts';
 
 describe('a Consul with access control', () => {
   it('receives the token, and an unknown one is reported as missing permissions', async () => {
@@ -18,7 +18,7 @@ describe('a Consul with access control', () => {
       return true;
     };
     const { reason, changes } = started(url, { credentials: { token: 's3cret' } });
-    await expect.poll(reason, pollOptions).toBe('refused-rights');
+    await expect.poll(reason).toBe('refused-rights');
     expect(seen).toBe('s3cret');
     expect(changes).toEqual([]);
   });
@@ -40,13 +40,13 @@ describe('a Consul with access control', () => {
     };
     await writeFile(tokenFile, 'one\n');
     const { reason, removed } = started(url, { credentials: { tokenFile } });
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     // As while somebody replaces it.
     await writeFile(tokenFile, '');
     token = 'two';
-    await expect.poll(reason, pollOptions).toBe('refused-rights');
+    await expect.poll(reason).toBe('refused-rights');
     await writeFile(tokenFile, 'two\n');
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect([...seen]).toEqual(['one', 'two']);
     expect(removed()).toEqual([]);
   });
@@ -60,24 +60,24 @@ describe('a Consul with access control', () => {
       return true;
     };
     const { reason } = started(url, { datacenter: 'dc2', credentials: { token: 'of-dc2' } });
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
   });
 
   it('removes nothing with a filtered list, and a driver that starts with one reports nothing', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     fake.headers = { 'x-consul-results-filtered-by-acls': 'true' };
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, pollOptions).toBe('refused-rights');
+    await expect.poll(reason).toBe('refused-rights');
     const late = started(url);
-    await expect.poll(late.reason, pollOptions).toBe('refused-rights');
+    await expect.poll(late.reason).toBe('refused-rights');
     expect(late.changes).toEqual([]);
     expect(removed()).toEqual([]);
     fake.headers = {};
     fake.ids = ['a', 'b'];
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect(removed()).toEqual([]);
   });
 
@@ -86,10 +86,10 @@ describe('a Consul with access control', () => {
     fake.headers = { 'x-consul-default-acl-policy': 'deny' };
     fake.ids = [];
     const without = started(url);
-    await expect.poll(without.reason, pollOptions).toBe('refused-rights');
+    await expect.poll(without.reason).toBe('refused-rights');
     expect(without.changes).toEqual([]);
     const withToken = started(url, { credentials: { token: 't' } });
-    await expect.poll(withToken.reason, pollOptions).toBe('answering');
+    await expect.poll(withToken.reason).toBe('answering');
   });
 
   it('needs no token if access control is off, whatever the default policy would be', async () => {
@@ -102,7 +102,7 @@ describe('a Consul with access control', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
@@ -117,16 +117,16 @@ describe('a Consul with access control', () => {
       return true;
     };
     const { reason, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     const { ids } = fake;
     isOpen = false;
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, pollOptions).toBe('refused-rights');
+    await expect.poll(reason).toBe('refused-rights');
     isOpen = true;
     fake.ids = ids;
     fake.index += 1;
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect(removed()).toEqual([]);
   });
 });

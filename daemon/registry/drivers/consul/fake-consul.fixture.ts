@@ -104,5 +104,3 @@ export function started(url: string, options: object = {}) {
   };
   return { ...run, reason };
 }
-
-export const pollOptions = { timeout: 10_000 };

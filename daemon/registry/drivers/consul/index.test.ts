@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AnswerError } from '../../http/json.ts';
-import { fakeConsul, pollOptions, started } from './fake-consul.fixture.ts';
+import { fakeConsul, started } from './fake-consul.fixture.ts';
 import { decodeTransactionErrors } from './transaction-wire.ts';
 import { decodeChecks, decodeInstances, decodeNames } from './wire.ts';
 
@@ -18,24 +18,22 @@ describe('a Consul that misbehaves', () => {
       return false;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     fake.ids = ['a', 'b', 'c'];
     fake.index += 1;
-    await expect
-      .poll(() => changes.flatMap(({ instances }) => instances), pollOptions)
-      .toHaveLength(3);
+    await expect.poll(() => changes.flatMap(({ instances }) => instances)).toHaveLength(3);
     expect([...stale]).toEqual([]);
   });
 
   it('is still watched after a change if its share for reads is limited', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, changes } = started(url, { maxReadShare: 1 });
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     for (const id of ['c', 'd']) {
       fake.ids = [...fake.ids, id];
       fake.index += 1;
       await expect
-        .poll(() => changes.flatMap(({ instances }) => instances), pollOptions)
+        .poll(() => changes.flatMap(({ instances }) => instances))
         .toHaveLength(fake.ids.length);
     }
   });
@@ -43,53 +41,47 @@ describe('a Consul that misbehaves', () => {
   it('is not trusted without a leader', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     fake.headers = { 'x-consul-knownleader': 'false' };
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, pollOptions).toBe('server-error');
+    await expect.poll(reason).toBe('server-error');
     expect(removed()).toEqual([]);
   });
 
   it('has an index that goes back: everything is read again, and missing instances are kept', async () => {
     const { fake, url } = await fakeConsul();
     const { driver, reason, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     fake.ids = ['a'];
     fake.index = 3;
-    await expect
-      .poll(() => Number(driver.facts().findings['index-resets']), pollOptions)
-      .toBeGreaterThan(0);
-    await expect.poll(reason, pollOptions).toBe('waiting-for-owners');
+    await expect.poll(() => Number(driver.facts().findings['index-resets'])).toBeGreaterThan(0);
+    await expect.poll(reason).toBe('waiting-for-owners');
     expect(removed()).toEqual([]);
   });
 
   it('has a node with a new address: its instances get it within seconds', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     const reported = () =>
       changes.flatMap(({ instances }) => instances.flatMap((e) => e.endpoints));
     expect(new Set(reported())).toEqual(new Set(['rest://10.0.0.1:80']));
     fake.address = '10.0.0.2';
     fake.nodesIndex += 1;
-    await expect
-      .poll(() => reported().slice(2), pollOptions)
-      .toEqual(Array(2).fill('rest://10.0.0.2:80'));
+    await expect.poll(() => reported().slice(2)).toEqual(Array(2).fill('rest://10.0.0.2:80'));
   });
 
   it('also returns services whose names differ only in case: they are not confused', async () => {
     const { fake, url } = await fakeConsul();
     fake.ids = ['a', 'LOUD'];
     const { driver, reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     const reported = changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
     expect(reported).toEqual(['a@host']);
     fake.more = { ORDERS: [] };
     fake.index += 1;
-    await expect
-      .poll(() => driver.facts().findings['names-alike'], pollOptions)
-      .toBe('orders, ORDERS');
+    await expect.poll(() => driver.facts().findings['names-alike']).toBe('orders, ORDERS');
   });
 
   it('has an entry without a name, as versions before 1.21.2 accept: all others are read', async () => {
@@ -102,7 +94,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
@@ -119,7 +111,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
@@ -132,18 +124,15 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { driver, reason, changes, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
-    await expect.poll(() => driver.facts().findings.feed, pollOptions).toBe('rounds');
+    await expect.poll(reason).toBe('answering');
+    await expect.poll(() => driver.facts().findings.feed).toBe('rounds');
     fake.ids = ['b', 'c'];
     fake.index += 1;
     await expect
-      .poll(
-        () => changes.flatMap(({ instances }) => instances).map((each) => each.instanceId),
-        pollOptions,
-      )
+      .poll(() => changes.flatMap(({ instances }) => instances).map((each) => each.instanceId))
       .toContain('c@host');
     await expect
-      .poll(removed, pollOptions)
+      .poll(removed)
       .toEqual([expect.objectContaining({ instanceId: 'a@host', proof: 'tombstone' })]);
   });
 
@@ -152,7 +141,7 @@ describe('a Consul that misbehaves', () => {
     fake.ids = ['a', 'b', 'c'];
     fake.ofNacosSync = ['c'];
     const { driver, reason, changes, removed } = started(url);
-    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(reason).toBe('answering');
     const reported = () =>
       changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
     expect(reported()).toEqual(['a@host', 'b@host']);
@@ -160,7 +149,7 @@ describe('a Consul that misbehaves', () => {
     fake.ofNacosSync = ['a', 'c'];
     fake.index += 1;
     await expect
-      .poll(removed, pollOptions)
+      .poll(removed)
       .toEqual([expect.objectContaining({ instanceId: 'a@host', proof: 'tombstone' })]);
     expect(reported().filter((id) => id !== 'b@host')).toEqual(['a@host']);
   });
@@ -173,7 +162,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, pollOptions).toBe('server-error');
+    await expect.poll(reason).toBe('server-error');
     expect(changes).toEqual([]);
   });
 
@@ -187,7 +176,7 @@ describe('a Consul that misbehaves', () => {
         return true;
       };
       const { reason, changes } = started(url);
-      await expect.poll(reason, pollOptions).toBe('bad-answer');
+      await expect.poll(reason).toBe('bad-answer');
       expect(changes).toEqual([]);
     },
   );

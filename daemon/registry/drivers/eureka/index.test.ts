@@ -73,7 +73,7 @@ describe('a Eureka that misbehaves', () => {
       response.end();
     });
     const { reasons, changes } = started(`http://reader:p%40ss@127.0.0.1:${port}/eureka`);
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('refused-rights');
+    await expect.poll(reasons).toContain('refused-rights');
     expect(seen).toBe(`Basic ${Buffer.from('reader:p@ss').toString('base64')}`);
     expect(changes).toEqual([]);
   });
@@ -88,9 +88,9 @@ describe('a Eureka that misbehaves', () => {
       response.end(listing('UP_2_', half ? ['a'] : ['a', 'b']));
     });
     const { reasons, changes } = started(`http://127.0.0.1:${port}`);
-    await expect.poll(() => changes.length, { timeout: 10_000 }).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     half = true;
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('bad-answer');
+    await expect.poll(reasons).toContain('bad-answer');
     expect(changes[0]?.instances.map(({ instanceId }) => instanceId)).toEqual(['a', 'b']);
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
@@ -109,13 +109,13 @@ describe('a Eureka that misbehaves', () => {
     });
     const { driver, reasons, changes } = started(`http://127.0.0.1:${port}`);
     const told = () => changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(reasons).toContain('answering');
     expect(told()).toEqual(['a', 'b']);
     expect(driver.facts().findings['of-nacos-sync']).toBe('1');
     // The application is gone, and nacos-sync has written a copy with the same id.
     replaced = true;
     await expect
-      .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), { timeout: 10_000 })
+      .poll(() => changes.flatMap(({ removedInstances }) => removedInstances))
       .toMatchObject([{ instanceId: 'a', proof: 'tombstone' }]);
     expect(told()).toEqual(['a', 'b']);
   });
@@ -125,7 +125,7 @@ describe('a Eureka that misbehaves', () => {
       response.end(listing('UP_1_', ['a']).replace('"ipAddr"', '"vipAddress":"payment","ipAddr"')),
     );
     const { reasons, changes } = started(`http://127.0.0.1:${port}`);
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(reasons).toContain('answering');
     expect(changes[0]).toMatchObject({
       instances: [{ serviceId: 'ORDERS::payment', instanceId: 'a' }],
       removedInstances: [{ serviceId: 'ORDERS', instanceId: 'a', proof: 'tombstone' }],
@@ -143,11 +143,9 @@ describe('a Eureka that misbehaves', () => {
       response.end(listing('UP_1_', ['a']));
     });
     const { reasons } = started(`http://127.0.0.1:${port}`, { auditMs: 100 });
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(reasons).toContain('answering');
     refused = false;
-    await expect
-      .poll(() => asked.slice(-5).every((url) => url !== '/eureka/apps'), { timeout: 10_000 })
-      .toBe(true);
+    await expect.poll(() => asked.slice(-5).every((url) => url !== '/eureka/apps')).toBe(true);
   });
 
   it('has started without its peers: the driver asks another one, and does not report missing rights', async () => {
@@ -156,11 +154,11 @@ describe('a Eureka that misbehaves', () => {
       response.end();
     });
     const alone = started(`http://127.0.0.1:${fresh}`);
-    await expect.poll(alone.reasons, { timeout: 10_000 }).toContain('unreachable');
+    await expect.poll(alone.reasons).toContain('unreachable');
     expect(alone.reasons()).not.toContain('refused-rights');
     const old = await serve((_request, response) => response.end(listing('UP_1_', ['a'])));
     const both = started([`http://127.0.0.1:${fresh}`, `http://127.0.0.1:${old}`]);
-    await expect.poll(both.reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(both.reasons).toContain('answering');
   });
 
   it('also lists another region: that is left out, and does not cause endless full readings', async () => {
@@ -186,7 +184,7 @@ describe('a Eureka that misbehaves', () => {
     });
     const url = `http://127.0.0.1:${port}`;
     const { reasons, changes } = started(url);
-    await expect.poll(reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(reasons).toContain('answering');
     await new Promise((resolve) => setTimeout(resolve, 300));
     expect(changes.flatMap(({ instances }) => instances.map((each) => each.instanceId))).toEqual([
       'a',
@@ -195,16 +193,16 @@ describe('a Eureka that misbehaves', () => {
     // The server begins to list the other region later. What was reported of it is removed again.
     remote = 'no';
     const later = started(url, { auditMs: 50 });
-    await expect.poll(later.reasons, { timeout: 10_000 }).toContain('answering');
+    await expect.poll(later.reasons).toContain('answering');
     const told = (what: 'instances' | 'removedInstances') => () => {
       // On a busy machine, rounds take long and have long intervals.
       later.driver.wake();
       return later.changes.flatMap((change) => change[what].map(({ instanceId }) => instanceId));
     };
     remote = 'later';
-    await expect.poll(told('instances'), { timeout: 20_000 }).toContain('far');
+    await expect.poll(told('instances')).toContain('far');
     remote = 'recounted';
-    await expect.poll(told('removedInstances'), { timeout: 20_000 }).toEqual(['far']);
+    await expect.poll(told('removedInstances')).toEqual(['far']);
   });
 
   it('breaks off its dashboard: that does not count as an interruption', async () => {
@@ -221,7 +219,7 @@ describe('a Eureka that misbehaves', () => {
       setTimeout(() => response.destroy(), 5);
     });
     const { reasons } = started(`http://127.0.0.1:${port}`, { auditMs: 50 });
-    await expect.poll(() => pages, { timeout: 10_000 }).toBeGreaterThan(3);
+    await expect.poll(() => pages).toBeGreaterThan(3);
     expect(full).toBe(1);
     expect(reasons().filter((reason) => reason !== 'starting')).toEqual(['answering']);
   });
@@ -231,7 +229,7 @@ describe('a Eureka that misbehaves', () => {
     async (body) => {
       const port = await serve((_request, response) => response.end(body));
       const { reasons, changes } = started(`http://127.0.0.1:${port}`);
-      await expect.poll(reasons, { timeout: 10_000 }).toContain('bad-answer');
+      await expect.poll(reasons).toContain('bad-answer');
       expect(changes).toEqual([]);
     },
   );

@@ -100,7 +100,7 @@ it('reports a removal without asking a slow server twice', async () => {
   server.latencyMs = 1_600;
   const before = server.asked.length;
   const checks = () => server.asked.slice(before).filter((each) => each.endsWith('limit=1')).length;
-  await expect.poll(checks, { timeout: 20_000 }).toBe(1);
+  await expect.poll(checks).toBe(1);
   putPods('web', { a: {} });
   await seen.until(() => (seen.removed.length === 1 ? true : undefined));
   expect(checks()).toBe(1);

@@ -139,7 +139,7 @@ it('lets pods call the copies when the application that these stood by for is un
   expect(made.spec).toMatchObject({ ports: [{ name: 'http', port: 80 }] });
   // A port of a Service leads to those of its slices with the same name.
   await expect
-    .poll(copy, { timeout: 5_000 })
+    .poll(copy)
     .toMatchObject({ ports: [{ name: 'http' }], endpoints: [{ conditions: { ready: true } }] });
 });
 
@@ -153,7 +153,7 @@ it('follows a host to its new address with all of its copies', async () => {
   world.address = '10.0.0.2';
   const moved = () =>
     server.all('endpointslices').filter((slice) => JSON.stringify(slice).includes('"10.0.0.2"'));
-  await expect.poll(moved, { timeout: 20_000 }).toHaveLength(2);
+  await expect.poll(moved).toHaveLength(2);
 });
 
 it('creates a Service again that somebody deletes, with its Endpoints, which Kubernetes deletes, too', async () => {
@@ -181,7 +181,7 @@ it('leaves the Services alone while this replica does not lead', async () => {
   server.remove('services', 'apps/orders');
   server.remove('endpoints', 'apps/orders');
   const results = () => run.mock.settledResults.map(({ value }): unknown => value);
-  await expect.poll(results, { timeout: 20_000 }).toContain('fenced');
+  await expect.poll(results).toContain('fenced');
   expect(server.get('services', 'apps/orders')).toBeUndefined();
   fence.term.leads = true;
   await write();
@@ -300,9 +300,7 @@ it('does not take the Lease from another process when it only adapts a copy to i
   world.clock.skip(11_000);
   for (const name of ['web', 'api']) {
     putService('orders', { ports: [{ name, port: 8080 }] });
-    await expect
-      .poll(() => server.all('endpointslices')[0]?.ports, { timeout: 20_000 })
-      .toMatchObject([{ name }]);
+    await expect.poll(() => server.all('endpointslices')[0]?.ports).toMatchObject([{ name }]);
   }
   expect(leaseCalls()).toBe(before);
 });

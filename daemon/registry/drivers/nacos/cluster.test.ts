@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { fenced } from '../../background-writes.fixture.ts';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
-import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
+import { copyOf, found, never, orders, putAll, refOf, site } from './site.fixture.ts';
 import { replicationLagMs } from './cluster-reader.ts';
 import { encodeRegistration } from './write-dialects.ts';
 
@@ -25,7 +25,7 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
     expect(found(cluster)).toEqual([5, 5]);
 
     await expect
-      .poll(async () => driver.removeInstance(refOf(copyOf(1)), 'sc', never), limit)
+      .poll(async () => driver.removeInstance(refOf(copyOf(1)), 'sc', never))
       .toMatchObject({ ok: true });
     expect(found(cluster)).toEqual([4, 4]);
   });
@@ -45,7 +45,7 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
     const api = version === 2 ? 'v1/ns' : 'v3/client/ns';
     await fetch(`${cluster.urls[0]}/nacos/${api}/instance`, { method: 'POST', body });
     await answering();
-    await expect.poll(reported, limit).toHaveLength(1);
+    await expect.poll(reported).toHaveLength(1);
     const copy = copyOf(1);
     const renewed = await driver.renew([refOf(copy)], never);
     if (version !== 3.2) expect(renewed).toMatchObject({ value: { missing: [refOf(copy)] } });
@@ -60,11 +60,11 @@ it('reports a removal soon, even if one of two servers is frozen', async () => {
   const { cluster, removed, answering, reported } = await site({ servers: 2, frozen: 1 }, options);
   await answering();
   const leave = cluster.connect({ name: 'orders', ip: '10.1.0.1' });
-  await expect.poll(() => reported().length, limit).toBe(1);
+  await expect.poll(() => reported().length).toBe(1);
   leave();
-  await expect.poll(() => removed().length, limit).toBe(1);
+  await expect.poll(() => removed().length).toBe(1);
   cluster.connect({ name: 'orders', ip: '10.1.0.2' });
-  await expect.poll(() => reported().length, limit).toBe(2);
+  await expect.poll(() => reported().length).toBe(2);
 });
 
 describe('servers behind one address', () => {
@@ -72,28 +72,26 @@ describe('servers behind one address', () => {
     const options = { servers: 2, balanced: true, lagMs: 700 };
     const { cluster, driver, answering, removed, reported, conditions } = await site(options);
     await answering();
-    await expect.poll(() => driver.facts().version, limit).toBe('3.0');
+    await expect.poll(() => driver.facts().version).toBe('3.0');
     const leaving = [1, 2, 3].map((id) => cluster.connect({ name: 'orders', ip: `10.0.0.${id}` }));
-    await expect.poll(() => reported().length, limit).toBe(3);
+    await expect.poll(() => reported().length).toBe(3);
     await new Promise((resolve) => setTimeout(resolve, 1_500));
     expect(removed()).toEqual([]);
     expect(conditions.at(-1)).toEqual({ state: 'answering' });
     leaving[0]?.();
-    await expect
-      .poll(removed, limit)
-      .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
+    await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
   });
 
   it('keep an application that only one of them ever knows, until it leaves', async () => {
     const { cluster, removed, reported, conditions } = await site({ servers: 3, balanced: true });
     cluster.connect({ name: 'orders', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2' });
-    await expect.poll(reported, limit).toHaveLength(2);
+    await expect.poll(reported).toHaveLength(2);
     await new Promise((resolve) => setTimeout(resolve, replicationLagMs + 2_000));
     expect(removed()).toEqual([]);
     expect(conditions.at(-1)).toEqual({ state: 'answering' });
     leave();
-    await expect.poll(removed, limit).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
+    await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
   });
 });
 
@@ -109,9 +107,7 @@ describe('a Nacos whose version changes while the syncer runs', () => {
     cluster.options = { version: after };
     await putAll(driver, [copyOf(2)]);
     cluster.connect({ name: 'orders', ip: '10.0.0.9' });
-    await expect
-      .poll(() => reported().map((each) => each.instanceId), limit)
-      .toContain('10.0.0.9:80');
+    await expect.poll(() => reported().map((each) => each.instanceId)).toContain('10.0.0.9:80');
     expect(found(cluster)).toEqual([3]);
     expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'bad-answer' }));
   });
@@ -163,7 +159,7 @@ it('removes a copy even if its own server never learns of it', async () => {
   const removeAll = async () =>
     Promise.all(many.map((copy) => driver.removeInstance(refOf(copy), 'sc', never)));
   expect((await removeAll()).some(({ ok }) => !ok)).toBe(true);
-  await expect.poll(async () => (await removeAll()).every(({ ok }) => ok), limit).toBe(true);
+  await expect.poll(async () => (await removeAll()).every(({ ok }) => ok)).toBe(true);
   expect(found(cluster)).toEqual([0, 0]);
 });
 
@@ -176,7 +172,7 @@ it('removes copies that only a server which missed their removal still lists, bu
   await putAll(driver, [copyOf(1)]);
   for (const copy of learnt) cluster.keepAt(1, copy);
   expect(found(cluster)).toEqual([1, 8]);
-  await expect.poll(() => found(cluster), limit).toEqual([1, 1]);
+  await expect.poll(() => found(cluster)).toEqual([1, 1]);
   expect(cluster.consumed(1, 'orders')).toMatchObject([{ ip: '10.0.0.1' }]);
 });
 
@@ -192,7 +188,7 @@ it('leaves such a stale copy alone after it has lost the lead', async () => {
   await new Promise((resolve) => setTimeout(resolve, replicationLagMs + 1_000));
   expect(found(cluster)).toEqual([0, 1]);
   term.leads = true;
-  await expect.poll(() => found(cluster), limit).toEqual([0, 0]);
+  await expect.poll(() => found(cluster)).toEqual([0, 0]);
 });
 
 it('reports a removed copy again if a server that missed the removal restores it', async () => {
@@ -200,10 +196,10 @@ it('reports a removed copy again if a server that missed the removal restores it
   await answering();
   const [copy] = many;
   await putAll(driver, [copy!]);
-  await expect.poll(reported, limit).toHaveLength(1);
+  await expect.poll(reported).toHaveLength(1);
   cluster.options = { ...cluster.options, keepsRemoved: true };
   expect(await driver.removeInstance(refOf(copy!), 'sc', never)).toMatchObject({ ok: true });
-  await expect.poll(reported, limit).toHaveLength(2);
+  await expect.poll(reported).toHaveLength(2);
 });
 
 describe('an application that only another server of the cluster lists', () => {
@@ -213,15 +209,15 @@ describe('an application that only another server of the cluster lists', () => {
     cluster.connect({ name: 'billing', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2', metadata: lease });
     const ids = () => rest.reported().map(({ instanceId }) => instanceId);
-    await expect.poll(ids, limit).toContain('10.0.0.2:80');
+    await expect.poll(ids).toContain('10.0.0.2:80');
     return { ...rest, cluster, leave, ids };
   };
 
   it('is reported, and so is its end, while the registry counts as answering', async () => {
     const { driver, conditions, leave, removed } = await withApplication();
-    await expect.poll(() => driver.facts().findings['only-at-other-servers'], limit).toBe('1');
+    await expect.poll(() => driver.facts().findings['only-at-other-servers']).toBe('1');
     leave();
-    await expect.poll(removed, limit).toMatchObject([{ proof: 'tombstone' }]);
+    await expect.poll(removed).toMatchObject([{ proof: 'tombstone' }]);
     expect(conditions.map(({ state }) => state)).toEqual(['unknown', 'answering']);
   });
 
@@ -230,8 +226,8 @@ describe('an application that only another server of the cluster lists', () => {
     cluster.options = { ...cluster.options, frozen: 1 };
     const frozenMs = performance.now();
     cluster.connect({ name: 'billing', ip: '10.0.0.3' });
-    await expect.poll(ids, limit).toContain('10.0.0.3:80');
-    await expect.poll(removed, limit).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
+    await expect.poll(ids).toContain('10.0.0.3:80');
+    await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
     expect(performance.now() - frozenMs).toBeGreaterThan(6_000);
   });
 });
@@ -244,12 +240,10 @@ it('keeps an application for a lease if only the server in use listed it, and th
     ip: '10.0.0.2',
     metadata: { 'preserved.ip.delete.timeout': '6000' },
   });
-  await expect.poll(reported, limit).toHaveLength(2);
+  await expect.poll(reported).toHaveLength(2);
   cluster.stop(0);
   const stoppedMs = performance.now();
-  await expect
-    .poll(removed, limit)
-    .toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
+  await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
   expect(performance.now() - stoppedMs).toBeGreaterThan(6_000);
   expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));
 });

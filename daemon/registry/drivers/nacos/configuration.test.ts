@@ -1,20 +1,20 @@
 // Tests what the driver makes of addresses, logins and namespaces.
 
 import { describe, expect, it } from 'vitest';
-import { copyOf, found, limit, never, putAll, refOf, site } from './site.fixture.ts';
+import { copyOf, found, never, putAll, refOf, site } from './site.fixture.ts';
 
 describe('the configuration of a Nacos', () => {
   it('reports an address where no Nacos answers', async () => {
     const { conditions } = await site({ contextPath: '/elsewhere' });
     await expect
-      .poll(() => conditions.at(-1), limit)
+      .poll(() => conditions.at(-1))
       .toMatchObject({ detail: expect.stringContaining('no Nacos answers here') as unknown });
   });
 
   it('reports a missing login', async () => {
     const { conditions } = await site({ refuse: () => 403 });
     await expect
-      .poll(() => conditions.at(-1), limit)
+      .poll(() => conditions.at(-1))
       .toMatchObject({
         reason: 'refused-rights',
         detail: expect.stringContaining('give registry.credentials.account') as unknown,
@@ -24,7 +24,7 @@ describe('the configuration of a Nacos', () => {
   it('reports an instance without weight as out of service', async () => {
     const { cluster, reported } = await site({});
     cluster.connect({ name: 'orders', ip: '10.0.0.1', weight: 0 });
-    await expect.poll(reported, limit).toMatchObject([{ status: 'OUTOFSERVICE' }]);
+    await expect.poll(reported).toMatchObject([{ status: 'OUTOFSERVICE' }]);
   });
 
   it.each(['', '/nacos'])(
@@ -50,7 +50,7 @@ describe('the configuration of a Nacos', () => {
         { namespace },
       );
       await expect
-        .poll(() => conditions.at(-1), limit)
+        .poll(() => conditions.at(-1))
         .toMatchObject({ state: 'unknown', detail: expect.stringContaining(message) as unknown });
       expect(changes).toEqual([]);
     },
@@ -64,7 +64,7 @@ describe('the configuration of a Nacos', () => {
     const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1', namespace: 'wild' });
     await answering();
     leave();
-    await expect.poll(removed, limit).toHaveLength(1);
+    await expect.poll(removed).toHaveLength(1);
   });
 
   it('requires only the permission to read and write one namespace', async () => {

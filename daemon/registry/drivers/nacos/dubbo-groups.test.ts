@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Service } from '../../../model/service.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
-import { copyOf, limit, never, orders, site } from './site.fixture.ts';
+import { copyOf, never, orders, site } from './site.fixture.ts';
 
 it('registers a Dubbo copy in the group that a rule names before it leaves the old one', async () => {
   const { driver, cluster, answering, reported } = await site({});
@@ -22,7 +22,7 @@ it('registers a Dubbo copy in the group that a rule names before it leaves the o
     return undefined;
   };
   const properties = { ...before.properties, 'dubbo-registry-group': 'dubbo' };
-  await expect.poll(() => reported().length, limit).toBe(1);
+  await expect.poll(() => reported().length).toBe(1);
   expect(await driver.updateService({ ...before, properties }, 'sc', never)).toMatchObject({
     ok: true,
   });

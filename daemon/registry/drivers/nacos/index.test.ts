@@ -63,8 +63,6 @@ function page(ips: readonly string[], total: number, change: object = {}): strin
   return JSON.stringify({ code: 0, data: { totalCount: total, pagesAvailable: 1, pageItems } });
 }
 
-const limit = { timeout: 20_000 };
-
 describe('a Nacos that misbehaves', () => {
   it('answers 403 to an unknown token: the driver logs in again, and sends the new one', async () => {
     let valid = 'first';
@@ -79,9 +77,9 @@ describe('a Nacos that misbehaves', () => {
       response.end(page(['10.0.0.1'], 1));
     });
     const { changes, reasons } = started(port, { credentials: { name: 'nacos', password: 'p' } });
-    await expect.poll(() => changes.length, limit).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     valid = 'second';
-    await expect.poll(() => logins, limit).toBe(2);
+    await expect.poll(() => logins).toBe(2);
     expect(reasons()).not.toContain('refused-rights');
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
@@ -92,7 +90,7 @@ describe('a Nacos that misbehaves', () => {
       response.end(JSON.stringify({ status: 403, message: 'Code: 401, Message: token invalid!' }));
     });
     const { changes, reasons } = started(port, { credentials: { name: 'nacos', password: 'p' } });
-    await expect.poll(reasons, limit).toContain('refused-rights');
+    await expect.poll(reasons).toContain('refused-rights');
     expect(changes).toEqual([]);
   });
 
@@ -106,7 +104,7 @@ describe('a Nacos that misbehaves', () => {
       credentials: { name: 'nacos', password: 'wrong' },
     });
     await expect
-      .poll(() => conditions.at(-1), limit)
+      .poll(() => conditions.at(-1))
       .toMatchObject({
         reason: 'bad-answer',
         detail: expect.stringContaining("login of 'nacos' (registry.credentials;") as unknown,
@@ -124,7 +122,7 @@ describe('a Nacos that misbehaves', () => {
       response.writeHead(isLogin ? status : 200).end(isLogin ? body : page(['10.0.0.1'], 1));
     });
     const { reasons } = started(port, { credentials: { name: 'nacos', password: 'nacos' } });
-    await expect.poll(reasons, limit).toContain('answering');
+    await expect.poll(reasons).toContain('answering');
   });
 
   it('lists a copy by nacos-sync instead of an application: the removal of the application is reported', async () => {
@@ -134,10 +132,10 @@ describe('a Nacos that misbehaves', () => {
       response.end(page(['10.0.0.1'], 1, left ? { metadata } : {}));
     });
     const { changes } = started(port);
-    await expect.poll(() => changes.length, limit).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     left = true;
     await expect
-      .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), limit)
+      .poll(() => changes.flatMap(({ removedInstances }) => removedInstances))
       .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
   });
 
@@ -155,7 +153,7 @@ describe('a Nacos that misbehaves', () => {
       response.end(JSON.stringify(data.pageItems));
     });
     const { changes } = started(port);
-    await expect.poll(() => reads, limit).toBeGreaterThan(12);
+    await expect.poll(() => reads).toBeGreaterThan(12);
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
 
@@ -173,7 +171,7 @@ describe('a Nacos that misbehaves', () => {
       else response.end('[]');
     });
     const { changes } = started(port, { pushSubscriptions: 0 });
-    await expect.poll(() => changes.length, limit).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
   });
 
   it('returns pages that contradict its own count: nothing is removed', async () => {
@@ -182,9 +180,9 @@ describe('a Nacos that misbehaves', () => {
       response.end(half ? page(['10.0.0.1'], 2) : page(['10.0.0.1', '10.0.0.2'], 2));
     });
     const { reasons, changes } = started(port);
-    await expect.poll(() => changes.length, limit).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     half = true;
-    await expect.poll(reasons, limit).toContain('bad-answer');
+    await expect.poll(reasons).toContain('bad-answer');
     expect(changes[0]?.instances).toHaveLength(2);
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
@@ -200,7 +198,7 @@ describe('a Nacos that misbehaves', () => {
   ])('answers %j: the driver reports a bad answer, but no change', async (body) => {
     const port = await serve((_request, response) => response.end(body));
     const { reasons, changes } = started(port);
-    await expect.poll(reasons, limit).toContain('bad-answer');
+    await expect.poll(reasons).toContain('bad-answer');
     expect(changes).toEqual([]);
   });
 
@@ -224,7 +222,7 @@ describe('a Nacos that misbehaves', () => {
       response.end(page([], 0));
     });
     const { driver, changes } = started(port);
-    await expect.poll(() => changes.length, limit).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     const key = {
       domain: 'default',
       project: 'default',

@@ -10,7 +10,6 @@ import { runInProcess } from '../../plugin/in-process.ts';
 import { startFakeCluster, type FakeClusterOptions } from './fake-cluster.fixture.ts';
 import { pushOf, startFakeNacos } from './push/fake-nacos.fixture.ts';
 
-const limit = { timeout: 20_000 };
 const ending: (() => unknown)[] = [];
 
 afterEach(async () => {
@@ -50,7 +49,7 @@ async function world(options: FakeClusterOptions = {}) {
   const removed = (): RegistryChange['removedInstances'] =>
     changes.flatMap(({ removedInstances }) => removedInstances);
   // From now on, polls only count instances, and the next full read is half a minute away.
-  await expect.poll(() => driver.facts().intervalMs, limit).toBe(500);
+  await expect.poll(() => driver.facts().intervalMs).toBe(500);
   return { driver, nacos, pushing, leave, reported, removed };
 }
 
@@ -62,10 +61,8 @@ describe('a server that pushes its changes', () => {
     leave();
     nacos.connect({ name: 'orders', ip: '10.0.0.3' });
     pushing.send(pushOf('orders'));
-    await expect.poll(reported, limit).toContain('orders/10.0.0.3:80');
-    await expect
-      .poll(removed, limit)
-      .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
+    await expect.poll(reported).toContain('orders/10.0.0.3:80');
+    await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
     const read = nacos.calls
       .slice(before)
       .filter(({ form }) => form.get('withInstances') === 'true')
@@ -79,17 +76,17 @@ describe('a server that pushes its changes', () => {
     pushing.send(pushOf('orders', []));
     const reads = (): number =>
       nacos.calls.slice(before).filter(({ form }) => form.get('withInstances') === 'true').length;
-    await expect.poll(reads, limit).toBeGreaterThan(0);
-    await expect.poll(() => nacos.calls.length, limit).toBeGreaterThan(before + 3);
+    await expect.poll(reads).toBeGreaterThan(0);
+    await expect.poll(() => nacos.calls.length).toBeGreaterThan(before + 3);
     expect(removed()).toEqual([]);
   });
 
   it('does not push new services and instances: their numbers show them', async () => {
     const { reported, nacos } = await world();
     nacos.connect({ name: 'shipping', ip: '10.0.0.5' });
-    await expect.poll(reported, limit).toContain('shipping/10.0.0.5:80');
+    await expect.poll(reported).toContain('shipping/10.0.0.5:80');
     nacos.connect({ name: 'orders', ip: '10.0.0.4' });
-    await expect.poll(reported, limit).toContain('orders/10.0.0.4:80');
+    await expect.poll(reported).toContain('orders/10.0.0.4:80');
   });
 
   it('may know them before the one that lists them behind the same address: that is asked again', async () => {
@@ -99,17 +96,17 @@ describe('a server that pushes its changes', () => {
     await new Promise((resolve) => setTimeout(resolve, 500));
     nacos.edit({ ...orders!, metadata: { zone: 'b' } });
     await expect
-      .poll(() => reported().filter((each) => each === 'orders/10.0.0.1:80').length, limit)
+      .poll(() => reported().filter((each) => each === 'orders/10.0.0.1:80').length)
       .toBe(2);
   });
 
   it('is read completely again when it stops pushing', async () => {
     const { driver, nacos, pushing, removed, reported, leave } = await world();
     pushing.close();
-    await expect.poll(() => driver.facts().intervalMs, limit).toBeLessThan(500);
+    await expect.poll(() => driver.facts().intervalMs).toBeLessThan(500);
     leave();
     nacos.connect({ name: 'orders', ip: '10.0.0.3' });
-    await expect.poll(reported, limit).toContain('orders/10.0.0.3:80');
-    await expect.poll(() => removed().length, limit).toBe(1);
+    await expect.poll(reported).toContain('orders/10.0.0.3:80');
+    await expect.poll(() => removed().length).toBe(1);
   });
 });

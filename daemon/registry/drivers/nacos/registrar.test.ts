@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { serviceFrom } from '../../codec/service-content.ts';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
-import { copyOf, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
+import { copyOf, never, orders, putAll, refOf, site } from './site.fixture.ts';
 import { encodeRegistration } from './write-dialects.ts';
 
 describe('an application at the address of a copy', () => {
@@ -13,10 +13,10 @@ describe('an application at the address of a copy', () => {
     await answering();
     const copy = copyOf(1);
     await putAll(driver, [copy]);
-    await expect.poll(reported, limit).toHaveLength(1);
+    await expect.poll(reported).toHaveLength(1);
     const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1' });
     const missed = () => changes.flatMap(({ removedInstances }) => removedInstances);
-    await expect.poll(missed, limit).toMatchObject([{ instanceId: 'copy-1', proof: 'absence' }]);
+    await expect.poll(missed).toMatchObject([{ instanceId: 'copy-1', proof: 'absence' }]);
     await putAll(driver, [copy]);
     expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: {} }]);
     leave();
@@ -24,7 +24,7 @@ describe('an application at the address of a copy', () => {
       .poll(async () => {
         await driver.renew([refOf(copy)], never);
         return cluster.consumed(0, 'orders').map(({ metadata }) => metadata.sy);
-      }, limit)
+      })
       .toEqual(['copy-1']);
   });
 
@@ -105,9 +105,7 @@ describe('an application at the address of a copy', () => {
         ok: true,
       });
       expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: JSON.parse(metadata) }]);
-      await expect
-        .poll(() => reported().map((each) => each.instanceId), limit)
-        .toContain('10.0.0.1:80');
+      await expect.poll(() => reported().map((each) => each.instanceId)).toContain('10.0.0.1:80');
     },
   );
 
@@ -121,9 +119,7 @@ describe('an application at the address of a copy', () => {
     await answering();
     expect(reported()).toMatchObject([{ instanceId: 'copy-1' }]);
     await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
-    await expect
-      .poll(() => reported().map((each) => each.instanceId), limit)
-      .toContain('10.0.0.1:80');
+    await expect.poll(() => reported().map((each) => each.instanceId)).toContain('10.0.0.1:80');
     expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { zone: 'a' } }]);
   });
 });

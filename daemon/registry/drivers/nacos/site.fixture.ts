@@ -12,7 +12,6 @@ import {
   type FakeClusterOptions,
 } from './fake-cluster.fixture.ts';
 
-export const limit = { timeout: 20_000 };
 export const never = new AbortController().signal;
 
 export const orders: ServiceKey = {
@@ -56,7 +55,7 @@ export async function site(options: FakeClusterOptions, more: object = {}) {
   );
   const { changes, conditions } = run;
   const reported = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
-  const answering = () => expect.poll(() => conditions.at(-1)?.state, limit).toBe('answering');
+  const answering = () => expect.poll(() => conditions.at(-1)?.state).toBe('answering');
   return { ...run, cluster, reported, answering };
 }
 

@@ -60,8 +60,7 @@ it('removes nothing if another registry without data answers after a 502, and le
     },
     { known: 0 },
   );
-  const becomes = (wanted: object) =>
-    expect.poll(() => conditions.at(-1), { timeout: 10_000 }).toMatchObject(wanted);
+  const becomes = (wanted: object) => expect.poll(() => conditions.at(-1)).toMatchObject(wanted);
   await becomes({ state: 'answering' });
   expect(changes.flatMap(({ instances }) => instances)).toHaveLength(1);
   state.isOut = true;

@@ -3,7 +3,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../support/clock.ts';
@@ -166,8 +165,7 @@ describe('http client', () => {
     const client = clientOf([address]);
     await client.call(read);
     servers[0]?.closeAllConnections();
-    for (let tries = 0; tries < 100 && events.length < 2; tries += 1) await wait(20);
-    expect(events[1]).toMatch(/^interrupted/);
+    await expect.poll(() => events[1] ?? '').toMatch(/^interrupted/);
   });
 
   it('rejects when its signal is aborted', async () => {

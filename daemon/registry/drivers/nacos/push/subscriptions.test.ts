@@ -2,7 +2,7 @@
 // hints, and the subscriber always tries again.
 
 import { Buffer } from 'node:buffer';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../../support/clock.ts';
 import { silentLogger } from '../../../../support/logger.ts';
 import { seededRandom } from '../../../../support/random.ts';
@@ -12,7 +12,6 @@ import { good, pushOf, startFakeNacos, type FakeNacos } from './fake-nacos.fixtu
 import type { Message } from './envelope.ts';
 import { createSubscriptions, type Subscriptions } from './subscriptions.ts';
 
-const limit = { timeout: 20_000 };
 const orders: ServiceLocation = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
 const ending: (() => unknown)[] = [];
 
@@ -78,7 +77,7 @@ describe('a registry that pushes', () => {
   it('gets a subscription for each service, with the login token, and a confirmation of each push', async () => {
     const nacos = await server();
     const { subscriptions, reported } = subscribeAt([nacos.port], {}, 'secret');
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     const sent = nacos.requests.filter(({ type }) => type === 'SubscribeServiceRequest');
     expect(sent.map(({ body }) => body)).toEqual([
       {
@@ -92,7 +91,7 @@ describe('a registry that pushes', () => {
     nacos.send(pushOf('orders'));
     nacos.send(pushOf('never-asked-for'));
     nacos.send({ type: 'ClientDetectionRequest', body: { requestId: '8' } });
-    await expect.poll(() => nacos.streamed.length, limit).toBe(4);
+    await expect.poll(() => nacos.streamed.length).toBe(4);
     expect(typesOf(nacos.streamed)).toEqual([
       'ConnectionSetupRequest',
       'NotifySubscriberResponse',
@@ -106,10 +105,10 @@ describe('a registry that pushes', () => {
   it('gets a cancellation if a service is no longer wanted, because a subscription keeps its name alive', async () => {
     const nacos = await server();
     const { subscriptions } = subscribeAt([nacos.port]);
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     subscriptions.want([]);
     await expect
-      .poll(() => nacos.requests.at(-1)?.body, limit)
+      .poll(() => nacos.requests.at(-1)?.body)
       .toMatchObject({ serviceName: 'orders', subscribe: false });
   });
 
@@ -117,7 +116,7 @@ describe('a registry that pushes', () => {
     const nacos = await server();
     const { subscriptions, reported } = subscribeAt([nacos.port], { pushSubscriptions: 1 });
     subscriptions.want([orders, { ...orders, name: 'billing' }]);
-    await expect.poll(() => reported, limit).toEqual(['covering']);
+    await expect.poll(() => reported).toEqual(['covering']);
     expect(subscriptions.covers).toBe(false);
     const names = nacos.requests.map(({ body }) => body.serviceName);
     expect(names).toContain('orders');
@@ -127,13 +126,13 @@ describe('a registry that pushes', () => {
   it('can redirect the subscriber, which subscribes to everything again at the next server', async () => {
     const servers = [await server(), await server()] as const;
     const { subscriptions, reported } = subscribeAt(servers.map(({ port }) => port));
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     const [first, second] = servingFirst(subscriptions, servers);
     first.send({
       type: 'ConnectResetRequest',
       body: { requestId: '9', serverIp: '127.0.0.1', serverPort: String(second.port - 1) },
     });
-    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
+    await expect.poll(() => reported).toEqual(['covering', 'lost', 'covering']);
     expect(typesOf(second.requests)).toContain('SubscribeServiceRequest');
     expect(subscriptions.state).toContain(String(second.port - 1));
   });
@@ -141,13 +140,13 @@ describe('a registry that pushes', () => {
   it('is used again after an outage, during which the other one was used', async () => {
     const servers = [await server(), await server()] as const;
     const { subscriptions, reported } = subscribeAt(servers.map(({ port }) => port));
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     const [first, second] = servingFirst(subscriptions, servers);
     first.close();
-    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
+    await expect.poll(() => reported).toEqual(['covering', 'lost', 'covering']);
     await server(good, first.port);
     second.close();
-    await expect.poll(() => reported.length, limit).toBe(5);
+    await expect.poll(() => reported.length).toBe(5);
     expect(subscriptions.covers).toBe(true);
   });
 });
@@ -170,7 +169,7 @@ describe('a registry that does not push correctly', () => {
     const { subscriptions, reported } = subscribeAt([nacos.port]);
     const checks = (): number =>
       nacos.requests.filter(({ type }) => type === 'ServerCheckRequest').length;
-    await expect.poll(checks, limit).toBeGreaterThan(1);
+    await expect.poll(checks).toBeGreaterThan(1);
     expect(subscriptions.covers).toBe(false);
     expect(subscriptions.state).toContain(`127.0.0.1:${nacos.port - 1}`);
     expect(reported).toEqual([]);
@@ -178,11 +177,11 @@ describe('a registry that does not push correctly', () => {
 
   it('does not prevent the subscriber from stopping if it never answers', async () => {
     const nacos = await server(() => undefined);
-    const { subscriptions } = subscribeAt([nacos.port], { requestTimeoutMs: 60_000 });
-    await expect.poll(() => nacos.requests.length, limit).toBe(1);
-    const sinceMs = performance.now();
-    await subscriptions.stop();
-    expect(performance.now() - sinceMs).toBeLessThan(10_000);
+    const { subscriptions } = subscribeAt([nacos.port], { requestTimeoutMs: 3_600_000 });
+    await expect.poll(() => nacos.requests.length).toBe(1);
+    const stopped = vi.fn();
+    void subscriptions.stop().then(stopped);
+    await expect.poll(() => stopped).toHaveBeenCalled();
   });
 
   it('covers nothing if it rejects a subscription', async () => {
@@ -192,7 +191,7 @@ describe('a registry that does not push correctly', () => {
         : good(request),
     );
     const { subscriptions, reported } = subscribeAt([nacos.port]);
-    await expect.poll(() => subscriptions.state, limit).toContain('no right');
+    await expect.poll(() => subscriptions.state).toContain('no right');
     expect(subscriptions.covers).toBe(false);
     expect(reported).not.toContain('covering');
   });
@@ -203,17 +202,17 @@ describe('a registry that does not push correctly', () => {
   ])('is disconnected for a while if it sends %s', async (_what, message) => {
     const nacos = await server();
     const { subscriptions, reported } = subscribeAt([nacos.port]);
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     nacos.send(message);
-    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
+    await expect.poll(() => reported).toEqual(['covering', 'lost', 'covering']);
   });
 
   it('can send unknown messages, which are ignored', async () => {
     const nacos = await server();
     const { subscriptions, reported } = subscribeAt([nacos.port]);
-    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    await expect.poll(() => subscriptions.covers).toBe(true);
     nacos.send({ type: 'OfALaterVersionRequest', body: { requestId: '1' } });
     nacos.send(pushOf('orders'));
-    await expect.poll(() => reported, limit).toEqual(['covering', 'default/orders']);
+    await expect.poll(() => reported).toEqual(['covering', 'default/orders']);
   });
 });
