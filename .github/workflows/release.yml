@@ -34,6 +34,10 @@ jobs:
     needs: check
     uses: ./.github/workflows/test.yml
 
+  suites:
+    needs: check
+    uses: ./.github/workflows/suites.yml
+
   build:
     needs: check
     strategy:
@@ -123,7 +127,7 @@ jobs:
       - run: node build/release/run.ts install --disposable
 
   publish:
-    needs: [test, install]
+    needs: [test, suites, install]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
