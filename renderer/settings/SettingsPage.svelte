@@ -30,7 +30,7 @@
   import InForce from './InForce.svelte';
   import { isDefault } from './keys.ts';
   import { fieldKeyOf, fieldsOf, inGroups, placeOf, sections } from './layout.ts';
-  import { describeProblem } from './problem.ts';
+  import { describeProblem, problemKeyOf } from './problem.ts';
   import { findSettings, rankOfKey } from './search.ts';
   import SectionList from './SectionList.svelte';
   import Tokens from './Tokens.svelte';
@@ -70,7 +70,7 @@
   let fileProblems = $state.raw<readonly ConfigProblem[]>([]);
   const problems = $derived(drafts.changes.length > 0 ? drafts.problems : fileProblems);
   const problemsAt = (key: string | undefined): readonly ConfigProblem[] =>
-    problems.filter((problem) => fieldKeyOf(problem.key, shown) === key);
+    problems.filter((problem) => fieldKeyOf(problemKeyOf(problem), shown) === key);
   const isDown = $derived(
     processState.process?.state === 'stopped' || processState.process?.state === 'failed',
   );

@@ -12,10 +12,18 @@ export function describeProblem(
   return describeConfigProblem(problem, translate, Date.now());
 }
 
+/** Returns the key that a problem is about. The daemon names an item, such as `gossip.join[1]`, only in the arguments. */
+export function problemKeyOf({ key, arguments: list }: ConfigProblem): string {
+  const named = textArgument({ key: '', arguments: list }, 'key') ?? '';
+  return key === '' && named.endsWith(']') ? named : key;
+}
+
 /** Whether it is about an address like `ftp://host`: the wizard's live check says how to write it. */
-export function isNoAddress({ key, arguments: list }: ConfigProblem): boolean {
-  const value = textArgument({ key: '', arguments: list }, 'value') ?? '';
-  return key.startsWith('registry.addresses') && /^(?!https?:)\w+:\/\//i.test(value);
+export function isNoAddress(problem: ConfigProblem): boolean {
+  const value = textArgument({ key: '', arguments: problem.arguments }, 'value') ?? '';
+  return (
+    problemKeyOf(problem).startsWith('registry.addresses') && /^(?!https?:)\w+:\/\//i.test(value)
+  );
 }
 
 /** Returns the text for a field, without the key and its file, because they are obvious there. */

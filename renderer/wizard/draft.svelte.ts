@@ -7,6 +7,7 @@ import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { safeOptions } from './safe-options.ts';
 import { isPreset } from '../settings/keys.ts';
+import { problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 
 export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
@@ -196,9 +197,10 @@ class Draft {
 
   /** What is wrong with a step. What no step asks for is said at all of them. */
   problemsOf(step: Step): readonly ConfigProblem[] {
-    return this.problems.filter(
-      ({ key }) => (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? step) === step,
-    );
+    return this.problems.filter((problem) => {
+      const key = problemKeyOf(problem);
+      return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? step) === step;
+    });
   }
 
   /** Whether a step has all that the start needs from it. */
