@@ -1,30 +1,35 @@
 // The settings page and the daemon's schema fit together: every key has a place, a short label and a suitable field.
 
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { viewConfig, viewValidation } from '../../daemon/api/control/config-view.ts';
 import { builtInOptions, fieldOfKey } from '../../daemon/config/fields.ts';
 import { configKeys } from '../../daemon/config/keys.ts';
+import { editedText } from '../../daemon/config/live/edit.ts';
 import { driverNames } from '../../daemon/registry/driver-names.ts';
 import { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/health.ts';
 import { createTranslator, locales } from '../../proto/translate.ts';
 import { protections } from '../../renderer/settings/in-force.ts';
 import { fieldKeyOf, fieldsOf, labelOf, places } from '../../renderer/settings/layout.ts';
+import { problemKeyOf } from '../../renderer/settings/problem.ts';
 import { findSettings } from '../../renderer/settings/search.ts';
 import { choiceLabel, valueWords } from '../../renderer/settings/value-words.ts';
-import { FakeConfiguration } from '../ui/fake-host/configuration.ts';
+import { openConfiguration } from '../ui/fake-host/configuration.ts';
 
 const en = createTranslator('en');
 const keys = configKeys.map(({ path }) => path);
 
-function configWith(values: Readonly<Record<string, unknown>> = {}) {
-  const config = new FakeConfiguration();
-  const changes = Object.entries(values).map(([key, value]) => ({
-    key,
-    valueJson: JSON.stringify(value),
-  }));
-  expect(config.apply('v1', changes).problems).toEqual([]);
-  return config.view();
+function accessWith(values: Readonly<Record<string, unknown>> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-settings-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const edits = Object.entries(values).map(([key, value]) => ({ key, value }));
+  return openConfiguration(folder, editedText('', edits)).access;
 }
+
+const configWith = (values = {}) => viewConfig(accessWith(values).view());
 
 it('has one place for every key', () => {
   expect(places.map(({ key }) => key).sort()).toEqual(keys.toSorted());
@@ -91,7 +96,9 @@ it('gives each option of the driver a field, until another kind is chosen', () =
 
 it('shows a problem with an item at the field of its list', () => {
   const { entries } = configWith();
-  const fields = ['gossip.join[1]', 'cluster.etcdTls.ca', 'nodes'].map((key) =>
+  const value = ['10.0.0.1:30190', 'no address'];
+  const { problems } = viewValidation(accessWith().validate([{ key: 'gossip.join', value }]));
+  const fields = [...problems.map(problemKeyOf), 'cluster.etcdTls.ca', 'nodes'].map((key) =>
     fieldKeyOf(key, entries),
   );
   expect(fields).toEqual(['gossip.join', 'cluster.etcdTls.ca', undefined]);

@@ -2,9 +2,7 @@
 
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 it('shows on every page what is paused, until when, and what waits', async ({ open }) => {
   const { page, visit } = await open('calm', 'clusters');

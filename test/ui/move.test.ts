@@ -3,9 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 it('starts a move, lists what is left, and goes back after a warning', async ({ open }) => {
   const { page } = await open('calm', 'move');

@@ -1,9 +1,7 @@
 // What somebody finds who was woken at night: no place contradicts another, and each leads on.
 
 import { expect } from 'vitest';
-import { itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { it } from './support/open-page.ts';
 
 it('keeps an answer true while it is read', async ({ open }) => {
   const { page } = await open('loaded', 'overview');

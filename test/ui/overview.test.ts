@@ -3,9 +3,7 @@
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 const headlineOf = (page: Page) => eventually(() => page.locator('h1').innerText());
 const pictureOf = (page: Page) => page.getByRole('group', { name: 'Sites and links' });

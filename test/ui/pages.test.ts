@@ -3,11 +3,10 @@
 
 import { expect } from 'vitest';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
-import { axeFindings } from './flows/accessibility.ts';
+import { seriousFindings } from './flows/accessibility.ts';
 import { addresses as commonAddresses, waitForContent } from './flows/pages.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
+import { eventually, it } from './support/open-page.ts';
 
-const it = itWithPage();
 const minutesAgo = new Date(Date.now() - 300_000).toISOString();
 const addresses = [
   ...commonAddresses,
@@ -33,7 +32,7 @@ for (const scenario of ['empty', 'calm', 'loaded', 'error', 'crowded'] as const)
     const { page, complaints, visit } = await open(scenario);
     for (const address of addresses) {
       await visit(address);
-      await page.waitForTimeout(80);
+      await waitForContent(page);
       const text = await page.locator('main').innerText();
       expect(text, address).not.toMatch(/%ui\.|%health\.|undefined|NaN|\[object/);
       // A phone, half a screen, and a whole one: nothing is beyond the edge.
@@ -86,16 +85,10 @@ it('shows a name with a reversing character and a line end as the command line d
   }
 });
 
-// One test for each page, because axe needs up to three seconds of processor time for one.
-for (const address of addresses) {
-  it(`has no serious finding of axe in either theme: ${address.replace(minutesAgo, '…')}`, async ({
-    open,
-  }) => {
-    const { page } = await open('loaded', address);
-    await waitForContent(page);
-    expect(await axeFindings(page)).toEqual([]);
-  });
-}
+it('has no serious finding of axe on any page in either theme', async ({ open }) => {
+  const { page } = await open('loaded', 'overview');
+  expect(await seriousFindings(page, addresses)).toEqual([]);
+});
 
 it('names the copies of an earlier time by their addresses', async ({ open }) => {
   const { page } = await open('loaded', `activity?service=orders&until=${minutesAgo}`);
@@ -139,7 +132,7 @@ it('says once that the daemon does not answer, and not again for each list', asy
   cut();
   await visit('services');
   await page.getByText('No connection to the daemon since').waitFor();
-  await page.waitForTimeout(300);
+  await page.locator('.table').getByText('the daemon does not answer').waitFor();
   expect(await page.locator('.notice').count()).toBe(1);
 });
 

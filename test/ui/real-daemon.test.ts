@@ -19,7 +19,7 @@ import {
   reloadInPlace,
 } from './flows/flows.ts';
 import { seriousFindings } from './flows/accessibility.ts';
-import { browserMissing, launchBrowser } from './support/browser.ts';
+import { browserMissing, launchBrowser, shortVisitFlags } from './support/browser.ts';
 import { ensurePage } from '../web/page.ts';
 import { syncer } from '../web/ui-session.ts';
 
@@ -54,7 +54,7 @@ describe.skipIf(missing !== undefined)(
         flags: ['--ui-addr', '127.0.0.1:0'],
         env: { SYNCER_GUARD_COUNT: '0' },
       });
-      browser = await launchBrowser();
+      browser = await launchBrowser(shortVisitFlags);
       const context = await browser.newContext({ locale: 'en-GB', colorScheme: 'dark' });
       page = await context.newPage();
       page.setDefaultTimeout(flowPatienceMs);

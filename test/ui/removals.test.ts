@@ -4,9 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 async function exported(page: Page): Promise<readonly Record<string, unknown>[]> {
   await page.getByRole('button', { name: 'CSV or JSON' }).click();

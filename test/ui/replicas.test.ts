@@ -3,9 +3,7 @@
 import { expect } from 'vitest';
 import { others } from './fake-host/replicas.ts';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 it('guides from one syncer to three, with the switch last, and hands over the lead', async ({
   open,

@@ -4,9 +4,7 @@ import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
 import type { RulesState } from '../../proto/gen/syncer/control/v1/rules.ts';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 const button = (within: Page | Locator, name: string | RegExp) =>
   within.getByRole('button', { name, exact: true });
@@ -82,7 +80,9 @@ it('reports an error at the line that was typed, and notices a change made elsew
   await page.getByText('lab-1 gains 2 services').waitFor();
 
   const post = async (name: string, data: object) =>
-    (await (await page.request.post(`${url}/api/${name}`, { data })).json()) as RulesState;
+    (await (
+      await page.request.post(`${url}/api/${name}`, { data, headers: { origin: url } })
+    ).json()) as RulesState;
   const { version, rules } = await post('rules', {});
   await post('applyRules', { expectedVersion: version, rules: `# new\n${rules}` });
   // The page notices it by itself within seconds. Showing it again is quicker.

@@ -1,12 +1,12 @@
 // Every page in light and dark, English and Chinese, and several scenarios, as PNG for a person to look at:
-// `npm run screenshots -- OUTDIR [PART-OF-NAME]`. The clock stands still, so that two runs give the same pictures.
+// `npm run screenshots -- OUTDIR [PART-OF-NAME]`. The clock stands still, so that two runs give the same pictures,
+// except for the self-checks and the path of the configuration.
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createFakeDaemon } from './fake-host/daemon.ts';
 import { createFakeDesktop } from './fake-host/desktop.ts';
 import type { Scenario } from './fake-host/scenario.ts';
-import { startFakeHost } from './fake-host/server.ts';
+import { startFakeHost } from './fake-host/host.ts';
 import { addresses } from './flows/pages.ts';
 import { launchBrowser } from './support/browser.ts';
 import { buildPage } from './support/build-page.ts';
@@ -35,16 +35,13 @@ for (const { scenario, theme, language } of variants) {
     `${scenario}-${theme}-${language}-${address.replace(/\W+/g, '-')}.png`;
   const wanted = addresses.filter((address) => nameOf(address).includes(part));
   if (wanted.length === 0) continue;
-  await using host = await startFakeHost({
-    pageFolder: built.folder,
-    daemon: createFakeDaemon({ scenario, frozenMs }),
-    desktop: createFakeDesktop({ wizardDone: true, language, theme }),
-  });
+  await using host = await startFakeHost({ scenario, frozenMs, pageFolder: built.folder });
   await using context = await browser.newContext({
     viewport: { width: 1_280, height: 800 },
     reducedMotion: 'reduce',
   });
-  await giveDesktop(context);
+  await context.request.get(host.link());
+  await giveDesktop(context, createFakeDesktop({ wizardDone: true, language, theme }));
   const page = await context.newPage();
   await page.clock.setFixedTime(frozenMs);
   for (const address of wanted) {

@@ -4,9 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 const rowAt = (page: Page, index: number) => page.locator(`[role=row][data-index="${index}"]`);
 const focused = (page: Page) => page.locator(':focus');

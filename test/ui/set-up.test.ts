@@ -4,9 +4,8 @@ import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
 import { keyboardOf } from './flows/keyboard.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
+import { eventually, it } from './support/open-page.ts';
 
-const it = itWithPage();
 const code = '44DG8-ZR000-0TFYD-BMJPZ-338RN-72EWD-Z1GXA-R1T5S-A3EDE-71VFG';
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
@@ -73,13 +72,11 @@ it('says whom a code joins, and joins with the syncer that has the new answers',
 it('asks another syncer of a site for its code alone, and leads back after a refusal', async ({
   open,
 }) => {
-  const { page } = await open('calm', 'wizard');
+  const detail = { site: 'xian', address: 'a:1' };
+  const { page } = await open('calm', 'wizard', {
+    answers: { probeInvitation: async () => ({ ok: true, found: 'replica', detail }) },
+  });
   const { keys } = await recordStart(page, 1);
-  await page.route(/probeInvitation$/, (route) =>
-    route.fulfill({
-      json: { ok: true, found: 'replica', detail: { site: 'xian', address: 'a:1' } },
-    }),
-  );
   await page.route('**/api/joinPool', (route) =>
     route.fulfill({
       status: 500,

@@ -4,9 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 async function exportedJson(page: Page): Promise<readonly Record<string, string>[]> {
   await page.getByRole('button', { name: 'CSV or JSON' }).click();
@@ -54,6 +52,9 @@ it('finds settings, offers a control that suits each, and reviews them in words'
   await page.getByRole('button', { name: /^Choose … ?CA of the pool/ }).click();
   const authority = page.getByRole('textbox', { name: 'CA of the pool' });
   await eventually(() => authority.inputValue()).toBe('/etc/syncer/chosen.pem');
+  // The daemon refuses a CA without a certificate and its key.
+  await page.locator('[data-key="tls.cert"]').getByRole('textbox').fill('/etc/syncer/own.pem');
+  await page.locator('[data-key="tls.key"]').getByRole('textbox').fill('/etc/syncer/own.key');
   await page.getByRole('switch', { name: 'Require a closed pool' }).check();
 
   await page.getByRole('searchbox', { name: 'Search settings' }).fill('copies');
@@ -75,11 +76,13 @@ it('finds settings, offers a control that suits each, and reviews them in words'
   );
   expect(review).toEqual([
     'Before: Not set After: /etc/syncer/chosen.pem',
+    'Before: Not set After: /etc/syncer/own.pem',
+    'Before: Not set After: /etc/syncer/own.key',
     'Before: Off After: On',
     'Before: 20 % After: 35 %',
     'Before: Keep its copies After: Remove its copies after 10 h',
   ]);
-  expect(await dialog.getByText('Needs a restart').count()).toBe(2);
+  expect(await dialog.getByText('Needs a restart').count()).toBe(4);
   await dialog.getByRole('button', { name: 'Apply' }).click();
   await page.getByText('waiting for a restart').waitFor();
 

@@ -3,9 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 it('lists trouble first, and leads to the page that says what to do', async ({ open }) => {
   const { page, visit } = await open('loaded', 'clusters');

@@ -2,9 +2,7 @@
 
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { eventually, itWithPage } from './support/open-page.ts';
-
-const it = itWithPage();
+import { eventually, it } from './support/open-page.ts';
 
 it('offers to stop waiting for the applications of a registry that has lost its data', async ({
   open,

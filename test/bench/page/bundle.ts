@@ -4,8 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { locales } from '../../../proto/translate.ts';
-import { createFakeDaemon } from '../../ui/fake-host/daemon.ts';
-import { startFakeHost } from '../../ui/fake-host/server.ts';
+import { startFakeHost } from '../../ui/fake-host/host.ts';
 import { launchBrowser } from '../../ui/support/browser.ts';
 
 /** Scripts, style sheets and HTML in kB, compressed with gzip. */
@@ -29,13 +28,13 @@ export async function measureBundle(folder: string): Promise<BundleFigures> {
       .map((name) => gzipSync(readFileSync(path.join(folder, name))).length);
     return Math.round(bytes.reduce((sum, size) => sum + size, 0) / 100) / 10;
   };
-  const daemon = createFakeDaemon({ scenario: 'calm' });
-  await using host = await startFakeHost({ pageFolder: folder, daemon });
+  await using host = await startFakeHost({ scenario: 'calm', pageFolder: folder });
   await using browser = await launchBrowser();
   const firstPageKb: Record<string, number> = {};
   for (const locale of locales) {
     const page = await browser.newPage({ locale });
     await page.addInitScript(noteFiles);
+    await page.request.get(host.link());
     await page.goto(host.url);
     await page.locator(`html[lang=${locale}] main h1`).waitFor();
     firstPageKb[locale] = sizeKb(['index.html', ...(await page.evaluate<string[]>('loadedFiles'))]);

@@ -3,9 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { chromium } from 'playwright';
-import { createFakeDaemon } from '../../ui/fake-host/daemon.ts';
-import { createFakeDesktop } from '../../ui/fake-host/desktop.ts';
-import { startFakeHost } from '../../ui/fake-host/server.ts';
+import { startFakeHost } from '../../ui/fake-host/host.ts';
 import { browserFlags, browserPath } from '../../ui/support/browser.ts';
 import type { BenchContext } from '../bench.ts';
 import { treeCores } from '../process-tree.ts';
@@ -20,17 +18,12 @@ export async function measureTopology(
   seconds: number,
 ): Promise<number> {
   await using stack = new AsyncDisposableStack();
-  const host = stack.use(
-    await startFakeHost({
-      pageFolder,
-      daemon: createFakeDaemon({ scenario: 'clusters-50' }),
-      desktop: createFakeDesktop({ wizardDone: true }),
-    }),
-  );
+  const host = stack.use(await startFakeHost({ scenario: 'clusters-50', pageFolder }));
   const server = await chromium.launchServer({ executablePath: browserPath, args: browserFlags });
   stack.defer(() => server.close());
   const browser = await chromium.connect(server.wsEndpoint());
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  await page.request.get(host.link());
   await page.goto(`${host.url}/#/overview`);
   await page.locator('main h1').waitFor();
   await page.locator('.map').waitFor();

@@ -11,6 +11,8 @@ export interface FakeDesktopOptions {
   readonly process?: DaemonProcess;
   /** Keys that an administrator fixes, with the file that does. */
   readonly locked?: SettingsState['locked'];
+  /** Answers in place of the usual ones. */
+  readonly answers?: Partial<DesktopHandlers>;
 }
 
 const running: DaemonProcess = {
@@ -103,5 +105,6 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     exportSettings: async () => ({ path: '~/Downloads/syncer-settings.yaml' }),
     importSettings: async () => state(),
     openLogs: async () => null,
+    ...options.answers,
   };
 }

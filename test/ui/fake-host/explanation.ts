@@ -1,7 +1,7 @@
-// Why an instance of the fake daemon is here, step by step.
+// Why an instance is here, step by step, as the engine would tell.
 
-import type { InstanceRow } from '../../../daemon/sync/types.ts';
-import type { Explanation, Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Explanation, InstanceRow } from '../../../daemon/sync/types.ts';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 
 export function explain(

@@ -1,38 +1,39 @@
-// The facts about held removals, made by the daemon's own code from the rows of a scenario.
+// The held removals of a scenario, and the facts about them.
 
-import { copiesPage, reviewPage } from '../../../daemon/api/control/handlers/held.ts';
-import { because } from '../../../daemon/model/reason.ts';
+import type { Incident } from '../../../daemon/model/incident.ts';
 import { serviceKeyText } from '../../../daemon/model/service.ts';
-import type { HeldRemoval } from '../../../daemon/store/ports.ts';
-import { idsOfGroup, type HeldSources } from '../../../daemon/sync/removal/held-review.ts';
-import type { InstanceRow } from '../../../daemon/sync/types.ts';
-import type {
-  Activity,
-  HeldRemoval as Held,
-} from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { HeldGroup } from '../../../proto/gen/syncer/control/v1/held.ts';
-import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
-import { incidentsOf } from './record.ts';
+import type { HeldSources } from '../../../daemon/sync/removal/held-review.ts';
+import type { HeldRow, InstanceRow } from '../../../daemon/sync/types.ts';
+import type { Situation } from './situation.ts';
 
-export function fakeHeld(
-  rows: () => readonly InstanceRow[],
-  held: () => readonly Held[],
-  activity: readonly Activity[],
-) {
-  const counts = [...Map.groupBy(held(), ({ cluster }) => cluster)];
+export function heldOf({ rows, kept, startMs }: Situation): readonly HeldRow[] {
+  return rows
+    .filter(({ state }) => state === 'held')
+    .map((row) => ({
+      id: row.instance.instanceId,
+      cluster: row.originCluster,
+      originServiceId: row.instance.serviceId,
+      originInstanceId: row.originInstanceId,
+      heldSinceMs: startMs - 780_000,
+      reason: row.stateReason!,
+      decision: kept.has(row.instance.instanceId) ? 'keep' : 'waiting',
+      service: row.key.name,
+      endpoint: row.instance.endpoints[0] ?? '',
+    }));
+}
+
+export function heldSourcesOf(situation: Situation, incidents: readonly Incident[]): HeldSources {
+  const rows = () => situation.rows;
+  const atStart = heldOf(situation);
+  const counts = [...Map.groupBy(atStart, ({ cluster }) => cluster)];
   const there = Object.fromEntries(counts.map(([cluster, some]) => [cluster, some.length]));
   // Every fourth address refuses.
   const answers = new Map(
-    held().map(({ id }, at) => [id, at % 4 === 3 ? 'refused' : 'open'] as const),
+    atStart.map(({ id }, at) => [id, at % 4 === 3 ? 'refused' : 'open'] as const),
   );
   const isHere = ({ state }: InstanceRow): boolean => state !== 'left-out' && state !== 'pending';
-  const sources: HeldSources = {
-    removals: () =>
-      held().map(({ reason = because('differs'), decision, ...rest }) => ({
-        ...rest,
-        reason,
-        decision: decision as HeldRemoval['decision'],
-      })),
+  return {
+    removals: () => heldOf(situation),
     servicesOf: () =>
       [...Map.groupBy(rows().filter(isHere), ({ key }) => serviceKeyText(key)).values()].map(
         (some) => {
@@ -49,7 +50,7 @@ export function fakeHeld(
     copiesOf: (cluster) =>
       rows().filter((row) => isHere(row) && row.originCluster === cluster).length,
     answerOf: (id) => answers.get(id),
-    incidents: () => incidentsOf(activity),
+    incidents: () => incidents,
     elsewhere: () =>
       new Map(
         counts.length === 0
@@ -60,9 +61,4 @@ export function fakeHeld(
             ],
       ),
   };
-  const handlers: Pick<DaemonHandlers, 'reviewHeld' | 'heldCopies'> = {
-    reviewHeld: async (request) => reviewPage(sources, request),
-    heldCopies: async (request) => copiesPage(sources, request),
-  };
-  return { handlers, idsOf: (group: HeldGroup) => idsOfGroup(sources, group) };
 }

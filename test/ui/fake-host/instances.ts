@@ -57,6 +57,18 @@ function moved(row: InstanceRow, app: string, name: string, status: 'UP' | 'DOWN
   };
 }
 
+/** Keeps the result for each list of rows, because an open page asks every second. */
+export function oncePerRows<Result extends object>(
+  work: (rows: readonly InstanceRow[]) => Result,
+): (rows: readonly InstanceRow[]) => Result {
+  const known = new WeakMap<readonly InstanceRow[], Result>();
+  return (rows) => {
+    const result = known.get(rows) ?? work(rows);
+    known.set(rows, result);
+    return result;
+  };
+}
+
 /** Returns how many services have instances here of which none is UP. */
 export function servicesDown(rows: readonly InstanceRow[]): number {
   const here = rows.filter(({ state }) => state !== 'left-out');

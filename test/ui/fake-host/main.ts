@@ -2,9 +2,8 @@
 // `npm run build:renderer`.
 
 import { fileURLToPath } from 'node:url';
-import { createFakeDaemon } from './daemon.ts';
 import { scenarios } from './scenario.ts';
-import { startFakeHost } from './server.ts';
+import { startFakeHost } from './host.ts';
 
 const [wanted = 'loaded', port = '5180'] = process.argv.slice(2);
 const scenario = scenarios.find((name) => name === wanted);
@@ -14,7 +13,8 @@ if (scenario === undefined) {
 }
 const host = await startFakeHost({
   pageFolder: fileURLToPath(new URL('../../../dist/renderer', import.meta.url)),
-  daemon: createFakeDaemon({ scenario }),
+  scenario,
   port: Number(port),
 });
-console.log(`${scenario}: ${host.url}`);
+console.log(`${scenario}: ${host.link()}`);
+process.once('SIGINT', () => void host[Symbol.asyncDispose]());

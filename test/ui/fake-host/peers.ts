@@ -1,66 +1,62 @@
-// The other sites of a scenario as the state has them: peers, links and members.
+// The other sites of a scenario as the engine, replication, the links and gossip would know them.
 
-import type { Lag, Link, Member, Peer } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { Changing, Paused } from './changing.ts';
-import type { Scenario } from './scenario.ts';
-import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
+import type { ControlBackend, ExportLink } from '../../../daemon/api/control/ports.ts';
+import type { PoolMember } from '../../../daemon/mesh/gossip/pool.ts';
+import type { LinksStatus } from '../../../daemon/mesh/links/status.ts';
+import { writeTags } from '../../../daemon/mesh/membership/tags.ts';
+import type { LagFigures } from '../../../daemon/model/import-report.ts';
+import type { PeerStatus } from '../../../daemon/sync/types.ts';
+import { coverageAt } from './services.ts';
+import { nativeCount, ownCluster, type Site } from './sites.ts';
+import type { Situation } from './situation.ts';
 
-export function peerOf(site: Site, startMs: number, nowMs: number, changing: Changing): Peer {
-  const reached = site.link !== 'connecting';
-  const paused = pauseOf(site, changing);
+/** Of all syncers. */
+export const version = '0.1.0';
+/** How much longer our changes take to a site than its changes to us. */
+export const outwardFactor = 1.1;
+
+/** Leaves out the sites that are only in the member list. */
+export function heardSites({ sites }: Situation): readonly Site[] {
+  return sites.filter(({ isUnheard }) => isUnheard !== true);
+}
+
+export function peerOf(site: Site, situation: Situation, held: number): PeerStatus {
+  const { startMs, pauses } = situation;
+  const nowMs = situation.clock.nowMs();
+  const [isConnected, wasReached] = [site.link === 'connected', site.link !== 'connecting'];
+  const sinceMs = startMs - site.forSeconds * 1_000;
+  const pause = pauses.get(site.name) ?? pauses.get('');
   return {
     cluster: site.name,
-    registryKind: reached ? site.registryKind : '',
     link: site.link,
     linkReason: site.reason,
-    sinceMs: startMs - site.forSeconds * 1_000,
-    lastHeardMs:
-      site.link === 'connected'
-        ? nowMs - 400
-        : reached
-          ? startMs - site.forSeconds * 1_000
-          : undefined,
-    originHealth: reached && site.originReason === undefined ? 'healthy' : 'unknown',
+    sinceMs,
+    lastHeardMs: isConnected ? nowMs - 400 : wasReached ? sinceMs : undefined,
+    isWhole: wasReached,
+    originHealth: wasReached && site.originReason === undefined ? 'healthy' : 'unknown',
     originReason: site.originReason ?? '',
-    registryVersion: reached ? '2.3.0' : undefined,
-    leader: site.link === 'connected' ? site.replicas[0]?.node : undefined,
-    relay: site.relay,
-    route:
-      site.secondRelay === undefined ? undefined : { relays: [site.relay ?? '', site.secondRelay] },
-    dialsOut: site.dialsOut,
-    unheard: site.isUnheard,
-    ...(reached ? { leftOut: 0, withheld: site.name === 'shanghai' ? 7 : 0 } : {}),
-    catchingUp: site.pending > 0,
-    provenEqualMs: site.link === 'connected' ? nowMs - 21_000 : undefined,
-    clockOffsetMs: reached ? 3 : undefined,
-    roundTripMs: site.link === 'connected' ? (site.medianMs ?? 0) / 4 : undefined,
+    registryVersion: wasReached ? '2.3.0' : undefined,
+    ...(wasReached ? { leftOut: 0, withheld: site.name === 'shanghai' ? 7 : 0 } : {}),
+    provenEqualMs: isConnected ? nowMs - 21_000 : undefined,
+    clockOffsetMs: wasReached ? 3 : undefined,
+    roundTripMs: site.medianMs && site.medianMs / 4,
     services: Math.ceil(site.instances / 12),
     instances: site.instances,
     copies: site.instances,
     pending: site.pending,
-    held: changing.held.get(site.name) ?? 0,
+    held,
     expiresAtMs: site.link === 'silent' ? startMs + 559_000 : undefined,
-    paused: paused !== undefined,
-    pausedSinceMs: paused?.sinceMs,
-    pausedUntilMs: paused?.untilMs,
-    lag: site.medianMs === undefined ? lagOf(undefined, nowMs) : lagOf(site.medianMs, nowMs),
+    paused: pause !== undefined,
+    pausedSinceMs: pause?.sinceMs,
+    pausedUntilMs: pause?.untilMs,
+    lag: lagOf(site.medianMs, startMs),
   };
 }
 
-function pauseOf({ name }: Site, { paused }: Changing): Paused | undefined {
-  return paused.get(name) ?? paused.get('');
-}
-
-export function lagOf(medianMs: number | undefined, nowMs: number): Lag {
+function lagOf(medianMs: number | undefined, nowMs: number): LagFigures {
   if (medianMs === undefined) {
-    return {
-      windowSeconds: 300,
-      samples: 0,
-      p50Ms: undefined,
-      p99Ms: undefined,
-      worstMs: undefined,
-      lastSampleMs: undefined,
-    };
+    const unmeasured = { p50Ms: undefined, p99Ms: undefined, worstMs: undefined };
+    return { ...unmeasured, windowSeconds: 300, samples: 0, lastSampleMs: undefined };
   }
   return {
     windowSeconds: 300,
@@ -75,69 +71,80 @@ export function lagOf(medianMs: number | undefined, nowMs: number): Lag {
   };
 }
 
-export function linksOf(scenario: Scenario, startMs: number, changing: Changing): Link[] {
-  return sitesOf(scenario).flatMap((site) => {
-    const reached = site.link === 'connected';
-    const paused = pauseOf(site, changing);
-    const state = paused === undefined ? site.link : 'paused';
-    const sinceMs = paused?.sinceMs ?? startMs - site.forSeconds * 1_000;
-    const common = { state, reason: site.reason, sinceMs };
-    const transport = reached ? 'subscribe' : '';
-    return [
-      {
-        ...common,
-        from: site.name,
-        to: ownCluster,
-        instances: site.instances,
-        lag: lagOf(site.medianMs, startMs),
-        provenEqualMs: reached ? startMs - 21_000 : undefined,
-        roundTripMs: (site.medianMs ?? 0) / 4,
-        acknowledgedRevision: undefined,
-        leftOut: reached ? 0 : undefined,
-        transport,
-      },
-      {
-        ...common,
-        state: site.link,
-        from: ownCluster,
-        to: site.name,
-        // What a peer tells of the copies that it has of ours.
-        instances: reached ? nativeCount(scenario) : undefined,
-        lag: reached ? lagOf(site.medianMs && site.medianMs * 1.1, startMs) : undefined,
-        provenEqualMs: reached ? startMs - 19_000 : undefined,
-        roundTripMs: reached ? (site.medianMs ?? 0) / 4 : undefined,
-        ...(reached ? { leftOut: 0, withheld: 0 } : {}),
-        acknowledgedRevision: site.link === 'connecting' ? undefined : 48_213,
-        transport,
-      },
-    ];
+export function exportLinksOf(situation: Situation): readonly ExportLink[] {
+  const { scenario, sites, startMs } = situation;
+  return heardSites(situation).map((site) => {
+    const isConnected = site.link === 'connected';
+    const report = {
+      copies: nativeCount(scenario),
+      paused: false,
+      leftOut: 0,
+      lag: lagOf(site.medianMs && site.medianMs * outwardFactor, startMs),
+      ...coverageAt(site, sites),
+    };
+    return {
+      cluster: site.name,
+      node: site.replicas[0]?.node ?? '',
+      state: site.link,
+      reason: site.reason,
+      sinceMs: startMs - site.forSeconds * 1_000,
+      transport: 'subscribe',
+      acknowledgedRevision: site.link === 'connecting' ? undefined : 48_213,
+      provenEqualMs: isConnected ? startMs - 19_000 : undefined,
+      roundTripMs: isConnected ? (site.medianMs ?? 0) / 4 : undefined,
+      withheld: isConnected ? 0 : undefined,
+      report: isConnected ? report : undefined,
+    };
   });
 }
 
-export function membersOf(sites: readonly Site[], own: number, startMs: number): Member[] {
-  const member = (name: string, cluster: string, status: string, at: number): Member => ({
-    name,
+export function importLinksOf(situation: Situation): ReturnType<ControlBackend['importLinks']> {
+  return heardSites(situation).map(({ name, link, registryKind, relay }) =>
+    link === 'connecting'
+      ? { cluster: name, registryKind: '', via: undefined }
+      : { cluster: name, registryKind, relay, via: 'pull' },
+  );
+}
+
+/** The links of a closed pool. */
+export function linksOf({ scenario, sites, startMs }: Situation): LinksStatus {
+  const uplink = {
+    site: 'shanghai',
+    node: 'shanghai-1',
+    direction: 'out',
+    address: 'hub.example.com:443',
+    proxy: 'proxy.example.com:3128',
+    relays: true,
+    sinceMs: startMs - 7_260_000,
+  } as const;
+  const routes = sites
+    .filter(({ link }) => link === 'connected')
+    .map(({ name, dialsOut = false, relay, secondRelay }) => {
+      const relays = [relay, secondRelay].filter((one) => one !== undefined);
+      return [name, { dialsOut, relays }] as const;
+    });
+  const dialsOut = scenario === 'edge';
+  return { dialsOut, links: dialsOut ? [uplink] : [], sites: new Map(routes), failures: [] };
+}
+
+/** `own` is the number of syncers at our own site. */
+export function membersOf({ sites, startMs }: Situation, own: number): readonly PoolMember[] {
+  const ours = Array.from({ length: own }, (_, at) => ({
+    node: `${ownCluster}-${at + 1}`,
+    status: 'alive' as const,
+    cluster: ownCluster,
+  }));
+  const others = sites.flatMap(({ name, replicas }) =>
+    replicas.map((replica) => ({ ...replica, cluster: name })),
+  );
+  const tags = { rpcPort: 30_191, clusterPort: 30_192, tls: true, api: 1, hasLinks: true, version };
+  return [...ours, ...others].map(({ node, status, cluster }, at) => ({
+    name: node,
     address: `10.${20 + Math.floor(at / 200)}.0.${(at % 200) + 10}`,
     port: 30_190,
     status,
-    tags: {
-      'syncer-cluster-name': cluster,
-      'syncer-rpc-port': '30191',
-      'syncer-tls-enabled': 'true',
-      'syncer-api': '1',
-    },
-    cluster,
-    roundTripMs: at === 0 ? undefined : 4 + (at % 30),
+    tags: writeTags({ ...tags, cluster, registry: cluster }),
+    roundTripMs: 4 + (at % 30),
     sinceMs: startMs - 7_300_000 + at * 1_000,
-    self: at === 0,
-  });
-  const others = sites.flatMap((site) =>
-    site.replicas.map(({ node, status }) => ({ node, status, cluster: site.name })),
-  );
-  return [
-    ...Array.from({ length: own }, (_, at) =>
-      member(`${ownCluster}-${at + 1}`, ownCluster, 'alive', at),
-    ),
-    ...others.map(({ node, status, cluster }, at) => member(node, cluster, status, at + own)),
-  ];
+  }));
 }

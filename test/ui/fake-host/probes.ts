@@ -1,7 +1,6 @@
-// What the tries of addresses find: :30100 and :8848 are registries, :30190 a gossip port, :30191 an RPC port, and
+// What the desktop shell finds at addresses: :30100 and :8848 are registries, :30190 a gossip port, :30191 an RPC port, and
 // every port is free to listen at but 1. Every invitation is from shanghai.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { DesktopHandlers } from '../../../proto/ipc/contract.ts';
 
 export const fakeProbes: Pick<
@@ -9,7 +8,6 @@ export const fakeProbes: Pick<
   'probeRegistry' | 'probeJoin' | 'probeListen' | 'probeInvitation'
 > = {
   probeRegistry: async ({ address }) => {
-    await sleep(30);
     if (!address.startsWith('http')) {
       return { ok: false, found: 'nothing', detail: { address } };
     }
@@ -25,7 +23,6 @@ export const fakeProbes: Pick<
       : { ok: false, found: 'nothing', detail: { reason: 'connect ECONNREFUSED' } };
   },
   probeJoin: async ({ address }) => {
-    await sleep(30);
     const [host = '', port = ''] = address.split(':');
     const place = { host, port: Number(port) };
     if (port === '30190') return { ok: true, found: 'gossip', detail: { ...place, tookMs: 4 } };

@@ -1,74 +1,38 @@
-// What the fake daemon has recorded: changes, incidents, log lines, checks.
+// The audit log and the log of a scenario, as their stores would give them.
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { viewIncident } from '../../../daemon/api/control/row-view.ts';
-import { Incidents } from '../../../daemon/sync/history/incidents.ts';
-import type { Incident } from '../../../daemon/model/incident.ts';
-import type { Activity } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
-import type { Scenario } from './scenario.ts';
-import { makeDiagnostics, makeLogLine } from './story.ts';
+import type { LogSource } from '../../../daemon/api/control/ports.ts';
+import type { AuditLog } from '../../../daemon/store/ports.ts';
+import { every } from '../../../daemon/support/clock.ts';
+import type { Situation } from './situation.ts';
+import { makeLogLine } from './story.ts';
 
-/** With `isFrozen`, no new lines are logged. */
-export function recordOf(
-  scenario: Scenario,
-  activity: readonly Activity[],
-  startMs: number,
-  isFrozen: boolean,
-): Pick<DaemonHandlers, 'activity' | 'incidents' | 'logs' | 'diagnostics' | 'bundle'> {
+export function auditOf({ activity }: Situation): AuditLog {
   return {
-    activity: async ({ cluster, service, instance, action, beforeMs, limit }) => ({
-      entries: activity
-        .filter(
-          (entry) =>
-            (cluster === '' || entry.cluster === cluster) &&
-            (service === '' || entry.service === service) &&
-            (instance === '' || entry.instance === instance) &&
-            (action === '' || entry.action === action) &&
-            (beforeMs === undefined || entry.timeMs < beforeMs),
+    append: (entry) => void activity.unshift(entry),
+    read: async ({ beforeMs = Infinity, limit, ...wanted }) =>
+      activity
+        .filter(({ timeMs }) => timeMs < beforeMs)
+        .filter((entry) =>
+          (['cluster', 'service', 'instance', 'action'] as const).every(
+            (field) => wanted[field] === undefined || wanted[field] === entry[field],
+          ),
         )
         .slice(0, limit),
-    }),
-    incidents: async ({ cluster, limit, troubles }) => ({
-      incidents: incidentsOf(activity)
-        .filter(({ kind }) => !troubles || kind !== 'changes')
-        .filter((incident) => cluster === '' || incident.cluster === cluster)
-        .slice(0, limit)
-        .map(viewIncident),
-    }),
-    async *logs({ level, part, tail }, signal) {
-      const order = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
-      const wanted = (line: { readonly level: string; readonly part: string }): boolean =>
-        order.indexOf(line.level) >= order.indexOf(level) && (part === '' || line.part === part);
-      const kept = Array.from({ length: 120 }, (_, at) =>
-        makeLogLine(at, startMs - (120 - at) * 900),
-      );
-      yield* kept.filter(wanted).slice(-tail);
-      for (let at = 120; !signal.aborted; at++) {
-        await sleep(1_000, undefined, { signal }).catch(() => undefined);
-        const line = makeLogLine(at, Date.now());
-        if (!isFrozen && wanted(line)) yield line;
-      }
-    },
-    async *bundle() {
-      yield { name: 'about.json', bytes: 3, text: '{}\n' };
-    },
-    async *diagnostics({ checks }) {
-      for (const result of makeDiagnostics(scenario)) {
-        if (checks.length > 0 && !checks.includes(result.id)) continue;
-        await sleep(15);
-        yield result;
-      }
-    },
   };
 }
 
-/** As the daemon makes them of its record. */
-export function incidentsOf(activity: readonly Activity[]): readonly Incident[] {
-  const incidents = new Incidents();
-  const noReason = { key: '', arguments: [] };
-  for (const entry of activity.toReversed()) {
-    incidents.take({ ...entry, reason: entry.reason ?? noReason });
-  }
-  return incidents.all;
+/** A new line comes every second, unless the clock stands still. */
+export function logsOf({ clock, startMs }: Situation): LogSource {
+  const stored = 120;
+  return {
+    recent: () =>
+      Array.from({ length: stored }, (_, at) => makeLogLine(at, startMs - (stored - at) * 900)),
+    onLine(listener) {
+      let at = stored;
+      const timer = every(clock, 1_000, () => {
+        if (clock.nowMs() > startMs) listener(makeLogLine(at++, clock.nowMs()));
+      });
+      return () => timer.cancel();
+    },
+  };
 }

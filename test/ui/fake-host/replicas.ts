@@ -1,21 +1,13 @@
-// The syncers of the fake daemon's own site, and its way from one to three.
+// The syncers of our own site, and its way from one to three.
 
+import type { ControlBackend } from '../../../daemon/api/control/ports.ts';
 import { switchChecks } from '../../../daemon/ha/guide/checks.ts';
-import type { ClusterState, State } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ReplicaGuide } from '../../../daemon/ha/guide/guide.ts';
+import type { ClusterOperations, ClusterView } from '../../../daemon/ha/operations.ts';
 import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
-import { textOf } from '../../../proto/health.ts';
-import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
-import { ownCluster } from './sites.ts';
-
-type Handlers = Pick<
-  DaemonHandlers,
-  | 'cluster'
-  | 'transferLeader'
-  | 'replicaSetup'
-  | 'inviteReplicas'
-  | 'switchToCluster'
-  | 'cancelReplicas'
->;
+import { version } from './peers.ts';
+import { hasReplicas, ownCluster } from './sites.ts';
+import type { Situation } from './situation.ts';
 
 /** What happens on the other machines. A test changes it. */
 export const others = { arrived: 0, hasFirewall: false, failsToSwitch: false };
@@ -29,51 +21,50 @@ const codes = [
 const ids = ['first', 'second'];
 const addressOf = (node: string): string => `10.0.0.1${nodes.indexOf(node) + 1}:30191`;
 
-export function fakeReplicas(state: () => Pick<State, 'identity'>): Handlers {
-  let isInvited = false;
-  let chosen: string | undefined;
-  let failure: ReplicaSetup['failure'];
-  const leaderNow = (): string | undefined => chosen ?? state().identity?.leader;
-  const version = (): string => state().identity?.version ?? '';
+const viewUnder = (leader: string): ClusterView => ({
+  leader: { node: leader, epoch: 12, lease: '1', createdRevision: 3 },
+  replicas: nodes.map((node) => ({
+    node,
+    address: addressOf(node),
+    status: 'alive',
+    self: node === own,
+    leads: node === leader,
+    etcd: 'started',
+    version,
+  })),
+  etcd: { state: 'answering', detail: '', version: '3.5.21', members: 3, bytes: 1_200_000 },
+  encryption: { encrypted: true, reason: 'none', nodes: [] },
+  mapping: { state: 'following', detail: '', revision: 812, waiting: 0, unreadable: [] },
+  trouble: undefined,
+  spare: { type: 'yes' },
+  leaderlessMs: undefined,
+});
 
-  const cluster = (): ClusterState => {
-    const leader = leaderNow();
-    const names = { cluster: ownCluster, node: own };
-    if (leader === undefined) return { ...names, mode: 'single', role: 'leader', replicas: [] };
-    const encryptedText = textOf('health.encryption', { state: 'encrypted' });
-    return {
-      ...names,
-      mode: 'cluster',
-      role: leader === own ? 'leader' : 'follower',
-      leader,
-      replicas: nodes.map((node) => ({
-        node,
-        address: addressOf(node),
-        status: 'alive',
-        self: node === own,
-        leads: node === leader,
-        etcd: 'started',
-        version: version(),
-      })),
-      etcd: {
-        state: 'answering',
-        detail: '',
-        version: '3.5.21',
-        members: 3,
-        bytes: 1_200_000,
-        encryptedText,
-      },
-      oneMayFail: true,
-    };
+export function replicasOf(
+  { scenario, clock }: Situation,
+  join: ReplicaGuide['join'],
+): Pick<ControlBackend, 'replicas' | 'guide'> {
+  let isInvited = false;
+  let leader = hasReplicas(scenario) ? own : undefined;
+  let failure: ReplicaSetup['failure'];
+
+  const operations: ClusterOperations = {
+    view: () => viewUnder(leader ?? own),
+    async transferLeader() {
+      const from = leader ?? own;
+      leader = nodes[(nodes.indexOf(from) + 1) % nodes.length] ?? own;
+      return { from, to: leader };
+    },
+    remove: () => Promise.reject(new Error('no scenario removes a replica')),
   };
 
   const setup = (): ReplicaSetup => {
     const none = { machines: [], openInvitations: [], checks: [], obstacle: '' };
-    if (leaderNow() !== undefined) return { ...none, phase: 'replica' };
+    if (leader !== undefined) return { ...none, phase: 'replica' };
     if (!isInvited) return { ...none, phase: 'alone' };
     const machines = nodes
       .slice(1, 1 + others.arrived)
-      .map((node) => ({ node, address: addressOf(node), state: 'arrived', version: version() }));
+      .map((node) => ({ node, address: addressOf(node), state: 'arrived', version }));
     const readiness = {
       etcd: others.arrived < 2 ? 'forming' : 'answering',
       etcdDetail: '',
@@ -85,7 +76,7 @@ export function fakeReplicas(state: () => Pick<State, 'identity'>): Handlers {
     };
     const checks = switchChecks({
       node: own,
-      version: version(),
+      version,
       etcd: { port: 30_192, version: '3.5.21' },
       settings: undefined,
       sites: [],
@@ -103,26 +94,25 @@ export function fakeReplicas(state: () => Pick<State, 'identity'>): Handlers {
   };
 
   return {
-    cluster: async () => cluster(),
-    replicaSetup: async () => setup(),
-    async transferLeader() {
-      const from = leaderNow() ?? own;
-      chosen = nodes[(nodes.indexOf(from) + 1) % nodes.length] ?? own;
-      return { from, to: chosen };
+    get replicas() {
+      return leader === undefined ? undefined : operations;
     },
-    async inviteReplicas() {
-      isInvited = true;
-      const expiresMs = Date.now() + 86_400_000;
-      return { codes, ids, expiresMs, addresses: [addressOf(own)], restarts: false };
-    },
-    async switchToCluster() {
-      if (others.failsToSwitch) failure = { atMs: Date.now(), reason: 'etcd', detail: '' };
-      else chosen = nodes[1];
-      return {};
-    },
-    async cancelReplicas() {
-      isInvited = false;
-      return { dismissed: nodes.slice(1, 1 + others.arrived), unreached: [], restarts: false };
+    guide: {
+      setup: async () => setup(),
+      join,
+      async invite() {
+        isInvited = true;
+        const expiresMs = clock.nowMs() + 86_400_000;
+        return { codes, ids, expiresMs, addresses: [addressOf(own)], restarts: false };
+      },
+      async switchMode() {
+        if (others.failsToSwitch) failure = { atMs: clock.nowMs(), reason: 'etcd', detail: '' };
+        else leader = nodes[1];
+      },
+      async cancel() {
+        isInvited = false;
+        return { dismissed: nodes.slice(1, 1 + others.arrived), unreached: [], restarts: false };
+      },
     },
   };
 }

@@ -1,23 +1,13 @@
-// The rules of a scenario. The daemon's own code reads them and works out their effects.
+// The rules of a scenario, and the services that they apply to.
 
-import { viewProblem } from '../../../daemon/api/control/config-view.ts';
-import { versionOf } from '../../../daemon/config/live/edit.ts';
-import { configErrorOf } from '../../../daemon/config/live/errors.ts';
-import { loadRules } from '../../../daemon/config/rules-file.ts';
-import type { RuleSubject } from '../../../daemon/model/rule-inventory.ts';
-import { defaultRules } from '../../../daemon/model/rules.ts';
+import type { RuleInventory, RuleSubject } from '../../../daemon/model/rule-inventory.ts';
+import type { Rules } from '../../../daemon/model/rules.ts';
 import { serviceKeyText, type Service } from '../../../daemon/model/service.ts';
-import { finish } from '../../../daemon/support/steps.ts';
-import { sharingEdits } from '../../../daemon/sync/rules/sharing.ts';
 import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { inventoryOf } from '../../../daemon/sync/views/rule-inventory.fixture.ts';
-import { reviewRules } from '../../../daemon/sync/views/rule-review.ts';
-import { knownNames } from '../../../daemon/sync/views/rule-uses.ts';
-import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
-import { RemoteError } from '../../../proto/ipc/verbs.ts';
-import { editedRules } from '../../../proto/rules/rules-text.ts';
 import type { Scenario } from './scenario.ts';
-import { ownCluster, sitesOf } from './sites.ts';
+import { ownCluster } from './sites.ts';
+import type { Situation } from './situation.ts';
 
 const noRules = 'rules:\n  export: []\n  import: []\n';
 const someRules = `rules:
@@ -37,54 +27,13 @@ const someRules = `rules:
       rename: { app: billing }
 `;
 
-export function createFakeRules(
-  scenario: Scenario,
-  rows: () => readonly InstanceRow[],
-): Pick<DaemonHandlers, 'rules' | 'previewRules' | 'applyRules'> {
-  let text = scenario === 'empty' ? noRules : someRules;
-  const inventory = () => {
-    const present = loadRules(text, 'YAML');
-    return inventoryOf({
-      cluster: ownCluster,
-      rules: present.ok ? present.rules : defaultRules,
-      sites: sitesOf(scenario)
-        .map(({ name }) => name)
-        .sort(),
-      subjects: subjectsOf(rows()),
-    });
-  };
-  const preview = (rules: string) => {
-    const [loaded, known] = [loadRules(rules, 'YAML'), inventory()];
-    return {
-      problems: loaded.ok ? [] : loaded.problems.map(configErrorOf).map(viewProblem),
-      effects: loaded.ok ? finish(reviewRules(known, loaded.rules)) : undefined,
-      names: knownNames(known),
-    };
-  };
-  return {
-    rules: async () => ({
-      version: versionOf(text),
-      rules: text,
-      lockedBy: '',
-      shared: scenario !== 'empty',
-    }),
-    previewRules: async ({ rules, sharing }) => {
-      if (sharing === undefined) return preview(rules);
-      const known = inventory();
-      const edited = editedRules(rules, sharingEdits(known.rules, sharing, known.subjects));
-      return { ...preview(edited), rules: edited };
-    },
-    applyRules: async ({ expectedVersion, rules }) => {
-      if (expectedVersion !== versionOf(text)) {
-        const code = 'config.changed-meanwhile';
-        const parameters = { found: versionOf(text), expected: expectedVersion };
-        throw new RemoteError({ code, parameters, message: code });
-      }
-      const { problems } = preview(rules);
-      if (problems.length === 0) text = rules;
-      return { version: versionOf(text), problems, restartKeys: [] };
-    },
-  };
+export function rulesTextOf(scenario: Scenario): string {
+  return scenario === 'empty' ? noRules : someRules;
+}
+
+export function ruleInventoryOf({ sites, rows }: Situation, rules: Rules): RuleInventory {
+  const names = sites.map(({ name }) => name).sort();
+  return inventoryOf({ cluster: ownCluster, rules, sites: names, subjects: subjectsOf(rows) });
 }
 
 function subjectsOf(rows: readonly InstanceRow[]): readonly RuleSubject[] {

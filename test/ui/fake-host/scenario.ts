@@ -7,7 +7,7 @@ export const scenarios = [
   'calm',
   /** Four clusters with everything that may go wrong. */
   'loaded',
-  /** The first state is told, then everything fails. */
+  /** As `loaded`, but lists fail, and the stream of the state breaks after each state. */
   'error',
   /** The registry has lost its data, and the syncer waits for the applications. */
   'wiped',

@@ -1,33 +1,33 @@
-// The services of a scenario, counted as the engine would count them, and what the other sites report about their copies.
+// The services of a scenario as the engine would count them, and what the other sites report about their copies.
 
-import type { ExportLink } from '../../../daemon/api/control/ports.ts';
-import { serviceDigest } from '../../../daemon/model/import-report.ts';
+import { serviceDigest, type ImportReport } from '../../../daemon/model/import-report.ts';
 import type { OriginCounts, Presence } from '../../../daemon/model/service-presence.ts';
-import type { InstanceRow } from '../../../daemon/sync/types.ts';
-import type { Scenario } from './scenario.ts';
-import { ownCluster, sitesOf } from './sites.ts';
+import type { InstanceRow, KnownService } from '../../../daemon/sync/types.ts';
+import { oncePerRows } from './instances.ts';
+import type { Situation } from './situation.ts';
+import { ownCluster, type Site } from './sites.ts';
 
-export function makePresence(scenario: Scenario, rows: readonly InstanceRow[]): Presence {
-  const sites = sitesOf(scenario);
+export function makePresence({ sites, rows, isWaiting }: Situation): Presence {
   const connected = sites.filter(({ link }) => link === 'connected').map(({ name }) => name);
-  const byService = Map.groupBy(rows, ({ instance }) => instance.serviceId);
   return {
     site: ownCluster,
     peers: sites.map(({ name }) => name),
-    current: new Set(scenario === 'wiped' ? connected : [ownCluster, ...connected]),
+    current: new Set(isWaiting ? connected : [ownCluster, ...connected]),
     limited: new Set(),
-    services: [...byService].flatMap(([serviceId, all]) =>
-      all.slice(0, 1).map(({ key }) => ({
-        key,
-        serviceId,
-        origins: Array.from(
-          Map.groupBy(all, ({ originCluster }) => originCluster),
-          ([site, some]) => countsOf(site, serviceId, some),
-        ),
-      })),
-    ),
+    services: servicesOf(rows),
   };
 }
+
+const servicesOf = oncePerRows((rows): Presence['services'] =>
+  [...Map.groupBy(rows, ({ instance }) => instance.serviceId)].map(([serviceId, all]) => ({
+    key: all[0]!.key,
+    serviceId,
+    origins: Array.from(
+      Map.groupBy(all, ({ originCluster }) => originCluster),
+      ([site, some]) => countsOf(site, serviceId, some),
+    ),
+  })),
+);
 
 function countsOf(site: string, serviceId: string, rows: readonly InstanceRow[]): OriginCounts {
   const count = (isUp: boolean, has: (state: InstanceRow['state']) => boolean): number =>
@@ -49,22 +49,22 @@ function countsOf(site: string, serviceId: string, rows: readonly InstanceRow[])
   };
 }
 
-/** Labs run an older syncer, which reports nothing. The first site leaves out one service. */
-export function makeReports(
-  scenario: Scenario,
-): readonly Pick<ExportLink, 'cluster' | 'state' | 'report'>[] {
-  const sites = sitesOf(scenario);
-  const unmeasured = { p50Ms: undefined, p99Ms: undefined, worstMs: undefined };
-  const lag = { ...unmeasured, windowSeconds: 300, samples: 0, lastSampleMs: undefined };
-  return sites.map(({ name, link }, at) => {
-    const leftOut = at === 0 ? [serviceDigest('s-sessions-1.1.0')] : [];
-    const others = sites.length > 24 ? [] : sites.map((site) => site.name);
-    const origins = [ownCluster, ...others].map((cluster) => ({
-      cluster,
-      leftOut,
-      incomplete: [],
-    }));
-    const report = { copies: 0, paused: false, lag, coverage: { origins } };
-    return { cluster: name, state: link, report: name.startsWith('lab') ? undefined : report };
-  });
+/** Returns each service once for every site that has it. */
+export function* knownServices(rows: readonly InstanceRow[]): Iterable<KnownService> {
+  const seen = new Set<string>();
+  for (const { key, originCluster: cluster } of rows) {
+    const id = `${cluster} ${key.name} ${key.version}`;
+    if (seen.has(id)) continue;
+    seen.add(id);
+    yield { ...key, cluster, origin: key, instances: 1, included: true, rule: '' };
+  }
+}
+
+/** Labs run an older syncer, which does not report this. The first site leaves out one service. */
+export function coverageAt(site: Site, sites: readonly Site[]): Pick<ImportReport, 'coverage'> {
+  if (site.name.startsWith('lab')) return {};
+  const leftOut = site === sites[0] ? [serviceDigest('s-sessions-1.1.0')] : [];
+  const others = sites.length > 24 ? [] : sites.map(({ name }) => name);
+  const origins = [ownCluster, ...others].map((cluster) => ({ cluster, leftOut, incomplete: [] }));
+  return { coverage: { origins } };
 }

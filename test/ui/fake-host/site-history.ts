@@ -1,16 +1,10 @@
 // A month in the life of a site: two silences, a pause and a night without a syncer, and then its present state.
 
-import type { InstanceRow } from '../../../daemon/sync/types.ts';
-import type {
-  CloseSiteRequest,
-  CloseSiteResponse,
-  State,
-} from '../../../proto/gen/syncer/control/v1/control.ts';
-import type {
-  SiteHistory,
-  SiteSample,
-  StateSpan,
-} from '../../../proto/gen/syncer/control/v1/site_history.ts';
+import type { SiteCourse } from '../../../daemon/sync/measure/site-history.ts';
+import type { Sample } from '../../../daemon/sync/measure/site-samples.ts';
+import type { Span } from '../../../daemon/sync/measure/state-track.ts';
+import type { SyncStatus } from '../../../daemon/sync/types.ts';
+import { outwardFactor } from './peers.ts';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -24,19 +18,17 @@ const events = [
   { state: 'silent', agoMs: 5 * hourMs + 20 * minuteMs, forMs: 220_000 },
 ];
 
-export function siteHistoryOf(state: State, site: string): SiteHistory {
-  const { nowMs, figures, identity } = state;
-  const peer = state.peers?.peers.find(({ cluster }) => cluster === site);
-  const isOwn = site === identity?.cluster;
-  const isNew = peer === undefined && (!isOwn || state.peers?.peers.length === 0);
-  if (isNew) return { nowMs, stepMs, spans: [], samples: [] };
+export function siteHistoryOf(status: SyncStatus, site: string, nowMs: number): SiteCourse {
+  const peer = status.peers.find(({ cluster }) => cluster === site);
+  const isOwn = site === status.cluster;
+  const isNew = peer === undefined && (!isOwn || status.peers.length === 0);
+  if (isNew) return { stepMs, spans: [], samples: [] };
 
-  const spans: StateSpan[] = [];
+  const spans: Span[] = [];
   let fromMs = nowMs - 31 * dayMs;
-  const add = (word: string, toMs: number): void => {
-    if (word !== '' && toMs > fromMs) {
-      spans.push({ state: word, fromMs, toMs, durationMs: toMs - fromMs, count: 1 });
-    }
+  const add = (state: string, toMs: number): void => {
+    const [from, to] = [Math.ceil(fromMs / 1_000), Math.ceil(toMs / 1_000)];
+    if (state !== '' && to > from) spans.push({ state, from, to, seconds: to - from, count: 1 });
     fromMs = Math.max(fromMs, toMs);
   };
   for (const { state: word, agoMs, forMs } of events) {
@@ -51,13 +43,12 @@ export function siteHistoryOf(state: State, site: string): SiteHistory {
     add(peer?.paused === true ? 'paused' : 'held', nowMs);
   } else add('connected', nowMs);
 
-  const out = state.links?.links.find(({ from, to }) => from === identity?.cluster && to === site);
-  const [delayIn, delayOut] = [(peer ?? figures)?.lag?.p50Ms, (out ?? figures)?.lag?.p50Ms];
-  const copiesIn = peer?.copies ?? figures?.foreignInstances;
-  const copiesOut = isOwn ? figures?.exportedInstances : out?.instances;
-  const samples = Array.from({ length: dayMs / stepMs + 1 }, (_, index): SiteSample => {
+  const delayIn = (peer ?? status.peers[0])?.lag.p50Ms;
+  const delayOut = delayIn && delayIn * outwardFactor;
+  const [copiesIn, copiesOut] = [peer?.copies ?? status.foreignInstances, status.exportedInstances];
+  const samples = Array.from({ length: dayMs / stepMs + 1 }, (_, index): Sample => {
     const timeMs = nowMs - dayMs + index * stepMs;
-    const word = spans.find(({ toMs }) => toMs >= timeMs)?.state;
+    const word = spans.find(({ to }) => to * 1_000 >= timeMs)?.state;
     const evening = Math.exp(-(((index - 62) / 20) ** 2));
     const wave = 1 + 0.04 * Math.sin(index / 13) + 0.015 * Math.sin(index * index);
     const level = 1 + 0.1 * Math.sin(Math.floor((288 - index) / 34) * 1.7);
@@ -70,18 +61,5 @@ export function siteHistoryOf(state: State, site: string): SiteHistory {
       copiesOut: word === 'silent' ? undefined : scaled(copiesOut, 2 - level),
     };
   });
-  return { nowMs, stepMs, spans, samples };
-}
-
-export function fakeRetire(
-  rows: readonly InstanceRow[],
-  { cluster, action }: CloseSiteRequest,
-): CloseSiteResponse {
-  const copies = rows.filter(({ originCluster }) => originCluster === cluster);
-  const services = [...Map.groupBy(copies, ({ key }) => key.name).values()].map((group) => ({
-    key: group[0]?.key,
-    copies: group.length,
-    removed: true,
-  }));
-  return { services, copies: copies.length, closed: action === 'close' };
+  return { stepMs, spans, samples };
 }

@@ -1,13 +1,11 @@
 // The clusters of each scenario, before any figure is worked out.
 
-import { rewriteRuleLine } from '../../../daemon/api/control/rewrite-proposal.ts';
-import type { PrivateCopies } from '../../../daemon/monitor/health/route-conditions.ts';
 import type { Scenario } from './scenario.ts';
 
 export interface Site {
   readonly name: string;
   readonly registryKind: string;
-  readonly replicas: readonly { readonly node: string; readonly status: string }[];
+  readonly replicas: readonly { readonly node: string; readonly status: 'alive' | 'failed' }[];
   readonly link: 'connected' | 'connecting' | 'silent' | 'left';
   readonly reason: string;
   /** How long its link has been in that state, seconds. */
@@ -26,6 +24,8 @@ export interface Site {
   readonly isUnheard?: boolean;
   /** Why the state of its registry is unknown, as it reports. */
   readonly originReason?: string;
+  /** An endpoint of its copies that only exists in its own network. */
+  readonly privateEndpoint?: string;
   /** It is paused when the scenario begins. */
   readonly isPaused?: boolean;
 }
@@ -34,14 +34,6 @@ export const ownCluster = 'beijing';
 
 export function ownKindOf(scenario: Scenario): string {
   return scenario.startsWith('move') ? 'eureka' : 'servicecenter';
-}
-
-/** Returns the sites whose copies have addresses that only exist there. */
-export function privateCopiesOf(scenario: Scenario): readonly PrivateCopies[] {
-  const [cluster, networks] = ['lab-1', ['192.168.0.0/16']];
-  return scenario === 'edge'
-    ? [{ cluster, networks, rule: rewriteRuleLine(cluster, networks) }]
-    : [];
 }
 
 /** Labs have a Eureka, all others a ServiceCenter. */
@@ -70,6 +62,8 @@ const silent = (site: Site, forSeconds: number): Site => ({
   replicas: site.replicas.map(({ node }) => ({ node, status: 'failed' })),
 });
 
+/** Where a move leads. */
+export const newSite = withKind('nacos', well('beijing-2', 193, 12));
 const frankfurt = withKind('kubernetes', well('frankfurt', 156, 238, 3));
 const guangzhou = withKind('eureka', well('guangzhou', 214, 112));
 const holding = { ...guangzhou, held: 180 };
@@ -119,8 +113,9 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
         },
       ];
     case 'move':
+      return [newSite];
     case 'move-ready':
-      return [withKind('nacos', well('beijing-2', 203, 12))];
+      return [{ ...newSite, instances: 12 }];
     case 'sites-1':
       return [shanghai];
     case 'sites-5':
@@ -146,7 +141,12 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
       return [
         shanghai,
         { ...shenzhen, relay: 'shanghai' },
-        { ...well('lab-1', 12, 153), relay: 'shanghai', dialsOut: true },
+        {
+          ...well('lab-1', 12, 153),
+          relay: 'shanghai',
+          dialsOut: true,
+          privateEndpoint: 'rest://192.168.1.7:8080',
+        },
         {
           ...well('plant-wuxi', 46, 190),
           relay: 'shanghai',
@@ -191,6 +191,11 @@ function crowdedSite(at: number): Site {
     return { ...site, link: 'connecting', reason, forSeconds: 312, medianMs: undefined };
   }
   return site;
+}
+
+/** Three syncers run at our own site in the scenarios of larger pools. */
+export function hasReplicas(scenario: Scenario): boolean {
+  return ['sites-5', 'sites-14', 'sites-180'].includes(scenario);
 }
 
 /** Instances that applications have registered here. */

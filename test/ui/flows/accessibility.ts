@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright';
-import { addresses, waitForContent } from './pages.ts';
+import { addresses as everyAddress, waitForContent } from './pages.ts';
 
 const axeSource = readFileSync(
   createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
@@ -12,7 +12,10 @@ const axeSource = readFileSync(
 );
 
 /** Returns the serious and critical findings on every page, in both themes. */
-export async function seriousFindings(page: Page): Promise<readonly string[]> {
+export async function seriousFindings(
+  page: Page,
+  addresses: readonly string[] = everyAddress,
+): Promise<readonly string[]> {
   const found: string[] = [];
   for (const address of addresses) {
     await page.evaluate(`location.hash = ${JSON.stringify(`#/${address}`)}`);

@@ -35,6 +35,13 @@ export const browserFlags = [
   '--disable-sync',
 ];
 
-export function launchBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: browserPath, args: browserFlags });
+/** For pages that live a few seconds, where optimising their scripts costs more than it saves. Not for benchmarks. */
+export const shortVisitFlags = [
+  '--js-flags=--max-optimized-bytecode-size=0 --no-maglev',
+  '--disable-gpu-compositing',
+  '--disable-software-rasterizer',
+];
+
+export function launchBrowser(moreFlags: readonly string[] = []): Promise<Browser> {
+  return chromium.launch({ executablePath: browserPath, args: [...browserFlags, ...moreFlags] });
 }

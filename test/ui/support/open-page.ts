@@ -1,19 +1,20 @@
 // The page over the fake host in a real Chromium, for tests.
 
 import type { Browser, Page } from 'playwright';
-import { afterAll, beforeAll, expect, it, type TestAPI } from 'vitest';
+import { expect, it as plainIt } from 'vitest';
 import { zoneAtNoon } from '../../support/time-zone.ts';
-import { createFakeDaemon } from '../fake-host/daemon.ts';
 import { createFakeDesktop, type FakeDesktopOptions } from '../fake-host/desktop.ts';
 import type { Scenario } from '../fake-host/scenario.ts';
-import { startFakeHost } from '../fake-host/server.ts';
-import { browserMissing, launchBrowser } from './browser.ts';
-import { buildPage, type BuiltPage } from './build-page.ts';
+import { startFakeHost } from '../fake-host/host.ts';
+import { browserMissing, launchBrowser, shortVisitFlags } from './browser.ts';
+import { buildPage } from './build-page.ts';
 import { giveDesktop } from './desktop-bridge.ts';
 
-/** Waits as long as a busy machine may need; what comes at once is seen at once. */
+/** As long as a busy machine may need; what comes at once is seen at once. */
+const patienceMs = 60_000;
+
 export const eventually = <T>(read: () => T | Promise<T>, message?: string) =>
-  expect.poll(read, { timeout: 20_000, ...(message === undefined ? {} : { message }) });
+  expect.poll(read, { timeout: patienceMs, ...(message === undefined ? {} : { message }) });
 
 export interface Opened {
   readonly page: Page;
@@ -36,73 +37,65 @@ interface Wish extends Partial<FakeDesktopOptions> {
 /** Opens the page for one test, and with an `address`, waits until that shows the daemon's state. */
 export type Open = (scenario: Scenario, address?: string, wish?: Wish) => Promise<Opened>;
 
-/** Returns `it` for tests that open the page. Each test file calls this once. */
-export function itWithPage(): TestAPI<{ open: Open }> {
-  const missing = browserMissing();
-  let built: BuiltPage | undefined;
-  let browser: Browser | undefined;
+const missing = browserMissing();
 
-  beforeAll(async () => {
-    if (missing !== undefined) return;
-    built = await buildPage();
-    browser = await launchBrowser();
-  }, 180_000);
-  afterAll(async () => {
-    await browser?.close();
-    await built?.[Symbol.asyncDispose]();
-  });
-
-  return it.extend<{ open: Open }>({
-    open: async ({ skip }, use) => {
-      skip(missing !== undefined, missing);
-      await using opened = new AsyncDisposableStack();
-      await use(
-        async (scenario, address, { standing = 'closed', viewer = false, ...desktop } = {}) => {
-          const host = opened.use(
-            await startFakeHost({
-              pageFolder: built!.folder,
-              daemon: createFakeDaemon({
-                scenario,
-                standing,
-                role: viewer ? 'viewer' : 'administrator',
-              }),
-              desktop: createFakeDesktop({ wizardDone: true, ...desktop }),
-            }),
-          );
-          const context = opened.use(
-            await browser!.newContext({
-              viewport: { width: 1_000, height: 700 },
-              reducedMotion: 'reduce',
-              locale: 'en-GB',
-              timezoneId: zoneAtNoon(),
-            }),
-          );
-          if (!viewer) await giveDesktop(context);
-          const page = await context.newPage();
-          // A handler that is still answering a request would throw when the page closes.
-          opened.defer(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
-          const complaints: string[] = [];
-          page.on('pageerror', (error) => complaints.push(error.message));
-          page.on('console', (message) => {
-            // The fake host answers with 500 where the scenario wants failures; the browser notes each.
-            const expected =
-              scenario === 'error' && message.text().startsWith('Failed to load resource');
-            if (message.type() === 'error' && !expected) complaints.push(message.text());
-          });
-          const visit = async (to: string): Promise<void> => {
-            if (page.url().startsWith(host.url)) {
-              await page.evaluate(`location.hash = ${JSON.stringify(`#/${to}`)}`);
-            } else await page.goto(`${host.url}/#/${to}`);
-            await page.locator('main h1').waitFor();
-          };
-          if (address !== undefined) await visit(address);
-          // The heading is there before the daemon's state, which enables buttons and reorders columns.
-          if (address?.startsWith('wizard') === false) {
-            await page.locator('header > .measured').waitFor({ state: 'attached' });
-          }
-          return { page, url: host.url, complaints, visit, cut: () => host.cut() };
-        },
-      );
+/** The test files of a worker share one browser. */
+const itWithBrowser = plainIt.extend<{
+  $worker: { shared: { browser: Browser; pageFolder: string } | undefined };
+}>({
+  shared: [
+    // eslint-disable-next-line no-empty-pattern -- vitest reads the fixtures that it needs from this pattern
+    async ({}, use) => {
+      if (missing !== undefined) return use(undefined);
+      await using built = await buildPage();
+      await using browser = await launchBrowser(shortVisitFlags);
+      await use({ browser, pageFolder: built.folder });
     },
-  });
-}
+    { scope: 'worker' },
+  ],
+});
+
+export const it = itWithBrowser.extend<{ open: Open }>({
+  open: async ({ shared, skip }, use) => {
+    if (shared === undefined) return skip(missing);
+    const { browser, pageFolder } = shared;
+    await using opened = new AsyncDisposableStack();
+    await use(async (scenario, address, { standing, viewer = false, ...desktop } = {}) => {
+      const host = opened.use(await startFakeHost({ scenario, standing, pageFolder }));
+      const context = opened.use(
+        await browser.newContext({
+          viewport: { width: 1_000, height: 700 },
+          reducedMotion: 'reduce',
+          locale: 'en-GB',
+          timezoneId: zoneAtNoon(),
+        }),
+      );
+      await context.request.get(host.link(viewer ? 'viewer' : 'administrator'));
+      if (!viewer) await giveDesktop(context, createFakeDesktop({ wizardDone: true, ...desktop }));
+      context.setDefaultTimeout(patienceMs);
+      const page = await context.newPage();
+      // A handler that is still answering a request would throw when the page closes.
+      opened.defer(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+      const complaints: string[] = [];
+      page.on('pageerror', (error) => complaints.push(error.message));
+      page.on('console', (message) => {
+        // The browser notes each request that fails.
+        const expected =
+          scenario === 'error' && message.text().startsWith('Failed to load resource');
+        if (message.type() === 'error' && !expected) complaints.push(message.text());
+      });
+      const visit = async (to: string): Promise<void> => {
+        if (page.url().startsWith(host.url)) {
+          await page.evaluate(`location.hash = ${JSON.stringify(`#/${to}`)}`);
+        } else await page.goto(`${host.url}/#/${to}`);
+        await page.locator('main h1').waitFor();
+      };
+      if (address !== undefined) await visit(address);
+      // The heading is there before the daemon's state, which enables buttons and reorders columns.
+      if (address?.startsWith('wizard') === false) {
+        await page.locator('header > .measured').waitFor({ state: 'attached' });
+      }
+      return { page, url: host.url, complaints, visit, cut: () => host.cut() };
+    });
+  },
+});

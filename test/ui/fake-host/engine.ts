@@ -1,0 +1,182 @@
+// What the sync engine would know in a scenario, and what the commands of people change of it.
+
+import { because } from '../../../daemon/model/reason.ts';
+import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts';
+import { Incidents } from '../../../daemon/sync/history/incidents.ts';
+import type {
+  HeldSelection,
+  InstanceFilter,
+  InstanceRow,
+  SyncEngine,
+  SyncStatus,
+} from '../../../daemon/sync/types.ts';
+import { explain } from './explanation.ts';
+import { heldOf } from './held.ts';
+import { makeServices, oncePerRows, servicesDown } from './instances.ts';
+import { heardSites, peerOf } from './peers.ts';
+import { knownServices, makePresence } from './services.ts';
+import { nativeCount, ownCluster, ownKindOf } from './sites.ts';
+import type { Situation } from './situation.ts';
+
+/** `changed` is called after each command. */
+export function engineOf(situation: Situation, changed: () => void) {
+  const { activity, pauses, kept, clock } = situation;
+  const incidents = new Incidents();
+  for (const entry of activity.toReversed()) incidents.take(entry);
+  const heldRows = () => situation.rows.filter(({ state }) => state === 'held');
+  const idsOf = (selection: HeldSelection): readonly string[] =>
+    heldOf(situation)
+      .filter(({ id }) => !('ids' in selection) || selection.ids.includes(id))
+      .filter(({ cluster }) => !('cluster' in selection) || selection.cluster === cluster)
+      .map(({ id }) => id);
+
+  return {
+    incidents: incidents.all,
+    status: () => statusOf(situation),
+    instances: (filter) => filtered(situation.rows, filter),
+    services: () => makeServices(situation.rows),
+    presence: () => makePresence(situation),
+    knownServices: () => knownServices(situation.rows),
+    servicesDown: () => (situation.isWaiting ? undefined : countsOf(situation.rows).down),
+    originalEndpoints: (cluster) =>
+      situation.sites.flatMap(({ name, privateEndpoint = [] }) =>
+        name === cluster ? privateEndpoint : [],
+      ),
+    explain: async (subject) => explain(situation.rows, subject, activity),
+    held: () => heldOf(situation),
+    differences: (cluster) =>
+      heldRows()
+        .filter(({ originCluster }) => cluster === undefined || originCluster === cluster)
+        .map((row) => ({ kind: 'held', row, reason: reasonOf(row), sinceMs: row.sinceMs })),
+    plan: () => ({
+      items: heldRows().map((row) => ({
+        action: 'remove',
+        cluster: row.originCluster,
+        service: row.key,
+        originInstanceId: row.originInstanceId,
+        instanceId: row.instance.instanceId,
+        reason: reasonOf(row),
+        held: true,
+        changes: [],
+      })),
+      unchanged: situation.rows.length - heldRows().length,
+      leftOut: [],
+    }),
+    closing(cluster) {
+      const copies = situation.rows.filter(({ originCluster }) =>
+        cluster === undefined ? originCluster !== ownCluster : originCluster === cluster,
+      );
+      return Array.from(Map.groupBy(copies, ({ key }) => key.name).values(), (group) => ({
+        ...group[0]!.key,
+        copies: group.length,
+        isRemoved: true,
+      }));
+    },
+    async approve(selection) {
+      const gone = new Set(idsOf(selection));
+      situation.rows = situation.rows.filter(({ instance }) => !gone.has(instance.instanceId));
+      changed();
+      return gone.size;
+    },
+    async keep(selection) {
+      const ids = idsOf(selection);
+      for (const id of ids) kept.add(id);
+      changed();
+      return ids.length;
+    },
+    pause(cluster = '', untilMs) {
+      pauses.set(cluster, { sinceMs: pauses.get(cluster)?.sinceMs ?? clock.nowMs(), untilMs });
+      changed();
+    },
+    resume(cluster) {
+      if (cluster === undefined) pauses.clear();
+      else pauses.delete(cluster);
+      changed();
+    },
+    async stopWaiting() {
+      const wasWaiting = situation.isWaiting;
+      situation.isWaiting = false;
+      changed();
+      return wasWaiting;
+    },
+  } satisfies Partial<SyncEngine>;
+}
+
+function statusOf(situation: Situation): SyncStatus {
+  const { scenario, startMs, pauses, isWaiting } = situation;
+  const waiting = heldOf(situation).filter(({ decision }) => decision === 'waiting');
+  const held = Map.groupBy(waiting, ({ cluster }) => cluster);
+  const peers = heardSites(situation).map((site) =>
+    peerOf(site, situation, held.get(site.name)?.length ?? 0),
+  );
+  const natives = nativeCount(scenario);
+  const copies = peers.reduce((sum, peer) => sum + peer.copies, 0);
+  const missing = { instances: 12, services: 1, untilMs: startMs + 95_000 };
+  return {
+    cluster: ownCluster,
+    role: 'leader',
+    registry: {
+      kind: ownKindOf(scenario),
+      address: 'http://127.0.0.1:30100',
+      version: '2.3.0',
+      findings: {},
+      roundMs: 12,
+      intervalMs: 50,
+      readLoad: { share: 0.094, delayMs: 62, capped: false },
+    },
+    condition: isWaiting
+      ? { state: 'unknown', reason: 'waiting-for-owners', detail: '', missing }
+      : { state: 'answering' },
+    conditionSinceMs: startMs - (isWaiting ? 25_000 : 7_318_000),
+    pausedAll: pauses.has(''),
+    pausedSinceMs: pauses.get('')?.sinceMs,
+    pausedUntilMs: pauses.get('')?.untilMs,
+    serviceNames: countsOf(situation.rows).names,
+    nativeServices: Math.ceil(natives / 12),
+    nativeInstances: natives,
+    foreignServices: Math.ceil(copies / 12),
+    foreignInstances: copies,
+    exportedServices: Math.ceil(natives / 12),
+    exportedInstances: natives,
+    exportEpoch: '01JDFB3Z8W',
+    exportRevision: 48_213,
+    queue: { waiting: 0, inFlight: 0, writesPerSecond: 0, etaMs: undefined },
+    leases: {
+      kept: copies,
+      inTimeShare: copies === 0 ? undefined : 1,
+      lastRoundMs: copies === 0 ? undefined : startMs - 4_000,
+    },
+    peers,
+    conflicts: 0,
+    moves: situation.move === undefined ? [] : [situation.move],
+    storeTrouble: undefined,
+  };
+}
+
+const countsOf = oncePerRows((rows) => ({
+  names: new Set(rows.map(({ key }) => key.name)).size,
+  down: servicesDown(rows),
+}));
+
+const reasonOf = ({ originCluster: cluster }: InstanceRow) => because('absent', { cluster });
+
+function* filtered(rows: readonly InstanceRow[], filter: InstanceFilter): Iterable<InstanceRow> {
+  const text = filter.text?.toLowerCase() ?? '';
+  for (const row of rows) {
+    if (filter.cluster !== undefined && row.originCluster !== filter.cluster) continue;
+    if (filter.state !== undefined && row.state !== filter.state) continue;
+    if (filter.service !== undefined && withoutVersion(serviceKeyText(row.key)) !== filter.service)
+      continue;
+    if (text === '' || holds(row, text)) yield row;
+  }
+}
+
+function holds({ key, instance, originInstanceId }: InstanceRow, text: string): boolean {
+  return (
+    key.name.includes(text) ||
+    instance.instanceId.includes(text) ||
+    originInstanceId.includes(text) ||
+    instance.hostName.includes(text) ||
+    instance.endpoints.some((endpoint) => endpoint.toLowerCase().includes(text))
+  );
+}
