@@ -7,7 +7,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { viewConfig, viewValidation } from '../../daemon/api/control/config-view.ts';
 import { builtInOptions, fieldOfKey } from '../../daemon/config/fields.ts';
 import { configKeys } from '../../daemon/config/keys.ts';
-import { editedText } from '../../daemon/config/live/edit.ts';
 import { driverNames } from '../../daemon/registry/driver-names.ts';
 import { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/health.ts';
@@ -26,7 +25,7 @@ function accessWith(values: Readonly<Record<string, unknown>> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'syncer-settings-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const edits = Object.entries(values).map(([key, value]) => ({ key, value }));
-  return openConfiguration(folder, editedText('', edits)).access;
+  return openConfiguration(folder, '', edits).access;
 }
 
 const configWith = (values = {}) => viewConfig(accessWith(values).view());

@@ -47,7 +47,15 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
       siteServices,
       ruleInventory: () => ruleInventoryOf(situation, configuration.rules()),
     },
-    pool: { node, members },
+    pool: {
+      node,
+      members,
+      // Without a gossip answer, the handler lists what the engine has from that site.
+      async query() {
+        const acks = members().flatMap(({ name, status }) => (status === 'alive' ? name : []));
+        return { acks, responses: [], asked: members().length };
+      },
+    },
   });
   const { engine } = base;
   const audit = auditOf(situation);

@@ -3,7 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createConfigAccess } from '../../../daemon/config/live/access.ts';
-import type { ConfigAccess } from '../../../daemon/config/live/types.ts';
+import { editedText } from '../../../daemon/config/live/edit.ts';
+import type { ConfigAccess, ConfigEdit } from '../../../daemon/config/live/types.ts';
 import { loadConfig } from '../../../daemon/config/load.ts';
 import { readConfigText } from '../../../daemon/config/machine.ts';
 import { configOf } from '../../../daemon/app/load-checked.ts';
@@ -27,9 +28,13 @@ export interface Configuration {
 }
 
 /** Writes the file into `folder`. The files and folders that it names need not exist. */
-export function openConfiguration(folder: string, moreYaml: string): Configuration {
+export function openConfiguration(
+  folder: string,
+  rulesText: string,
+  edits: readonly ConfigEdit[] = [],
+): Configuration {
   const file = join(folder, 'syncer.yaml');
-  writeFileSync(file, settings + moreYaml);
+  writeFileSync(file, editedText(settings + rulesText, edits));
   const input = {
     flags: { config: file, rpcAddr: '0.0.0.0:30191' },
     environment: {},

@@ -1,5 +1,6 @@
 // What the sync engine would know in a scenario, and what the commands of people change of it.
 
+import { serviceOf } from '../../../daemon/api/control/move/report.fixture.ts';
 import { because } from '../../../daemon/model/reason.ts';
 import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts';
 import { Incidents } from '../../../daemon/sync/history/incidents.ts';
@@ -42,6 +43,15 @@ export function engineOf(situation: Situation, changed: () => void) {
       situation.sites.flatMap(({ name, privateEndpoint = [] }) =>
         name === cluster ? privateEndpoint : [],
       ),
+    lookupOffered(cluster, name) {
+      const found = [...filtered(situation.rows, { cluster })].filter(
+        ({ key }) => key.name === name,
+      );
+      return found.slice(0, 1).map(({ key, instance: { serviceId } }) => ({
+        service: serviceOf(name, { ...key, serviceId }),
+        instances: found.map(({ instance }) => instance),
+      }));
+    },
     explain: async (subject) => explain(situation.rows, subject, activity),
     held: () => heldOf(situation),
     differences: (cluster) =>

@@ -22,11 +22,17 @@ export function moveOf(situation: Situation) {
     const side = site === ownCluster ? 'old' : 'new';
     return (services[side] ??= moveServicesOf(scenario, side));
   };
+  /** One entry for each instance. One service does not look anything up there yet. */
+  const subscribers = (site: string): readonly string[] =>
+    siteServices(site)
+      .slice(0, 40)
+      .filter(({ here }) => here.name !== 'route-planner')
+      .flatMap(({ here, instances }) => Array<string>(instances).fill(here.name));
   /** Only the new registry names its clients. */
   const moveFacts = async (site: string): Promise<MoveFacts> => ({
     ...(site === ownCluster
       ? MoveFacts.create({ answering: true, callers: 'never' })
-      : telling(site, { 'shop-01': ['coupons', 'notify', 'shop-01', 'shop-02', 'shop-03'] })),
+      : telling(ownCluster, { invoices: subscribers(site) })),
     missingCopies: 0,
     provenAgoMs: 8_000,
   });
