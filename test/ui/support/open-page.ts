@@ -44,7 +44,7 @@ const itWithBrowser = plainIt.extend<{
   $worker: { shared: { browser: Browser; pageFolder: string } | undefined };
 }>({
   shared: [
-    // eslint-disable-next-line no-empty-pattern -- vitest reads the fixtures that it needs from this pattern
+    // oxlint-disable-next-line no-empty-pattern -- vitest reads the fixtures that it needs from this pattern
     async ({}, use) => {
       if (missing !== undefined) return use(undefined);
       await using built = await buildPage();

@@ -18,15 +18,12 @@ export function heldHandlers(sources: HeldSources, serve: Serve) {
   } satisfies Partial<ControlServiceServer>;
 }
 
-export function reviewPage(sources: HeldSources, request: ReviewHeldRequest): ReviewHeldResponse {
+function reviewPage(sources: HeldSources, request: ReviewHeldRequest): ReviewHeldResponse {
   const review = reviewHeld(sources, request);
   return { ...review, services: slice(review.services, request) };
 }
 
-export function copiesPage(
-  sources: HeldSources,
-  request: ListHeldCopiesRequest,
-): ListHeldCopiesResponse {
+function copiesPage(sources: HeldSources, request: ListHeldCopiesRequest): ListHeldCopiesResponse {
   const all = heldCopies(sources, request);
   return { rows: slice(all, request), total: all.length };
 }
