@@ -2,18 +2,17 @@
 // can be killed. After a pause, messages are handled before timers, as in Node.
 
 import type { Clock, Timer } from './clock.ts';
-import type { VirtualClock } from './virtual-clock.ts';
 
 export class ModelProcess implements Clock {
   isPaused = false;
   isDead = false;
   /** The error of its wall clock. */
   wallOffsetMs = 0;
-  readonly #clock: VirtualClock;
+  readonly #clock: Clock;
   #arrivals: (() => void)[] = [];
   #due: (() => void)[] = [];
 
-  constructor(clock: VirtualClock) {
+  constructor(clock: Clock) {
     this.#clock = clock;
   }
 

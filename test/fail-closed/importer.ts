@@ -17,7 +17,7 @@ import { incidentText } from '../../daemon/sync/history/incident-text.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { renderSentence, renderText } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { ModelDriver } from '../simulation/model-driver.ts';
+import { driverOver } from '../simulation/assembled-driver.ts';
 import { setUp } from '../simulation/one-engine.ts';
 import { newDataDir } from './disk.ts';
 
@@ -47,7 +47,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   const parts = { clock, random: seededRandom(1), logger };
   const store = await openSqliteStore({ directory: dataDir, maxPages }, parts);
   const storage = watchStorage({ store, sharedOrders: undefined, files: [], markers: [], clock });
-  const driver = new ModelDriver({ registry, clock, writer: 1, windowMs: 500 });
+  const driver = driverOver(registry, clock);
   const engine = createSyncEngine({
     cluster: 'a',
     driver,

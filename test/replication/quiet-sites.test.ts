@@ -11,7 +11,7 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from '../simulation/application.ts';
 import { MemoryDisk, MemoryStore } from '../simulation/memory-store.ts';
-import { ModelDriver } from '../simulation/model-driver.ts';
+import { driverOver } from '../simulation/assembled-driver.ts';
 import { ModelRegistry } from '../simulation/model-registry.ts';
 import { service } from '../simulation/one-engine.ts';
 import { MemoryLink } from './models/memory-link.ts';
@@ -34,7 +34,7 @@ async function startSite(
     rules: defaultRules,
     limits: defaultGuardLimits,
     canaryMs: 10 * minuteMs,
-    driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+    driver: driverOver(registry, clock),
     coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
     random: seededRandom(site),
     logger: silentLogger,

@@ -18,9 +18,9 @@ import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.t
 import { canaryOf, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
 import { Application } from './application.ts';
+import { driverOver } from './assembled-driver.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
 
@@ -51,7 +51,7 @@ async function startSites(
       rules: defaultRules,
       limits: defaultGuardLimits,
       canaryMs: quietMs,
-      driver: Object.assign(new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }), {
+      driver: Object.assign(driverOver(registry, clock), {
         renewEveryMs,
       }),
       coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
@@ -84,7 +84,7 @@ async function startSites(
     });
     links.push(link);
   }
-  await clock.advanceAsync(40_000);
+  await clock.advanceAsync(10_000);
 }
 
 const stopped = async (cluster: string): Promise<void> => {
@@ -101,9 +101,11 @@ const canariesAt = (cluster: string) =>
 
 /** Everything that an engine shows and exports, without times. */
 function shownBy(engine: ReplicaEngine): unknown {
-  const { peers, queue: _queue, leases, ...status } = engine.status();
+  const { peers, queue: _queue, leases, registry, ...status } = engine.status();
+  // An average, whose last digits are rounding errors.
+  const readLoad = { ...registry.readLoad, share: registry.readLoad?.share.toFixed(9) };
   return {
-    status: { ...status, leases: leases.kept },
+    status: { ...status, registry: { ...registry, readLoad }, leases: leases.kept },
     peers: peers.map(({ cluster, services, instances, copies, pending, held, differences }) => ({
       cluster,
       services,

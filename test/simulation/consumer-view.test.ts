@@ -13,7 +13,11 @@ import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { foundHere } from '../../daemon/model/service-presence.ts';
 import { readInstanceStamp, stampKeys } from '../../daemon/model/stamp.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
-import type { RegistryDriver, RegistryObserver } from '../../daemon/registry/driver.ts';
+import type {
+  RegistryDriver,
+  RegistryObserver,
+  WriteResult,
+} from '../../daemon/registry/driver.ts';
 import { randomInt, seededRandom } from '../../daemon/support/random.ts';
 import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
@@ -21,7 +25,6 @@ import { renderText } from '../../proto/health.ts';
 import { siteStates } from '../../proto/site-state.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { whyNotes } from '../../proto/why-notes.ts';
-import { ModelDriver } from './model-driver.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 const english = createTranslator('en');
@@ -38,9 +41,9 @@ async function site(count: number, extras: Partial<RegistryDriver> = {}, connect
       driver.calls += 1;
       return { name, target: targetOf(endpoints), ...driver.seen };
     },
-    start(this: ModelDriver, observer) {
+    start(observer, memory) {
       driver.observer = observer;
-      ModelDriver.prototype.start.call(this, observer);
+      world.driver().start(observer, memory);
     },
   } satisfies Partial<RegistryDriver>);
   const engine = await world.start();
@@ -75,7 +78,7 @@ async function site(count: number, extras: Partial<RegistryDriver> = {}, connect
     driver.observer.consumerViewChanged?.(service);
     await pass(100);
   };
-  return { ...world, engine, driver, pass, shown, see };
+  return { ...world, realDriver: world.driver, engine, driver, pass, shown, see };
 }
 
 it('names what the driver says in diff, why, the status and the report, while it is so', async () => {
@@ -296,15 +299,15 @@ it.each(seeds)(
   async (seed) => {
     const random = seededRandom(seed);
     const pick = <T>(from: readonly T[]): T => from[randomInt(random, from.length)]!;
-    const { engine, registry, clock, pass } = await site(0, {
+    const { engine, registry, realDriver, clock, pass } = await site(0, {
       // Like a registry that knows an instance by its address.
-      async putInstance(this: ModelDriver, key, copy, signal) {
+      async putInstance(key, copy, signal): Promise<WriteResult<void>> {
         const others = registry.services.get(copy.serviceId)?.instances.values() ?? [];
         const isTaken = [...others].some(
           ({ instance }) =>
             instance.instanceId !== copy.instanceId && instance.endpoints[0] === copy.endpoints[0],
         );
-        if (!isTaken) return ModelDriver.prototype.putInstance.call(this, key, copy, signal);
+        if (!isTaken) return realDriver().putInstance(key, copy, signal);
         return { ok: false, failure: { code: 'conflict', retry: false, detail: 'same address' } };
       },
     });

@@ -1,12 +1,12 @@
 // One engine with a simulated registry and a simulated peer: the orders of people.
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
 import { decodeInstance, encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import { defaultRules } from '../../daemon/model/rules.ts';
 import { readInstanceStamp, stampInstance } from '../../daemon/model/stamp.ts';
+import type { RegistryDriver } from '../../daemon/registry/driver.ts';
 import { MemoryDisk } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 describe('the engine', () => {
@@ -118,7 +118,7 @@ describe('the engine', () => {
   });
 
   it('waits for a replacement again after an earlier one was refused', async () => {
-    const { clock, registry, start, snapshot, copies } = setUp();
+    const { clock, registry, driver, start, snapshot, copies } = setUp();
     const engine = await start();
     snapshot(engine, 1);
     await clock.advanceAsync(2000);
@@ -138,7 +138,7 @@ describe('the engine', () => {
       sink.advance({ epoch: 'e', revision });
     };
     const failure = { code: 'invalid', retry: false, detail: 'a port of 0' } as const;
-    const put = vi.spyOn(ModelDriver.prototype, 'putInstance');
+    const put = vi.spyOn(driver(), 'putInstance');
     put.mockResolvedValue({ ok: false, failure });
     replace('i/s/instance-0', '2.0.0');
     await clock.advanceAsync(5000);
@@ -230,12 +230,12 @@ describe('the engine', () => {
 
   it('reports what does not fit into the registry, with its value at the origin', async () => {
     const value = 'v'.repeat(300);
-    const lost = vi.spyOn(ModelDriver.prototype, 'losses').mockReturnValue([
+    const lost = vi.fn<RegistryDriver['losses']>().mockReturnValue([
       { of: 'instance', field: 'properties', value: 'zone=a' },
       { of: 'service', field: 'description', value },
     ]);
-    onTestFinished(() => lost.mockRestore());
-    const { clock, start, snapshot } = setUp();
+    const { clock, driverExtras, start, snapshot } = setUp();
+    driverExtras.losses = lost;
     const engine = await start();
     snapshot(engine, 1);
     await clock.advanceAsync(3000);
@@ -258,13 +258,10 @@ describe('the engine', () => {
 
   it('records a refused write under the name of its service', async () => {
     const failure = { code: 'invalid', retry: false, detail: 'a port of 0' } as const;
-    const put = vi
-      .spyOn(ModelDriver.prototype, 'putInstance')
-      .mockResolvedValue({ ok: false, failure });
-    onTestFinished(() => put.mockRestore());
     const disk = new MemoryDisk();
-    const { clock, start, snapshot } = setUp(disk);
+    const { clock, driver, start, snapshot } = setUp(disk);
     const engine = await start();
+    const put = vi.spyOn(driver(), 'putInstance').mockResolvedValue({ ok: false, failure });
     snapshot(engine, 1);
     await clock.advanceAsync(3000);
     const [, copy] = put.mock.calls[0] ?? [];
@@ -281,7 +278,7 @@ describe('the engine', () => {
     snapshot(first, 5);
     await clock.advanceAsync(2000);
     // Started by mistake for the same registry, without a pool.
-    const lone = await start(2, new MemoryDisk());
+    const lone = await start(new MemoryDisk());
     for (let minute = 0; minute < 40; minute++) {
       await clock.advanceAsync(60_000);
       expect(copies()).toBe(5);
@@ -296,12 +293,14 @@ describe('the engine', () => {
   });
 
   it('counts copies of its own instances, which only another syncer can have written', async () => {
-    const { clock, registry, start, copies } = setUp();
+    const { clock, registry, driver, start, copies } = setUp();
     const engine = await start();
     const original = decodeInstance(instanceRecord(0).payload);
     const stamp = { originCluster: 'a', originService: 's', originInstance: 'x', epoch: 1 };
     const properties = stampInstance({}, stamp, undefined);
     registry.register(registry.putService(service), { ...original, properties });
+    // Without peers, the registry is read only every few seconds.
+    driver().wake();
     await clock.advanceAsync(5_000);
     expect(engine.status().ownCopies).toBe(1);
     expect(copies()).toBe(1);

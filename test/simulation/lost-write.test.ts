@@ -1,16 +1,14 @@
 // A registry accepts an update, and keeps what it had. No reading reports that, because nothing has changed.
 
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { ModelDriver } from './model-driver.ts';
+import { expect, it, vi } from 'vitest';
 import { instanceRecord, setUp } from './one-engine.ts';
 
 it('an update that the registry has lost is written again', async () => {
-  const { clock, registry, start, snapshot } = setUp();
+  const { clock, registry, driver, start, snapshot } = setUp();
   const engine = await start();
   snapshot(engine, 1);
   await clock.advanceAsync(3_000);
-  const put = vi.spyOn(ModelDriver.prototype, 'putInstance');
-  onTestFinished(() => put.mockRestore());
+  const put = vi.spyOn(driver(), 'putInstance');
   put.mockResolvedValueOnce({ ok: true, value: undefined });
   const statuses = () =>
     [...registry.services.values()].flatMap(({ instances }) =>

@@ -8,12 +8,19 @@ import {
   serviceKeyText,
   type Instance,
   type Service,
+  type ServiceKey,
 } from '../../daemon/model/service.ts';
-import { readInstanceStamp } from '../../daemon/model/stamp.ts';
+import {
+  readInstanceStamp,
+  readServiceStamp,
+  type InstanceStamp,
+} from '../../daemon/model/stamp.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
 
-interface HeldInstance {
-  instance: Instance;
+export interface HeldInstance {
+  readonly instance: Instance;
+  /** When it was registered, by the wall clock. A change keeps that time. */
+  readonly registeredMs: number;
   renewedMs: number;
 }
 export interface HeldService {
@@ -31,30 +38,32 @@ export type RegistryMode =
   | 'hanging'
   /** It answers 500. */
   | 'failing'
-  /** It lists only a part of its contents. */
+  /** Its cache has only a part of its contents. */
   | 'cold';
 
-interface SyncerWrite {
-  readonly writer: number;
-  readonly kind: 'put' | 'remove';
-  readonly serviceId: string;
-  readonly instanceId: string;
-}
+type Ref = Pick<Instance, 'serviceId' | 'instanceId'>;
+
+/** After a burst, the writes of one instance by one process are at least this far apart. */
+const windowMs = 500;
 
 export class ModelRegistry {
   readonly services = new Map<string, HeldService>();
   readonly clock: Clock;
   manner: RegistryMode = 'well';
   latencyMs = 1;
-  /** Calls beyond this rate wait for their turn. */
+  /** Writes beyond this rate wait for their turn. */
   callsPerSecond = Infinity;
   #busyUntilMs = 0;
-  /** Number of starts. A reader sees a restart only as a gap. */
+  /** Number of starts. Each cuts all connections. */
   starts = 1;
   /** When syncers last put each instance, as many times as one may at once (daemon/sync/apply/rate-limiter.ts). */
-  readonly #puts = new Map<string, { readonly writer: number; readonly atMs: number }[]>();
+  readonly #puts = new Map<string, { readonly writer: object; readonly atMs: number }[]>();
   readonly violations: string[] = [];
   writes = 0;
+  /** Runs before a syncer removes a copy. */
+  onRemoval: ((copy: Instance) => void) | undefined;
+  /** No lease ends before this. */
+  #nextExpiryMs = Infinity;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -65,18 +74,31 @@ export class ModelRegistry {
     return hash('sha1', serviceKeyText(service), 'hex').slice(0, 32);
   }
 
-  /** Accepts a call, and returns how long its answer takes. */
+  /** Accepts a write, and returns how long its answer takes. */
   answersInMs(): number {
     const nowMs = this.clock.monotonicMs();
     this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + 1_000 / this.callsPerSecond;
     return this.#busyUntilMs - nowMs + this.latencyMs;
   }
 
+  find({ serviceId, instanceId }: Ref): HeldInstance | undefined {
+    return this.services.get(serviceId)?.instances.get(instanceId);
+  }
+
+  findService(key: ServiceKey): HeldService | undefined {
+    const text = serviceKeyText(key);
+    return this.services.values().find(({ service }) => serviceKeyText(service) === text);
+  }
+
+  /** A cold cache has only the first instance of each service. */
+  instancesOf(serviceId: string, from: 'cache' | 'database'): readonly HeldInstance[] {
+    const all = [...(this.services.get(serviceId)?.instances.values() ?? [])];
+    return from === 'cache' && this.manner === 'cold' ? all.slice(0, 1) : all;
+  }
+
   /** Finds or creates a service, and returns its id. A second registration's content is ignored. */
   putService(service: Service): string {
-    const found = [...this.services.values()].find(
-      (each) => serviceKeyText(each.service) === serviceKeyText(service),
-    );
+    const found = this.findService(service);
     if (found !== undefined) return found.service.serviceId;
     const serviceId = ModelRegistry.idOf(service);
     this.services.set(serviceId, { service: { ...service, serviceId }, instances: new Map() });
@@ -91,8 +113,10 @@ export class ModelRegistry {
     const version = held.service.version;
     held.instances.set(instance.instanceId, {
       instance: { ...instance, serviceId, version },
+      registeredMs: held.instances.get(instance.instanceId)?.registeredMs ?? this.clock.nowMs(),
       renewedMs,
     });
+    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, renewedMs + leaseSecondsOf(instance) * 1000);
     return true;
   }
 
@@ -110,11 +134,14 @@ export class ModelRegistry {
 
   /** Removes instances whose lease has expired. */
   expire(): void {
-    if (this.manner === 'down') return;
     const nowMs = this.clock.monotonicMs();
+    if (this.manner === 'down' || nowMs <= this.#nextExpiryMs) return;
+    this.#nextExpiryMs = Infinity;
     for (const { instances } of this.services.values()) {
       for (const [instanceId, { instance, renewedMs }] of instances) {
-        if (nowMs - renewedMs > leaseSecondsOf(instance) * 1000) instances.delete(instanceId);
+        const endMs = renewedMs + leaseSecondsOf(instance) * 1000;
+        if (nowMs > endMs) instances.delete(instanceId);
+        else this.#nextExpiryMs = Math.min(this.#nextExpiryMs, endMs);
       }
     }
   }
@@ -129,23 +156,47 @@ export class ModelRegistry {
     }
   }
 
-  /** Records a write of a syncer, and reports violations. `windowMs` is the time in which one more put is allowed. */
-  book(write: SyncerWrite, windowMs: number): void {
+  /** Records a put of a syncer's process, and reports violations. */
+  bookPut(writer: object, copy: Instance): void {
+    const key = `${copy.serviceId}/${copy.instanceId}`;
+    const atMs = this.clock.monotonicMs();
+    const before = (this.#puts.get(key) ?? []).filter((put) => put.writer === writer);
+    const [first] = before;
+    if (before.length === bucketSize && first !== undefined && atMs - first.atMs < windowMs) {
+      this.violations.push(`${bucketSize + 1} puts of ${key} within ${atMs - first.atMs} ms`);
+    }
+    this.#puts.set(key, [...before, { writer, atMs }].slice(-bucketSize));
+    const replaced = this.#bookWrite('put', copy);
+    const epoch = readInstanceStamp(copy.properties)?.epoch ?? 0;
+    if (replaced !== undefined && replaced.epoch > epoch) {
+      this.violations.push(
+        `a put of epoch ${epoch} reached ${key} of the later epoch ${replaced.epoch}`,
+      );
+    }
+  }
+
+  /** Records a removal by a syncer, and reports violations. */
+  bookRemoval(ref: Ref): void {
+    const held = this.find(ref);
+    if (held !== undefined && this.#bookWrite('remove', ref)) this.onRemoval?.(held.instance);
+  }
+
+  /** Reports a violation if a syncer changes or deletes the service of an application. */
+  bookServiceWrite({ name, properties }: Service): void {
+    if (readServiceStamp(properties) !== undefined) return;
+    this.violations.push(`a syncer's write reached the native service ${name}`);
+  }
+
+  /** Returns the stamp of the copy that the write reaches. */
+  #bookWrite(kind: 'put' | 'remove', ref: Ref): InstanceStamp | undefined {
     this.writes++;
-    const key = `${write.serviceId}/${write.instanceId}`;
-    if (write.kind === 'put') {
-      const { writer } = write;
-      const atMs = this.clock.monotonicMs();
-      const before = (this.#puts.get(key) ?? []).filter((put) => put.writer === writer);
-      const [first] = before;
-      if (before.length === bucketSize && first !== undefined && atMs - first.atMs < windowMs) {
-        this.violations.push(`${bucketSize + 1} puts of ${key} within ${atMs - first.atMs} ms`);
-      }
-      this.#puts.set(key, [...before, { writer, atMs }].slice(-bucketSize));
+    const there = this.find(ref);
+    const stamp = there && readInstanceStamp(there.instance.properties);
+    if (there !== undefined && stamp === undefined) {
+      this.violations.push(
+        `a syncer's ${kind} reached the native instance ${ref.serviceId}/${ref.instanceId}`,
+      );
     }
-    const there = this.services.get(write.serviceId)?.instances.get(write.instanceId);
-    if (there !== undefined && readInstanceStamp(there.instance.properties) === undefined) {
-      this.violations.push(`a syncer's ${write.kind} reached the native instance ${key}`);
-    }
+    return stamp;
   }
 }

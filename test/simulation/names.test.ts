@@ -55,7 +55,7 @@ async function started(driver: Partial<RegistryDriver> = byName) {
     engine: () => engine,
     async restart() {
       await stop();
-      engine = await start(2);
+      engine = await start();
     },
     /** Sends the whole export of a site, whose name begins with its kind. */
     async offer(cluster: string, offers: readonly Offer[], isSlow = false) {

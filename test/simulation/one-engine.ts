@@ -1,5 +1,6 @@
 // One engine with a simulated registry and a simulated peer.
 
+import { expect } from 'vitest';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import type { ExportRecord } from '../../daemon/model/records.ts';
@@ -15,8 +16,8 @@ import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { ElectedRole, type Election } from '../../daemon/sync/role-elected.ts';
 import type { EngineCoordinator } from '../../daemon/sync/role.ts';
+import { driverOver } from './assembled-driver.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
 
 export const service: Service = {
@@ -80,12 +81,14 @@ export function setUp(
   const registry = new ModelRegistry(clock);
   /** Added to every driver that is started from now on. */
   const driverExtras: Partial<RegistryDriver> = {};
-  const start = async (writer = 1, kept = disk, ruled = rules, election?: Election) => {
-    const driver = new ModelDriver({ registry, clock: own, writer, windowMs: 500 });
-    Object.assign(driver, driverExtras);
+  let assembled: RegistryDriver | undefined;
+  /** The driver that was started last, without the extras. A spy on it sees the engine's calls. */
+  const driver = (): RegistryDriver => assembled ?? expect.unreachable('no engine was started');
+  const start = async (kept = disk, ruled = rules, election?: Election) => {
+    assembled = driverOver(registry, own);
     const engine = createSyncEngine({
       cluster: 'a',
-      driver,
+      driver: Object.assign(Object.create(assembled) as RegistryDriver, driverExtras),
       coordinator: coordinatorOf(new MemoryStore(kept, own), election),
       rules: ruled,
       limits: defaultGuardLimits,
@@ -123,5 +126,5 @@ export function setUp(
   };
   const copies = (): number =>
     [...registry.services.values()].reduce((sum, { instances }) => sum + instances.size, 0);
-  return { clock, registry, driverExtras, start, snapshot, beat, copies };
+  return { clock, registry, driver, driverExtras, start, snapshot, beat, copies };
 }

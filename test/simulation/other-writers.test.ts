@@ -91,10 +91,12 @@ describe('beside a registry that replicates', () => {
   });
 
   it('removes the copies of its own instances that the replication brings back', async () => {
-    const { clock, registry, copies } = await started({ replication });
+    const { clock, registry, driver, copies } = await started({ replication });
     const stamp = { originCluster: 'a', originService: 's', originInstance: 'x', epoch: 1 };
     const properties = stampInstance({}, stamp, undefined);
     registry.register(registry.putService(service), instanceOf(0, { properties }));
+    // Without peers, the registry is read only every few seconds.
+    driver().wake();
     await clock.advanceAsync(1_000);
     expect(copies()).toBe(0);
   });

@@ -1,11 +1,10 @@
 // One engine with a simulated registry and a simulated peer: what rules do to copies and exports.
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
 import { decodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import { ModelDriver } from './model-driver.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 describe('an engine with rules', () => {
@@ -55,7 +54,7 @@ describe('an engine with rules', () => {
     await clock.advanceAsync(1000);
     const rename = { service: '{app}-{service}' };
     const rules: Rules = { ...defaultRules, import: [{ match: {}, action: 'include', rename }] };
-    const second = await start(1, undefined, rules);
+    const second = await start(undefined, rules);
     snapshot(second, 3);
     await clock.advanceAsync(10_000);
     const held = [...registry.services.values()].map(({ service: { name }, instances }) => ({
@@ -94,13 +93,12 @@ describe('an engine with rules', () => {
 
   it('removes nothing more once a person has taken a rule back, or the site is heard again', async () => {
     const ruled: Rules = { ...defaultRules, absence: { kind: 'grace', seconds: 20 } };
-    const { clock, registry, start, snapshot, copies } = setUp(undefined, undefined, ruled);
+    const { clock, registry, driver, start, snapshot, copies } = setUp(undefined, undefined, ruled);
     const engine = await start();
     snapshot(engine, 200);
     await clock.advanceAsync(10_000);
     registry.latencyMs = 1;
-    const remove = vi.spyOn(ModelDriver.prototype, 'removeInstance');
-    onTestFinished(() => remove.mockRestore());
+    const remove = vi.spyOn(driver(), 'removeInstance');
     const expectNoneMoreAfter = async (change: () => void): Promise<void> => {
       expect(copies()).toBeLessThan(200);
       expect(copies()).toBeGreaterThan(100);

@@ -14,9 +14,9 @@ import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
+import { driverOver } from './assembled-driver.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
 
@@ -37,7 +37,7 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
       clock,
       rules: { ...defaultRules, ...rules[cluster] },
       limits: defaultGuardLimits,
-      driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+      driver: driverOver(registry, clock),
       coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,

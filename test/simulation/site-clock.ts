@@ -1,5 +1,4 @@
-// The clock of one site: the world's time, with a wall clock of its own, and a process that can be
-// killed with all its timers, or frozen.
+// The clock of one site: the world's time, with a wall clock of its own, on a machine that can be frozen.
 
 import type { Clock, Timer } from '../../daemon/support/clock.ts';
 
@@ -7,18 +6,11 @@ export class SiteClock implements Clock {
   readonly #world: Clock;
   /** How far the wall clock of this site is ahead. */
   offsetMs = 0;
-  /** When the process was last frozen, and when it woke up or will wake up. */
+  /** When the machine was last frozen, and when it woke up or will wake up. */
   frozenMs = Number.NEGATIVE_INFINITY;
   awakeMs = Number.NEGATIVE_INFINITY;
-  #process = 0;
   /** What was due during the freeze. */
   #late: (() => void)[] = [];
-  /** For what outlives the process, such as connections to it. It stands still during a freeze, too. */
-  readonly machine: Clock = {
-    nowMs: () => this.nowMs(),
-    monotonicMs: () => this.monotonicMs(),
-    after: (delayMs, run) => this.#world.after(delayMs, () => this.#whenAwake(run)),
-  };
 
   constructor(world: Clock) {
     this.#world = world;
@@ -31,11 +23,12 @@ export class SiteClock implements Clock {
     return this.#world.monotonicMs();
   }
   after(delayMs: number, run: () => void): Timer {
-    const process = this.#process;
     let isCancelled = false;
-    const timer = this.machine.after(delayMs, () => {
-      if (process === this.#process && !isCancelled) run();
-    });
+    const timer = this.#world.after(delayMs, () =>
+      this.#whenAwake(() => {
+        if (!isCancelled) run();
+      }),
+    );
     return {
       cancel: () => {
         isCancelled = true;
@@ -54,9 +47,8 @@ export class SiteClock implements Clock {
     this.#world.after(forMs, () => this.#wake());
   }
 
-  /** Like kill -9: no timer of the present process fires any more. */
-  halt(): void {
-    this.#process++;
+  /** Ends a freeze early. */
+  thaw(): void {
     this.awakeMs = Math.min(this.awakeMs, this.monotonicMs());
     this.#wake();
   }

@@ -7,8 +7,8 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import { Emitter } from '../../proto/emitter.ts';
+import { driverOver } from './assembled-driver.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { coordinatorOf, setUp } from './one-engine.ts';
 
 it('as a new leader, keeps the decisions about copies that it has not seen yet, and drops those about copies that are gone', async () => {
@@ -36,7 +36,7 @@ it('as a new leader, keeps the decisions about copies that it has not seen yet, 
       return () => undefined;
     },
   };
-  const second = await start(2, disk, defaultRules, election);
+  const second = await start(disk, defaultRules, election);
   snapshot(second, 2, 'e2');
   election.isLeader = true;
   for (const listener of listeners) listener();
@@ -56,7 +56,7 @@ it('records that another replica has retired a site, and removes the copies', as
   const standalone = coordinatorOf(new MemoryStore(new MemoryDisk(), clock));
   const engine = createSyncEngine({
     cluster: 'a',
-    driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+    driver: driverOver(registry, clock),
     coordinator: { ...standalone, overrides: { ...standalone.overrides, onChange: overridden.on } },
     rules: defaultRules,
     limits: defaultGuardLimits,

@@ -1,8 +1,7 @@
 // Two things that happen at the same time.
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
-import { ModelDriver } from './model-driver.ts';
 import { setUp } from './one-engine.ts';
 
 it('a rule excludes a service while some of its copies wait for a person', async () => {
@@ -41,14 +40,13 @@ it('a closed site is back, and a person closes another one', async () => {
 });
 
 it('a site takes over the only instance of another one, and the registry is busy', async () => {
-  const { clock, start, snapshot, copies } = setUp();
+  const { clock, driver, start, snapshot, copies } = setUp();
   const engine = await start();
   snapshot(engine, 1);
   snapshot(engine, 1, 'e', 'c');
   await clock.advanceAsync(3000);
   expect(copies()).toBe(1);
-  const put = vi.spyOn(ModelDriver.prototype, 'putInstance');
-  onTestFinished(() => put.mockRestore());
+  const put = vi.spyOn(driver(), 'putInstance');
   const failure = { code: 'server-error', retry: true, detail: 'busy' } as const;
   put.mockResolvedValueOnce({ ok: false, failure });
   engine.peer('b').link('connecting', 'it restarts');

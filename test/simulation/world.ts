@@ -5,20 +5,18 @@ import { defaultGuardLimits, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
 import { stampKeys } from '../../daemon/model/stamp.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
+import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { Application } from './application.ts';
+import { driverOver } from './assembled-driver.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { SiteClock } from './site-clock.ts';
 import { unrestMs, type Step, type Story } from './story.ts';
-
-/** Writes of one instance by one process are at least this far apart. */
-const windowMs = 500;
 
 /**
  * Everything must be correct again within this time after the last fault: a minute in which a registry's
@@ -39,7 +37,7 @@ export interface Site {
   readonly disk: MemoryDisk;
   store: MemoryStore | undefined;
   engine: SyncEngine | undefined;
-  writer: number;
+  process: ModelProcess | undefined;
   /** Whether its process is still shutting down, which a new one has to wait for. */
   stopping: boolean;
 }
@@ -53,7 +51,6 @@ export class World {
   readonly links = new Map<string, MemoryLink>();
   readonly #random: Random;
   readonly #rules: Rules;
-  #writers = 0;
   #appCount = 0;
 
   constructor(story: Story) {
@@ -72,9 +69,12 @@ export class World {
       disk: new MemoryDisk(),
       store: undefined,
       engine: undefined,
-      writer: 0,
+      process: undefined,
       stopping: false,
     }));
+    for (const site of this.sites) {
+      site.registry.onRemoval = (copy) => this.#judgeRemoval(site, copy);
+    }
   }
 
   /** Plays the story. Returns the violations, and the time until all sites were in sync. */
@@ -155,21 +155,16 @@ export class World {
 
   async #startDaemon(site: Site): Promise<void> {
     if (site.engine !== undefined || site.stopping) return;
-    site.writer = ++this.#writers;
-    site.store = new MemoryStore(site.disk, site.clock);
+    const process = new ModelProcess(site.clock);
+    site.process = process;
+    site.store = new MemoryStore(site.disk, process);
     const engine = createSyncEngine({
       cluster: site.name,
-      driver: new ModelDriver({
-        registry: site.registry,
-        clock: site.clock,
-        writer: site.writer,
-        windowMs,
-        removing: (instance) => this.#judgeRemoval(site, instance),
-      }),
+      driver: driverOver(site.registry, process),
       coordinator: createStandalone(site.store),
       rules: this.#rules,
       limits: this.story.guarded ? defaultGuardLimits : noLimits,
-      clock: site.clock,
+      clock: process,
       random: this.#random,
       logger: silentLogger,
     });
@@ -179,7 +174,8 @@ export class World {
 
   #killDaemon(site: Site): void {
     site.store?.crash();
-    site.clock.halt();
+    site.process?.kill();
+    site.clock.thaw();
     site.engine = undefined;
   }
 
@@ -192,14 +188,15 @@ export class World {
     for (const [edge, link] of this.links) if (edge.startsWith(`${site.name}>`)) link.leave();
     await this.clock.advanceAsync(5500);
     await stopped;
-    site.clock.halt();
+    site.process?.kill();
+    site.clock.thaw();
     site.stopping = false;
   }
 
   #connect(from: Site, to: Site): void {
     const link = new MemoryLink({
-      clock: to.clock.machine,
-      exporterClock: from.clock.machine,
+      clock: to.clock,
+      exporterClock: from.clock,
       isAnswering: () => !from.clock.isFrozen,
       random: this.#random,
       source: () => from.engine?.exportSource,
