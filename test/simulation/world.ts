@@ -2,8 +2,7 @@
 
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, type Rules } from '../../daemon/model/rules.ts';
-import type { Instance, Service } from '../../daemon/model/service.ts';
-import { stampKeys } from '../../daemon/model/stamp.ts';
+import type { Service } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
@@ -12,6 +11,7 @@ import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
+import { differencesIn, removalViolation } from './invariants.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
@@ -23,9 +23,6 @@ import { unrestMs, type Step, type Story } from './story.ts';
  * owners may come back, the writers' longest back-off, and some rounds.
  */
 const settleLimitMs = 150_000;
-
-/** An instance may register again while its tombstone is on the way. */
-const crossingMs = 6000;
 
 const noLimits = { share: 1, count: 1_000_000, windowSeconds: 60 };
 
@@ -73,7 +70,10 @@ export class World {
       stopping: false,
     }));
     for (const site of this.sites) {
-      site.registry.onRemoval = (copy) => this.#judgeRemoval(site, copy);
+      site.registry.onRemoval = (copy) => {
+        const violation = removalViolation(this, site, copy);
+        if (violation !== undefined) this.violations.push(violation);
+      };
     }
   }
 
@@ -95,13 +95,13 @@ export class World {
     await this.clock.advanceAsync(unrestMs - this.clock.monotonicMs());
     await this.#heal();
     const fromMs = this.clock.monotonicMs();
-    let differences = this.#differences();
+    let differences = differencesIn(this);
     // In sync, and still so a while later.
     for (let calm = 0; calm < 3;) {
       await this.clock.advanceAsync(2500);
       // A person approves what is held. If any of it were alive, that would count as a violation.
       for (const { engine } of this.sites) await engine?.approve({ all: true });
-      differences = this.#differences();
+      differences = differencesIn(this);
       calm = differences.length === 0 ? calm + 1 : 0;
       if (this.clock.monotonicMs() - fromMs > settleLimitMs) break;
     }
@@ -302,96 +302,4 @@ export class World {
     }
     for (const app of this.apps) app.crash();
   }
-
-  /** Checks before each removal of a copy whether there was proof. */
-  #judgeRemoval(site: Site, copy: Instance): void {
-    const cluster = copy.properties[stampKeys.originCluster] ?? '';
-    const origin = this.sites.find(({ name }) => name === cluster);
-    const app = this.apps.find(
-      (each) =>
-        each.site === origin?.index &&
-        each.instanceId === copy.properties[stampKeys.originInstance],
-    );
-    if (app === undefined) {
-      this.violations.push(`${site.name} held a copy of nothing: ${copy.instanceId}`);
-      return;
-    }
-    const nowMs = this.clock.monotonicMs();
-    if (!app.alive || nowMs - app.registeredMs < crossingMs) return;
-    const heardMs = this.links.get(`${cluster}>${site.name}`)?.heardMs ?? nowMs;
-    // A frozen syncer hears nobody, which says nothing about them.
-    const { frozenMs, awakeMs } = site.clock;
-    const deafMs = Math.max(0, awakeMs - Math.max(frozenMs, heardMs));
-    if (nowMs - heardMs - deafMs >= (this.story.graceSeconds - 11) * 1000) return;
-    const rival = this.apps.find(
-      (each) => each !== app && each.endpoint === app.endpoint && this.#mayBeSeen(each),
-    );
-    if (rival !== undefined) return;
-    this.violations.push(
-      `${site.name} removed ${app.instanceId} of ${cluster} at ${nowMs} ms, and it is alive`,
-    );
-  }
-
-  /** Whether it is registered somewhere, alive or not yet expired. */
-  #mayBeSeen(app: Application): boolean {
-    const held = this.sites[app.site]?.registry.services.get(app.serviceId);
-    return app.alive || held?.instances.has(app.instanceId) === true;
-  }
-
-  /** The differences between what each registry holds and what it should hold. */
-  #differences(): readonly string[] {
-    const differences: string[] = [];
-    for (const site of this.sites) {
-      const expected = new Map<string, Application>();
-      for (const app of this.apps) {
-        const origin = this.sites[app.site]!.name;
-        if (app.alive && app.site !== site.index) expected.set(`${origin}/${app.instanceId}`, app);
-      }
-      site.registry.expire();
-      for (const { instances, service } of site.registry.services.values()) {
-        for (const { instance } of instances.values()) {
-          const cluster = instance.properties[stampKeys.originCluster];
-          if (cluster === undefined) continue;
-          const id = `${cluster}/${instance.properties[stampKeys.originInstance] ?? ''}`;
-          const app = expected.get(id);
-          expected.delete(id);
-          const fault = app === undefined ? 'orphan, echo or duplicate' : unlike(app, instance);
-          if (fault !== undefined)
-            differences.push(`${site.name}, ${service.name}: ${id} ${fault}`);
-        }
-        const made = service.properties[stampKeys.originCluster] !== undefined;
-        if (made && instances.size === 0 && !this.#named(service.name)) {
-          differences.push(`${site.name}: the empty ${service.name} is left behind`);
-        }
-      }
-      for (const id of expected.keys()) differences.push(`${site.name}: ${id} is missing`);
-      for (const app of this.apps) {
-        const held = site.registry.services.get(app.serviceId)?.instances.get(app.instanceId);
-        if (app.site !== site.index || !app.alive) continue;
-        if (held === undefined)
-          differences.push(`${site.name}: native ${app.instanceId} is missing`);
-      }
-    }
-    return differences;
-  }
-
-  /** Whether some registry has the service as a native one. */
-  #named(name: string): boolean {
-    return this.sites.some(({ registry }) =>
-      [...registry.services.values()].some(
-        ({ service }) =>
-          service.name === name && service.properties[stampKeys.originCluster] === undefined,
-      ),
-    );
-  }
-}
-
-function unlike(app: Application, copy: Instance): string | undefined {
-  const { content, service } = app;
-  const same =
-    copy.endpoints.join() === content.endpoints.join() &&
-    copy.status === content.status &&
-    copy.properties.version === content.properties.version &&
-    copy.hostName === content.hostName;
-  return same ? undefined : `differs from its origin in ${service.name}`;
 }

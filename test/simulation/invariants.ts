@@ -1,0 +1,93 @@
+// The invariants that compare the registries with the applications. model-registry.ts checks those of single writes.
+
+import type { Instance } from '../../daemon/model/service.ts';
+import { stampKeys } from '../../daemon/model/stamp.ts';
+import type { Application } from './application.ts';
+import type { Site, World } from './world.ts';
+
+/** An instance may register again while its tombstone is on the way. */
+const crossingMs = 6000;
+
+/** Returns why this copy must not be removed now, if it must not. */
+export function removalViolation(world: World, site: Site, copy: Instance): string | undefined {
+  const cluster = copy.properties[stampKeys.originCluster] ?? '';
+  const origin = world.sites.find(({ name }) => name === cluster);
+  const app = world.apps.find(
+    (each) =>
+      each.site === origin?.index && each.instanceId === copy.properties[stampKeys.originInstance],
+  );
+  if (app === undefined) return `${site.name} held a copy of nothing: ${copy.instanceId}`;
+  const nowMs = world.clock.monotonicMs();
+  if (!app.alive || nowMs - app.registeredMs < crossingMs) return undefined;
+  const heardMs = world.links.get(`${cluster}>${site.name}`)?.heardMs ?? nowMs;
+  // A frozen syncer hears nobody, which says nothing about them.
+  const { frozenMs, awakeMs } = site.clock;
+  const deafMs = Math.max(0, awakeMs - Math.max(frozenMs, heardMs));
+  if (nowMs - heardMs - deafMs >= (world.story.graceSeconds - 11) * 1000) return undefined;
+  const rival = world.apps.find(
+    (each) => each !== app && each.endpoint === app.endpoint && mayBeSeen(world, each),
+  );
+  if (rival !== undefined) return undefined;
+  return `${site.name} removed ${app.instanceId} of ${cluster} at ${nowMs} ms, and it is alive`;
+}
+
+/** Whether it is registered somewhere, alive or not yet expired. */
+function mayBeSeen(world: World, app: Application): boolean {
+  const held = world.sites[app.site]?.registry.services.get(app.serviceId);
+  return app.alive || held?.instances.has(app.instanceId) === true;
+}
+
+/** The differences between what each registry holds and what it should hold. */
+export function differencesIn(world: World): readonly string[] {
+  const differences: string[] = [];
+  for (const site of world.sites) {
+    const expected = new Map<string, Application>();
+    for (const app of world.apps) {
+      const origin = world.sites[app.site]!.name;
+      if (app.alive && app.site !== site.index) expected.set(`${origin}/${app.instanceId}`, app);
+    }
+    site.registry.expire();
+    for (const { instances, service } of site.registry.services.values()) {
+      for (const { instance } of instances.values()) {
+        const cluster = instance.properties[stampKeys.originCluster];
+        if (cluster === undefined) continue;
+        const id = `${cluster}/${instance.properties[stampKeys.originInstance] ?? ''}`;
+        const app = expected.get(id);
+        expected.delete(id);
+        const fault = app === undefined ? 'orphan, echo or duplicate' : unlike(app, instance);
+        if (fault !== undefined) differences.push(`${site.name}, ${service.name}: ${id} ${fault}`);
+      }
+      const made = service.properties[stampKeys.originCluster] !== undefined;
+      if (made && instances.size === 0 && !isNamed(world, service.name)) {
+        differences.push(`${site.name}: the empty ${service.name} is left behind`);
+      }
+    }
+    for (const id of expected.keys()) differences.push(`${site.name}: ${id} is missing`);
+    for (const app of world.apps) {
+      const held = site.registry.services.get(app.serviceId)?.instances.get(app.instanceId);
+      if (app.site !== site.index || !app.alive) continue;
+      if (held === undefined) differences.push(`${site.name}: native ${app.instanceId} is missing`);
+    }
+  }
+  return differences;
+}
+
+/** Whether some registry has the service as a native one. */
+function isNamed(world: World, name: string): boolean {
+  return world.sites.some(({ registry }) =>
+    [...registry.services.values()].some(
+      ({ service }) =>
+        service.name === name && service.properties[stampKeys.originCluster] === undefined,
+    ),
+  );
+}
+
+function unlike(app: Application, copy: Instance): string | undefined {
+  const { content, service } = app;
+  const same =
+    copy.endpoints.join() === content.endpoints.join() &&
+    copy.status === content.status &&
+    copy.properties.version === content.properties.version &&
+    copy.hostName === content.hostName;
+  return same ? undefined : `differs from its origin in ${service.name}`;
+}
