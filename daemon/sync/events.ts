@@ -16,6 +16,7 @@ import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import type { TamperDetector } from './apply/tamper-detector.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import type { WriteVerifier } from './apply/write-verifier.ts';
+import { copyJobKey } from './apply/writer.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
@@ -27,6 +28,7 @@ import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
+import type { Plans } from './plan/plans.ts';
 import type { SyncState } from './plan/state.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { Role } from './role.ts';
@@ -36,6 +38,7 @@ const maxReportedLinks = 10;
 
 interface EventDependencies {
   readonly state: SyncState;
+  readonly plans: Plans;
   readonly dirty: DirtySet;
   readonly driver: RegistryDriver;
   readonly clock: Clock;
@@ -68,7 +71,10 @@ export class Events implements RegistryObserver {
     const { state, dirty, leases, verifier, tamperDetector, exporter, canary } = this.#deps;
     const change = state.view.complete(canary.sift(incoming));
     const removed = change.removedInstances;
-    for (const ref of removed) leases.forget(ref);
+    for (const ref of removed) {
+      leases.forget(ref);
+      this.#freeId(ref);
+    }
     for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
@@ -206,11 +212,24 @@ export class Events implements RegistryObserver {
     this.roleChanged();
   }
 
+  /** A copy that was rejected because an application had its id may be written as soon as that has left. */
+  #freeId({ serviceId, instanceId }: InstanceRef): void {
+    const { state, plans } = this.#deps;
+    const local = state.view.byId(serviceId);
+    if (local?.natives.has(instanceId) !== true) return;
+    plans.forgetRejection(copyJobKey(local.keyText, instanceId));
+  }
+
   #keepLease({ serviceId, instanceId }: Instance): void {
     const { state, leases } = this.#deps;
     const local = state.view.byId(serviceId);
     const copy = local?.copies.get(instanceId);
-    if (local === undefined || copy === undefined) return;
+    if (local === undefined) return;
+    if (copy === undefined) {
+      // An application may have taken the id of a copy. Renewals would keep it registered after its death.
+      leases.forget({ ...refOf(local.service), instanceId });
+      return;
+    }
     if (copy.stamp.originCluster === state.cluster) return;
     leases.keep({ ...refOf(local.service), instanceId }, leaseSecondsOf(copy.instance), false);
   }

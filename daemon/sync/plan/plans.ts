@@ -111,6 +111,9 @@ export class Plans {
   noteRejection({ key, contentKey }: WriteId, reason: Reason): void {
     this.#rejections.set(key, { contentKey, reason, atMs: this.#clock.monotonicMs() });
   }
+  forgetRejection(jobKey: string): void {
+    this.#rejections.delete(jobKey);
+  }
   /** Returns why the registry rejected the last write of a copy or service, if it did. */
   rejection(jobKey: string): Reason | undefined {
     return (this.#refusals.get(jobKey) ?? this.#rejections.get(jobKey))?.reason;

@@ -64,10 +64,10 @@ export class SyncState {
   lose(ref: Pick<Instance, 'serviceId' | 'instanceId'>): string | undefined {
     const copy = this.view.copy(ref);
     const local = this.view.byId(ref.serviceId);
+    // Only the informer may say that a native is gone.
+    if (copy === undefined || local === undefined) return undefined;
     // If the registry is sure of its content, somebody has removed the copy.
-    if (copy !== undefined && local !== undefined && !this.isAnswering) {
-      this.lost.add({ copy, local });
-    }
+    if (!this.isAnswering) this.lost.add({ copy, local });
     return this.view.removeInstance(ref.serviceId, ref.instanceId);
   }
 
