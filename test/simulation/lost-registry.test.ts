@@ -1,7 +1,8 @@
 // A registry that keeps its content in memory restarts. Copies that no site exports now have to come back, too.
 
 import { expect, it } from 'vitest';
-import { setUp } from './one-engine.ts';
+import { decodeInstance } from '../../daemon/model/record-codec.ts';
+import { instanceRecord, service, setUp } from './one-engine.ts';
 
 it('gets back the copies of a site that has been silent since the syncer started', async () => {
   const { clock, registry, start, snapshot, copies } = setUp();
@@ -62,6 +63,24 @@ it('gets back the copies of a paused site as they were, and no change of theirs'
   engine.resume('b');
   await clock.advanceAsync(10_000);
   expect(copies()).toBe(5);
+  void engine.stop(0);
+  await clock.advanceAsync(1000);
+});
+
+it('keeps a native whose service a write has found gone, because its return is no change', async () => {
+  const { clock, registry, start, snapshot, copies } = setUp();
+  const native = decodeInstance(instanceRecord(9).payload);
+  const register = () => registry.register(registry.putService(service), native);
+  register();
+  const engine = await start();
+  snapshot(engine, 1);
+  await clock.advanceAsync(3000);
+  registry.restart(false);
+  await clock.advanceAsync(5000);
+  expect(copies()).toBe(1);
+  register();
+  await clock.advanceAsync(60_000);
+  expect([engine.status().nativeInstances, engine.exportSource.size]).toEqual([1, 2]);
   void engine.stop(0);
   await clock.advanceAsync(1000);
 });

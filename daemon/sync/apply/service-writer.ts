@@ -35,6 +35,8 @@ export class ServiceWriter {
   readonly #ensuring = new Map<string, Promise<WriteResult<string>>>();
   /** Calls that update the content of a service. */
   readonly #updating = new Map<Contribution, Promise<WriteResult<unknown> | undefined>>();
+  /** The ids of services that the registry no longer has, and that stay in the view for their natives. */
+  readonly #gone = new Set<string>();
 
   constructor(options: ServiceWriterOptions) {
     this.#options = options;
@@ -109,14 +111,26 @@ export class ServiceWriter {
     };
   }
 
+  /**
+   * A write has found that the registry no longer has this service. Its natives stay in the view until the driver proves
+   * their removal, because it does not report one that comes back unchanged.
+   */
+  foundGone(serviceId: string): void {
+    const { view } = this.#options.state;
+    if ((view.byId(serviceId)?.natives.size ?? 0) > 0) this.#gone.add(serviceId);
+    else view.removeService(serviceId);
+  }
+
   /** Returns the local id of a service, with a single call that finds or creates it for all instances. */
   ensure(contribution: ServiceTemplate, signal: AbortSignal): Promise<WriteResult<string>> {
     const { keyText } = contribution;
     // This comes first, because a reading may show the service before its schemas are written.
     const begun = this.#ensuring.get(keyText);
     if (begun !== undefined) return begun;
-    const local = this.#options.state.view.byKey(keyText);
-    if (local !== undefined) return Promise.resolve({ ok: true, value: local.service.serviceId });
+    const serviceId = this.#options.state.view.byKey(keyText)?.service.serviceId;
+    if (serviceId !== undefined && !this.#gone.has(serviceId)) {
+      return Promise.resolve({ ok: true, value: serviceId });
+    }
     const ensuring = this.#create(contribution, signal).finally(() =>
       this.#ensuring.delete(keyText),
     );
@@ -160,9 +174,13 @@ export class ServiceWriter {
     const result = await this.#options.driver.ensureService(service, peer.cluster, signal);
     if (!result.ok) return result;
     const { serviceId, created, ours } = result.value;
+    const { view } = this.#options.state;
+    const goneId = view.byKey(contribution.keyText)?.service.serviceId ?? serviceId;
+    // An application has registered it again, so the view has its content.
+    const isBack = this.#gone.delete(goneId) && goneId === serviceId && !created;
     const content = ours ? stamped(service, peer.cluster) : service;
     // If it already existed, its instances follow with the next reading.
-    this.#options.state.view.putService({ ...content, serviceId });
+    if (!isBack) view.putService({ ...content, serviceId });
     if (created) {
       this.#record(
         'service-created',

@@ -192,7 +192,7 @@ export class Writer {
     for (const instanceId of state.view.byId(serviceId)?.copies.keys() ?? []) {
       state.lose({ serviceId, instanceId });
     }
-    state.view.removeService(serviceId);
+    this.services.foundGone(serviceId);
     dirty.markWritten(keyText);
   }
 
