@@ -28,6 +28,7 @@ export class Application {
   readonly #clock: Clock;
   readonly #registry: ModelRegistry;
   #version = 0;
+  #endsWithRegistration = false;
 
   constructor(options: ApplicationOptions) {
     this.#clock = options.clock;
@@ -43,10 +44,19 @@ export class Application {
     this.alive = true;
     this.#beat();
   }
+  /**
+   * Starts in the place of the copy that has its id. It ends if the registry loses it, because the syncer then rightly
+   * registers that id without asking.
+   */
+  displace(): void {
+    this.#registry.unregister(this.#registry.putService(this.service), this.instanceId);
+    this.start();
+    this.#endsWithRegistration = true;
+  }
   /** Unregisters and ends. */
   stop(): void {
     this.alive = false;
-    if (this.#reachable) this.#registry.unregister(this.serviceId, this.instanceId);
+    if (this.#reachable && this.#known) this.#registry.unregister(this.serviceId, this.instanceId);
   }
   crash(): void {
     this.alive = false;
@@ -73,12 +83,11 @@ export class Application {
   }
 
   get #reachable(): boolean {
-    return this.#registry.manner === 'well' || this.#registry.manner === 'cold';
+    return this.#registry.isReachable;
   }
   get #known(): boolean {
     this.#registry.expire();
-    const held = this.#registry.services.get(this.serviceId);
-    return held?.instances.has(this.instanceId) ?? false;
+    return this.#registry.find(this)?.instance.endpoints[0] === this.endpoint;
   }
 
   #register(): void {
@@ -88,6 +97,7 @@ export class Application {
   }
 
   #beat(): void {
+    if (this.#endsWithRegistration && !this.#known) this.alive = false;
     if (!this.alive) return;
     if (this.#reachable && !this.#registry.renew(this.serviceId, this.instanceId)) {
       this.#register();

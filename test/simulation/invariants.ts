@@ -8,14 +8,18 @@ import type { Site, World } from './world.ts';
 /** An instance may register again while its tombstone is on the way. */
 const crossingMs = 6000;
 
+/** Returns the application that this is a copy of. An id is only used again after its application has ended. */
+export function originOf(world: World, { properties }: Instance): Application | undefined {
+  const site = world.sites.findIndex(({ name }) => name === properties[stampKeys.originCluster]);
+  return world.apps.findLast(
+    (each) => each.site === site && each.instanceId === properties[stampKeys.originInstance],
+  );
+}
+
 /** Returns why this copy must not be removed now, if it must not. */
 export function removalViolation(world: World, site: Site, copy: Instance): string | undefined {
   const cluster = copy.properties[stampKeys.originCluster] ?? '';
-  const origin = world.sites.find(({ name }) => name === cluster);
-  const app = world.apps.find(
-    (each) =>
-      each.site === origin?.index && each.instanceId === copy.properties[stampKeys.originInstance],
-  );
+  const app = originOf(world, copy);
   if (app === undefined) return `${site.name} held a copy of nothing: ${copy.instanceId}`;
   const nowMs = world.clock.monotonicMs();
   if (!app.alive || nowMs - app.registeredMs < crossingMs) return undefined;
@@ -62,6 +66,9 @@ export function differencesIn(world: World): readonly string[] {
         differences.push(`${site.name}: the empty ${service.name} is left behind`);
       }
     }
+    const known = site.engine?.status().nativeInstances;
+    const running = world.apps.filter((app) => app.alive && app.site === site.index).length;
+    if (known !== running) differences.push(`${site.name} knows ${known} of ${running} natives`);
     for (const id of expected.keys()) differences.push(`${site.name}: ${id} is missing`);
     for (const app of world.apps) {
       const held = site.registry.services.get(app.serviceId)?.instances.get(app.instanceId);

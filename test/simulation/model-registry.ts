@@ -74,6 +74,10 @@ export class ModelRegistry {
     return hash('sha1', serviceKeyText(service), 'hex').slice(0, 32);
   }
 
+  get isReachable(): boolean {
+    return this.manner === 'well' || this.manner === 'cold';
+  }
+
   /** Accepts a write, and returns how long its answer takes. */
   answersInMs(): number {
     const nowMs = this.clock.monotonicMs();
@@ -87,7 +91,7 @@ export class ModelRegistry {
 
   findService(key: ServiceKey): HeldService | undefined {
     const text = serviceKeyText(key);
-    return this.services.values().find(({ service }) => serviceKeyText(service) === text);
+    return [...this.services.values()].find(({ service }) => serviceKeyText(service) === text);
   }
 
   /** A cold cache has only the first instance of each service. */
@@ -157,7 +161,7 @@ export class ModelRegistry {
   }
 
   /** Records a put of a syncer's process, and reports violations. */
-  bookPut(writer: object, copy: Instance): void {
+  bookPut(writer: object, copy: Instance, isIgnored: boolean): void {
     const key = `${copy.serviceId}/${copy.instanceId}`;
     const atMs = this.clock.monotonicMs();
     const before = (this.#puts.get(key) ?? []).filter((put) => put.writer === writer);
@@ -168,7 +172,7 @@ export class ModelRegistry {
     this.#puts.set(key, [...before, { writer, atMs }].slice(-bucketSize));
     const replaced = this.#bookWrite('put', copy);
     const epoch = readInstanceStamp(copy.properties)?.epoch ?? 0;
-    if (replaced !== undefined && replaced.epoch > epoch) {
+    if (!isIgnored && replaced !== undefined && replaced.epoch > epoch) {
       this.violations.push(
         `a put of epoch ${epoch} reached ${key} of the later epoch ${replaced.epoch}`,
       );

@@ -34,9 +34,9 @@ export function createModelSink(
       if (isDeepStrictEqual(existing, { ...copy, version: existing?.version })) return 'unchanged';
       return write(signal, () => {
         if (!registry.services.has(copy.serviceId)) return serviceGone(copy.serviceId);
-        registry.bookPut(client, copy);
         // A registration never changes an existing instance (servicecenter.md §5).
         const isIgnored = existing === undefined && registry.find(copy) !== undefined;
+        registry.bookPut(client, copy, isIgnored);
         if (!isIgnored) registry.register(copy.serviceId, copy);
         return done;
       });

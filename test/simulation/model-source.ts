@@ -74,7 +74,7 @@ export class ModelSource implements Source {
   async count(): Promise<number | undefined> {
     const { services } = this.#registry;
     const total = await this.#ask(() =>
-      services.values().reduce((sum, { instances }) => sum + instances.size, 0),
+      [...services.values()].reduce((sum, { instances }) => sum + instances.size, 0),
     );
     return total.ok ? total.value : undefined;
   }
@@ -112,7 +112,8 @@ export class ModelSource implements Source {
       if (page !== undefined) pages.push(page);
     }
     if (before === this.#serviceIds) return pages;
-    for (const group of before.difference(this.#serviceIds)) {
+    for (const group of before) {
+      if (this.#serviceIds.has(group)) continue;
       this.#revisions.delete(group);
       pages.push({ group, complete: true });
     }

@@ -10,10 +10,19 @@ export type Step = { readonly atMs: number; readonly site: number } & (
   | { readonly kind: 'app-change'; readonly app: number }
   | { readonly kind: 'app-move'; readonly app: number; readonly to: number }
   | { readonly kind: 'app-flap'; readonly app: number }
+  /** An application registers under the id of a copy, while the origin of that copy changes or stops. */
+  | {
+      readonly kind: 'app-takes-id';
+      readonly app: number;
+      readonly stops: boolean;
+      readonly forMs: number;
+    }
   | { readonly kind: 'mass-restart' }
   | { readonly kind: 'daemon-kill'; readonly forMs: number; readonly wipe: boolean }
   | { readonly kind: 'daemon-stop'; readonly forMs: number }
   | { readonly kind: 'daemon-freeze'; readonly forMs: number }
+  /** A process that seems dead gets a successor, and then runs again for a moment with outdated knowledge. */
+  | { readonly kind: 'daemon-replace'; readonly app: number }
   | { readonly kind: 'registry-manner'; readonly manner: RegistryMode; readonly forMs: number }
   | { readonly kind: 'registry-restart'; readonly keepsData: boolean }
   | { readonly kind: 'link-cut'; readonly to: number; readonly forMs: number }
@@ -60,7 +69,7 @@ function step(random: Random, sites: number): Step {
   const app = randomInt(random, 1000);
   const to = randomInt(random, sites);
   const forMs = [500, 3000, 10_000, 40_000, 85_000][randomInt(random, 5)] ?? 0;
-  switch (randomInt(random, 18)) {
+  switch (randomInt(random, 22)) {
     case 0:
     case 1:
       return { ...at, kind: 'app-start', service: randomInt(random, 4) };
@@ -94,6 +103,13 @@ function step(random: Random, sites: number): Step {
       return { ...at, kind: 'link-cut', to, forMs };
     case 16:
       return { ...at, kind: 'daemon-freeze', forMs };
+    case 17:
+      return { ...at, kind: 'app-takes-id', app, stops: randomInt(random, 2) === 0, forMs };
+    case 18:
+    case 19:
+      return { ...at, kind: 'daemon-replace', app };
+    case 20:
+      return { ...at, kind: 'registry-manner', manner: 'cold', forMs };
     default:
       return { ...at, kind: 'clock-jump', byMs: (randomInt(random, 3) - 1) * 600_000 };
   }

@@ -2,16 +2,16 @@
 
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, type Rules } from '../../daemon/model/rules.ts';
-import type { Service } from '../../daemon/model/service.ts';
+import type { Instance, Service } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
-import { Application } from './application.ts';
+import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
-import { differencesIn, removalViolation } from './invariants.ts';
+import { differencesIn, originOf, removalViolation } from './invariants.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
@@ -48,7 +48,6 @@ export class World {
   readonly links = new Map<string, MemoryLink>();
   readonly #random: Random;
   readonly #rules: Rules;
-  #appCount = 0;
 
   constructor(story: Story) {
     this.story = story;
@@ -81,7 +80,7 @@ export class World {
   async live(): Promise<{ readonly violations: readonly string[]; readonly settledMs: number }> {
     for (const site of this.sites) {
       for (let each = 0; each < this.story.apps; each++) {
-        this.#startApp(site.index, randomInt(this.#random, 4));
+        this.#addApp(site.index, this.#service(randomInt(this.#random, 4))).start();
       }
     }
     for (const site of this.sites) await this.#startDaemon(site);
@@ -139,22 +138,27 @@ export class World {
     };
   }
 
-  #startApp(site: number, service: number, endpoint?: string): void {
-    const number = this.#appCount++;
+  #addApp(site: number, service: Service, own: Partial<ApplicationOptions> = {}): Application {
+    const number = this.apps.length;
     const app = new Application({
       clock: this.clock,
       registry: this.sites[site]!.registry,
       site,
-      service: this.#service(service),
+      service,
       instanceId: `instance-${number}`,
-      endpoint: endpoint ?? `rest://10.0.${site}.${number}:8080`,
+      endpoint: `rest://10.0.${site}.${number}:8080`,
+      ...own,
     });
     this.apps.push(app);
-    app.start();
+    return app;
   }
 
   async #startDaemon(site: Site): Promise<void> {
     if (site.engine !== undefined || site.stopping) return;
+    if (this.#wouldMissOutage(site)) {
+      this.clock.after(500, () => void this.#startDaemon(site));
+      return;
+    }
     const process = new ModelProcess(site.clock);
     site.process = process;
     site.store = new MemoryStore(site.disk, process);
@@ -170,6 +174,17 @@ export class World {
     });
     site.engine = engine;
     await engine.start();
+  }
+
+  /**
+   * Whether a syncer that starts now could not know that owners are about to come back: the outage is over, or the syncer
+   * does not remember them. It would take them for gone (daemon/registry/informer/README.md).
+   */
+  #wouldMissOutage({ index, registry, disk, clock }: Site): boolean {
+    if (clock.isFrozen) return true;
+    if (!registry.isReachable) return disk.exported === undefined;
+    registry.expire();
+    return this.apps.some((app) => app.site === index && app.alive && !registry.find(app));
   }
 
   #killDaemon(site: Site): void {
@@ -191,6 +206,30 @@ export class World {
     site.process?.kill();
     site.clock.thaw();
     site.stopping = false;
+  }
+
+  /** The old process has lost its disk and its peers, but still reaches the registry. */
+  async #replaceDaemon(site: Site, app: number): Promise<void> {
+    const { process: old, engine } = site;
+    if (old === undefined || engine === undefined) return;
+    old.pause();
+    site.store?.crash();
+    site.engine = undefined;
+    await this.#startDaemon(site);
+    this.clock.after(2000, () => this.#copyAt(site, app)?.origin.change());
+    this.clock.after(4000, () => old.resume());
+    this.clock.after(7000, () => old.kill());
+  }
+
+  /** Picks one of the copies at a site whose application runs. */
+  #copyAt(site: Site, pick: number): { copy: Instance; origin: Application } | undefined {
+    const copies = [...site.registry.services.values()]
+      .flatMap(({ instances }) => [...instances.values()])
+      .flatMap(({ instance: copy }) => {
+        const origin = originOf(this, copy);
+        return origin?.alive === true ? [{ copy, origin }] : [];
+      });
+    return copies[pick % copies.length];
   }
 
   #connect(from: Site, to: Site): void {
@@ -217,7 +256,7 @@ export class World {
     };
     switch (step.kind) {
       case 'app-start':
-        this.#startApp(step.site, step.service);
+        this.#addApp(step.site, this.#service(step.service)).start();
         return;
       case 'app-stop':
         chosen?.stop();
@@ -234,12 +273,18 @@ export class World {
       case 'app-move':
         if (chosen === undefined || this.sites[step.to] === undefined) return;
         chosen.stop();
-        this.#startApp(
-          step.to,
-          Number(chosen.service.name.slice('service-'.length)),
-          chosen.endpoint,
-        );
+        this.#addApp(step.to, chosen.service, { endpoint: chosen.endpoint }).start();
         return;
+      case 'app-takes-id': {
+        const { copy, origin } = this.#copyAt(site, step.app) ?? {};
+        if (copy === undefined || origin === undefined || !site.registry.isReachable) return;
+        const app = this.#addApp(step.site, origin.service, { instanceId: copy.instanceId });
+        app.displace();
+        if (step.stops) origin.stop();
+        else origin.change();
+        later(step.forMs, () => app.stop());
+        return;
+      }
       case 'mass-restart':
         for (const app of own) app.stop();
         later(1500, () => {
@@ -254,6 +299,9 @@ export class World {
       case 'daemon-stop':
         await this.#stopDaemon(site);
         later(step.forMs, () => void this.#startDaemon(site));
+        return;
+      case 'daemon-replace':
+        await this.#replaceDaemon(site, step.app);
         return;
       case 'daemon-freeze':
         site.clock.freeze(step.forMs);
