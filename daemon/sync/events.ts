@@ -3,6 +3,7 @@
 
 import type { SiteLink } from '../model/records.ts';
 import { leaseSecondsOf, type Instance, type Service, type ServiceKey } from '../model/service.ts';
+import { stampKeys } from '../model/stamp.ts';
 import type {
   InstanceRef,
   RegistryChange,
@@ -74,6 +75,9 @@ export class Events implements RegistryObserver {
     for (const ref of removed) {
       leases.forget(ref);
       this.#freeId(ref);
+    }
+    for (const instance of change.instances) {
+      if (instance.properties[stampKeys.originCluster] !== undefined) this.#freeId(instance);
     }
     for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
@@ -213,7 +217,7 @@ export class Events implements RegistryObserver {
   }
 
   /** A copy that was rejected because an application had its id may be written as soon as that has left. */
-  #freeId({ serviceId, instanceId }: InstanceRef): void {
+  #freeId({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
     const { state, plans } = this.#deps;
     const local = state.view.byId(serviceId);
     if (local?.natives.has(instanceId) !== true) return;

@@ -20,7 +20,7 @@ async function taken() {
   registry.register(serviceId, native);
   await clock.advanceAsync(1_000);
   expect(registry.find(native)?.instance).toEqual(native);
-  return { ...world, native };
+  return { ...world, copy: instance, native };
 }
 
 it('writes the copy again as soon as the application has left', async () => {
@@ -29,6 +29,13 @@ it('writes the copy again as soon as the application has left', async () => {
   await clock.advanceAsync(1_000);
   const stamp = readInstanceStamp(registry.find(native)?.instance.properties ?? {});
   expect(stamp?.originCluster).toBe('b');
+});
+
+it('updates a copy that takes the place of the application', async () => {
+  const { clock, registry, copy } = await taken();
+  registry.register(copy.serviceId, { ...copy, status: 'DOWN' });
+  await clock.advanceAsync(1_000);
+  expect(registry.find(copy)?.instance.status).toBe('UP');
 });
 
 it('no longer renews that id, which would keep a dead application registered', async () => {
