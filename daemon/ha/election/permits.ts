@@ -88,6 +88,10 @@ export class WritePermits {
         return aborted;
       },
     });
+    // Node's own method does not read `aborted`.
+    signal.throwIfAborted = () => {
+      if (signal.aborted) throw signal.reason;
+    };
     this.#inFlight += 1;
     let ended = false;
     return {
