@@ -1,34 +1,24 @@
-// Three replicas under random faults, on a virtual clock: the real election, fence, hand-over,
+// Three replicas under random faults, on a virtual clock: the real election, fence, writer, hand-over,
 // mapping store and held removals against models of etcd, network, disk and registry (model/). TEST_SEEDS
 // is the number of stories; TEST_SEED repeats those of one seed.
 
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { randomCommands } from './model/commands.ts';
 import { Site } from './model/site.ts';
+import { playStories } from './model/stories.ts';
 
 const stories = Number(process.env.TEST_SEEDS);
 
 describe('a site of three', () => {
   it(`survives ${stories} stories with one writer at a time and nothing lost`, async () => {
     const totals = { terms: 0, writes: 0, asked: 0, decided: 0, removed: 0 };
-    await fc.assert(
-      fc.asyncProperty(fc.integer(), randomCommands(40), async (seed, commands) => {
-        const site = await Site.begin(seed);
-        await fc.asyncModelRun(() => ({ model: {}, real: site }), commands);
-        await site.heal();
-        expect(await site.settled()).toEqual([]);
-        totals.terms += site.terms.size;
-        totals.writes += site.registry.landed;
-        for (const each of ['asked', 'decided', 'removed'] as const) {
-          totals[each] += site.questions.counts[each];
-        }
-      }),
-      {
-        numRuns: stories,
-        ...(process.env.TEST_SEED === undefined ? {} : { seed: Number(process.env.TEST_SEED) }),
-      },
-    );
+    const seed = process.env.TEST_SEED === undefined ? {} : { seed: Number(process.env.TEST_SEED) };
+    await playStories({ numRuns: stories, ...seed }, (site) => {
+      totals.terms += site.terms.size;
+      totals.writes += site.registry.landed;
+      for (const each of ['asked', 'decided', 'removed'] as const) {
+        totals[each] += site.questions.counts[each];
+      }
+    });
     console.log(`${stories} stories: ${JSON.stringify(totals)}`);
     // Enough has happened: terms ended, and much was written.
     expect(totals.terms).toBeGreaterThan(2 * stories);

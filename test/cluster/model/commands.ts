@@ -38,6 +38,16 @@ const deeds = {
     await site.start(node);
   },
   pause: (site, { node }) => site.machine(node).replica?.process.pause(),
+  /** Wakes up with the answers to its looks, after another replica has begun to write. */
+  pauseWhileWriting: async (site) => {
+    const { process } = site.machine(site.leader).replica ?? {};
+    site.change(20, 0, 0);
+    const { looks } = site.registry;
+    await site.clock.runUntil(() => site.registry.looks > looks, 1_000);
+    process?.pause();
+    await site.clock.advanceAsync(9_000);
+    process?.resume();
+  },
   resume: (site, { node }) => site.machine(node).replica?.process.resume(),
   handOver: (site, { node }) => void site.machine(node).replica?.leadership.handOver(),
   cutFromEtcd: (site, { node }) => void (site.machine(node).etcdLink.isCut = true),

@@ -1,15 +1,19 @@
-// A model of the registry of one site, and of its driver. A write is two requests (a look, and
-// the change), sent only while its signal is not aborted. Each is checked when sent and on arrival.
+// A model of the registry of one site, behind the real writer. A write is two requests (a look, and
+// the change). Each change is checked when sent and on arrival.
 
 import { stampKeys } from '../../../daemon/model/stamp.ts';
 import type { Instance } from '../../../daemon/model/service.ts';
 import type { RegistryDriver, WriteResult } from '../../../daemon/registry/driver.ts';
+import { failedAs } from '../../../daemon/registry/write-failure.ts';
+import { InstanceWriter } from '../../../daemon/registry/writer/instances.ts';
+import type { Sink } from '../../../daemon/registry/writer/sink.ts';
 import type { Random } from '../../../daemon/support/random.ts';
 import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
 import { call, type Link } from '../../../daemon/support/model-network.fixture.ts';
 import type { ModelProcess } from '../../../daemon/support/model-process.fixture.ts';
 
 const requestMs = 3_000;
+const ignore = (): undefined => undefined;
 
 /** A copy in the registry. */
 export interface ModelCopy {
@@ -24,6 +28,7 @@ export class ModelRegistry {
   readonly faults: string[] = [];
   /** The copies that should exist. None of them may be removed. */
   readonly wanted: ReadonlyMap<string, number>;
+  looks = 0;
   landed = 0;
   /** Called when a driver begins a removal. */
   removes: (node: string, id: string) => void = () => undefined;
@@ -46,47 +51,56 @@ export class ModelRegistry {
 
   /** Returns the driver of one replica, as far as it writes. `epoch` returns its current term. */
   driver(process: ModelProcess, link: Link, node: string, epoch: () => number): RegistryDriver {
-    const write = async (
-      id: string,
-      own: number,
-      signal: AbortSignal,
-      apply: () => void,
-    ): Promise<WriteResult<void>> => {
+    const ask = async <T>(apply: () => T): Promise<WriteResult<T>> => {
       try {
-        const there = await this.#ask(process, link, () => this.copies.get(id));
-        if (there !== undefined && there.epoch > own) {
-          const detail = `epoch ${there.epoch} was here`;
-          return { ok: false, failure: { code: 'fenced', retry: false, detail } };
-        }
-        if (signal.aborted) throw new Error('aborted');
-        this.#judge('sent', node, id, own);
-        await this.#ask(process, link, () => {
-          // Writes of a killed replica may arrive late. The next one's view will show them.
-          if (!process.isDead) this.#judge('landed', node, id, own);
-          this.landed += 1;
-          apply();
-        });
-        return { ok: true, value: undefined };
+        return { ok: true, value: await this.#ask(process, link, apply) };
       } catch (error) {
-        if (signal.aborted) throw error;
-        return { ok: false, failure: { code: 'timeout', retry: true, detail: String(error) } };
+        return failedAs('timeout', String(error));
       }
     };
-    const parts: Partial<RegistryDriver> = {
-      putInstance: (_key, copy, signal) => {
-        const { id, version, epoch: own } = readCopy(copy);
-        return write(id, own, signal, () => {
-          this.copies.set(id, { id, version, epoch: own });
-        });
+    const write = (id: string, own: number, apply: () => void): Promise<WriteResult<void>> => {
+      this.#judge('sent', node, id, own);
+      return ask(() => {
+        // Writes of a killed replica may arrive late. The next one's view will show them.
+        if (!process.isDead) this.#judge('landed', node, id, own);
+        this.landed += 1;
+        apply();
+      });
+    };
+    /** The term in which each removal began. */
+    const removalEpochs = new Map<string, number>();
+    const requests: Partial<Sink<ModelCopy>> = {
+      services: { kind: 'stored' } as Sink<ModelCopy>['services'],
+      get: ({ instanceId }) =>
+        ask(() => {
+          this.looks += 1;
+          return [this.copies.get(instanceId) ?? []].flat();
+        }),
+      decode: (copy) => stampedCopy(copy.id, copy.version, copy.epoch),
+      put: ({ copy }) => {
+        const stored = readCopy(copy);
+        return write(stored.id, stored.epoch, () => this.copies.set(stored.id, stored));
       },
-      removeInstance: ({ instanceId: id }, _cluster, signal) => {
-        this.removes(node, id);
-        return write(id, epoch(), signal, () => {
+      delete: ({ id }) =>
+        write(id, removalEpochs.get(id) ?? 0, () => {
           if (this.wanted.has(id) && !this.returned.has(id)) {
             this.faults.push(`${node} removed ${id}, which is wanted`);
           }
           this.copies.delete(id);
-        });
+        }),
+    };
+    const writer = new InstanceWriter({
+      sink: requests as Sink<ModelCopy>,
+      traits: {},
+      events: { putting: ignore, changed: ignore, put: ignore, deleted: ignore, removed: ignore },
+      serviceOf: ignore,
+    });
+    const parts: Partial<RegistryDriver> = {
+      putInstance: (key, copy, signal) => writer.put(key, copy, signal),
+      removeInstance: (ref, cluster, signal) => {
+        this.removes(node, ref.instanceId);
+        removalEpochs.set(ref.instanceId, epoch());
+        return writer.remove(ref, cluster, signal);
       },
     };
     return parts as RegistryDriver;
@@ -118,7 +132,7 @@ export function stampedCopy(id: string, version: number, epoch: number): Instanc
     [stampKeys.epoch]: String(epoch),
     version: String(version),
   };
-  return { serviceId: 'copy-s', instanceId: id, properties } as unknown as Instance;
+  return { serviceId: 'copy-s', instanceId: id, hostName: '', properties } as unknown as Instance;
 }
 
 function readCopy({ instanceId, properties }: Instance): ModelCopy {

@@ -248,7 +248,7 @@ export class ModelReplica {
   }
 
   async #remove(id: string): Promise<void> {
-    const ref = { instanceId: id } as never;
+    const ref = { serviceId: 'copy-s', instanceId: id } as never;
     const result = await this.#driver.removeInstance(ref, 'east', this.#stopping.signal);
     this.#writes += 1;
     if (!result.ok) return;
