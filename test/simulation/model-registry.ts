@@ -38,8 +38,10 @@ export type RegistryMode =
   | 'hanging'
   /** It answers 500. */
   | 'failing'
-  /** Its cache has only a part of its contents. */
-  | 'cold';
+  /** Its cache has only the first instance of each service. */
+  | 'cold'
+  /** Its cache lacks the first instance of each service, which is too few to look like a loss. */
+  | 'incomplete';
 
 type Ref = Pick<Instance, 'serviceId' | 'instanceId'>;
 
@@ -75,7 +77,7 @@ export class ModelRegistry {
   }
 
   get isReachable(): boolean {
-    return this.manner === 'well' || this.manner === 'cold';
+    return ['well', 'cold', 'incomplete'].includes(this.manner);
   }
 
   /** Accepts a write, and returns how long its answer takes. */
@@ -94,10 +96,11 @@ export class ModelRegistry {
     return [...this.services.values()].find(({ service }) => serviceKeyText(service) === text);
   }
 
-  /** A cold cache has only the first instance of each service. */
   instancesOf(serviceId: string, from: 'cache' | 'database'): readonly HeldInstance[] {
     const all = [...(this.services.get(serviceId)?.instances.values() ?? [])];
-    return from === 'cache' && this.manner === 'cold' ? all.slice(0, 1) : all;
+    if (from === 'database') return all;
+    if (this.manner === 'cold') return all.slice(0, 1);
+    return this.manner === 'incomplete' ? all.slice(1) : all;
   }
 
   /** Finds or creates a service, and returns its id. A second registration's content is ignored. */

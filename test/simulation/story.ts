@@ -69,7 +69,7 @@ function step(random: Random, sites: number): Step {
   const app = randomInt(random, 1000);
   const to = randomInt(random, sites);
   const forMs = [500, 3000, 10_000, 40_000, 85_000][randomInt(random, 5)] ?? 0;
-  switch (randomInt(random, 22)) {
+  switch (randomInt(random, 24)) {
     case 0:
     case 1:
       return { ...at, kind: 'app-start', service: randomInt(random, 4) };
@@ -109,7 +109,10 @@ function step(random: Random, sites: number): Step {
     case 19:
       return { ...at, kind: 'daemon-replace', app };
     case 20:
-      return { ...at, kind: 'registry-manner', manner: 'cold', forMs };
+      return { ...at, kind: 'registry-manner', manner: 'incomplete', forMs };
+    case 21:
+    case 22:
+      return { ...at, kind: 'registry-restart', keepsData: false };
     default:
       return { ...at, kind: 'clock-jump', byMs: (randomInt(random, 3) - 1) * 600_000 };
   }
