@@ -122,7 +122,7 @@ describe('syncer cluster migrate', () => {
     expect(run.out).toContain('10 mappings to write, 0 mappings to remove, 0 unchanged');
     expect(run.out).toContain('--mode cluster');
     expect((await client.read('/')).entries).toEqual([]);
-  }, 60_000);
+  });
 
   it('moves to etcd and back, although it is killed halfway each time and run again', async () => {
     const count = 4_000;
@@ -147,7 +147,7 @@ describe('syncer cluster migrate', () => {
     expect(resumedBack).toMatchObject({ total: count, differing: 0 });
     isRest(resumedBack, halfBack.size, count);
     expect(await inSqlite()).toEqual(await inEtcd());
-  }, 180_000);
+  });
 
   it('removes what is gone, keeps what is not a mapping, and runs beside a daemon', async () => {
     await fill(range(0, 20));
@@ -170,7 +170,7 @@ describe('syncer cluster migrate', () => {
     expect(refused.error).toContain('is in use by process');
     held.release();
     expect((await inSqlite()).size).toBe(20);
-  }, 120_000);
+  });
 
   it('also moves held removals, with the decisions about them', async () => {
     const decided = [
@@ -188,7 +188,7 @@ describe('syncer cluster migrate', () => {
     const back = await openSqliteStore({ directory }, parts);
     expect(await back.loadHeld()).toEqual(decided);
     await back.close();
-  }, 120_000);
+  });
 
   it('leaves the mapping of a leader, and of another cluster, alone', async () => {
     await fill(range(0, 3));
@@ -203,7 +203,7 @@ describe('syncer cluster migrate', () => {
     const other = await migrate('etcd');
     expect(other.code).toBe(78);
     expect(other.error).toContain('shanghai');
-  }, 60_000);
+  });
 
   it('reports what is missing', async () => {
     expect((await migrate('etcd', ['--json'])).code).toBe(66);

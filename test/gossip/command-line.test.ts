@@ -11,7 +11,7 @@ import { syncer } from '../web/ui-session.ts';
 const key = randomBytes(16).toString('base64');
 const limitMs = 100_000;
 const instances = 30;
-/** Several polls, and a process for every command. */
+/** Several polls. */
 const testMs = 600_000;
 
 let sites: Sites;

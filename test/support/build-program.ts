@@ -12,9 +12,12 @@ import { renameWithRetry } from '../../proto/replace-file.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const dist = path.join(root, 'dist');
 /** Built beside the program, with which they share their modules. */
-const testEntries = ['lab-process.ts', 'clock/clocked-syncer.ts', 'clock/followed-clock.ts'].map(
-  (file) => `test/support/${file}`,
-);
+const testEntries = [
+  'command-line.ts',
+  'lab-process.ts',
+  'clock/clocked-syncer.ts',
+  'clock/followed-clock.ts',
+].map((file) => `test/support/${file}`);
 const keptMs = 24 * 3_600_000;
 
 /** The folder is not part of the pattern, because its path may contain brackets. */

@@ -1,9 +1,11 @@
 // Runs `syncer` commands for the daemon of a data directory.
 
 import { execFile } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { cleanEnvironment } from './clean-environment.ts';
-import { syncerProgram } from './syncer-program.ts';
+import type * as CommandLine from './command-line.ts';
+import { syncerProgram, testProgram } from './syncer-program.ts';
 
 export interface SyncerRun {
   readonly code: number;
@@ -24,7 +26,10 @@ export function runSyncer(dataDir: string, words: readonly string[]): Promise<Sy
 
 /** Runs a command within this process, for tests that ask often: a process takes half a second of CPU time. */
 export async function askSyncer(dataDir: string, words: readonly string[]): Promise<SyncerRun> {
-  const { runCli } = await import('../../daemon/cli/run-cli.ts');
+  // Past vitest, which would take seconds to transform and load the sources, in every worker.
+  const { runCli } = createRequire(import.meta.url)(
+    testProgram('command-line.ts'),
+  ) as typeof CommandLine;
   const said = { out: '', error: '' };
   const code = await runCli([...words, '--lang', 'en', '--data-dir', dataDir], {
     out: (text) => (said.out += text),

@@ -1,0 +1,3 @@
+// The entry through which `askSyncer` loads the command line of the built program.
+
+export { runCli } from '../../daemon/cli/run-cli.ts';
