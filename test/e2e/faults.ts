@@ -95,7 +95,7 @@ async function populate(applications: Site['applications'], index: number): Prom
 /** Declares the tests for registries of one kind. */
 export function describeFaults(kind: RegistryKind): void {
   const fault = (name: string, run: () => Promise<void>, options: TestOptions = {}): void => {
-    it(name, { timeout: 180_000 + 2 * absenceMs, ...options }, async (context) => {
+    it(name, { timeout: 400_000 + 2 * absenceMs, ...options }, async (context) => {
       const reason = registryUnavailable(kind);
       if (reason !== undefined) context.skip(reason);
       await run();

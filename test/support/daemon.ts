@@ -52,6 +52,12 @@ export interface TestDaemon {
   stop(signal?: NodeJS.Signals): Promise<number | null>;
 }
 
+/** A daemon sets flags of V8, which then rejects what other commands have compiled, and the other way round. */
+const daemonsCache =
+  process.env.NODE_COMPILE_CACHE === undefined
+    ? {}
+    : { NODE_COMPILE_CACHE: join(process.env.NODE_COMPILE_CACHE, 'daemons') };
+
 /** Starts a daemon and waits until it is ready. The registry need not be running yet. */
 export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
   const host = options.host ?? '127.0.0.1';
@@ -73,7 +79,12 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
   ];
   const [file = '', ...args] = options.wrap?.(command) ?? command;
   const child = spawn(file, args, {
-    env: { ...cleanEnvironment(), TEST_CLOCK: clock.module, ...options.env },
+    env: {
+      ...cleanEnvironment(),
+      TEST_CLOCK: clock.module,
+      ...(clock === realTime && daemonsCache),
+      ...options.env,
+    },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const log: LogLine[] = [];
