@@ -210,7 +210,7 @@ describe('an application that only another server of the cluster lists', () => {
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2', metadata: lease });
     const ids = () => rest.reported().map(({ instanceId }) => instanceId);
     await expect.poll(ids).toContain('10.0.0.2:80');
-    return { ...rest, cluster, leave, ids };
+    return { ...rest, leave };
   };
 
   it('is reported, and so is its end, while the registry counts as answering', async () => {
@@ -220,30 +220,4 @@ describe('an application that only another server of the cluster lists', () => {
     await expect.poll(removed).toMatchObject([{ proof: 'tombstone' }]);
     expect(conditions.map(({ state }) => state)).toEqual(['unknown', 'answering']);
   });
-
-  it('stays for a lease if that server hangs, which holds up no other change', async () => {
-    const { cluster, ids, removed } = await withApplication();
-    cluster.options = { ...cluster.options, frozen: 1 };
-    const frozenMs = performance.now();
-    cluster.connect({ name: 'billing', ip: '10.0.0.3' });
-    await expect.poll(ids).toContain('10.0.0.3:80');
-    await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
-    expect(performance.now() - frozenMs).toBeGreaterThan(6_000);
-  });
-});
-
-it('keeps an application for a lease if only the server in use listed it, and then sees it leave', async () => {
-  const { cluster, removed, conditions, reported } = await site({ servers: 2 });
-  cluster.connect({ name: 'billing', ip: '10.0.0.1' });
-  cluster.keepAt(0, {
-    name: 'orders',
-    ip: '10.0.0.2',
-    metadata: { 'preserved.ip.delete.timeout': '6000' },
-  });
-  await expect.poll(reported).toHaveLength(2);
-  cluster.stop(0);
-  const stoppedMs = performance.now();
-  await expect.poll(removed).toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
-  expect(performance.now() - stoppedMs).toBeGreaterThan(6_000);
-  expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));
 });

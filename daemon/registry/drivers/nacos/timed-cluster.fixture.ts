@@ -7,7 +7,8 @@ import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fenced } from '../../background-writes.fixture.ts';
-import type { RegistryChange } from '../../driver.ts';
+import { requestTimeoutMs } from '../../default-options.ts';
+import type { RegistryChange, RegistryCondition } from '../../driver.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import type { NacosApi } from './api.ts';
 import { createDriver } from './index.ts';
@@ -39,7 +40,8 @@ export function timedCluster(count: number, isDirect = true) {
   let failover: FailoverEvents | undefined;
   let push: PushEvents | undefined;
   let subscribed = new Set<string>();
-  let areOthersDown = false;
+  let others: 'answer' | 'fail' | 'hang' = 'answer';
+  let inUse = 0;
 
   /** Registers an instance, or removes what is at its address. */
   const write = (target: Target, instance?: NacosInstance): void => {
@@ -57,12 +59,13 @@ export function timedCluster(count: number, isDirect = true) {
     failover?.answered();
     return { ok: true, value: answer() } as const;
   };
-  const read = async <T>(name: string, at: At, answer: () => T) =>
-    areOthersDown && at?.address !== undefined
-      ? ({ ok: false, error: { kind: 'refused', status: 503 } } as const)
-      : await call(name, answer);
+  const read = async <T>(name: string, at: At, answer: () => T) => {
+    if (others === 'answer' || at?.address === undefined) return call(name, answer);
+    if (others === 'hang') await sleep(clock, requestTimeoutMs.default);
+    return { ok: false, error: { kind: 'refused', status: 503 } } as const;
+  };
   const listAt = (at: At): NacosInstance[] => [
-    ...(lists[at?.address === undefined ? 0 : addresses.indexOf(at.address.origin)]?.values() ??
+    ...(lists[at?.address === undefined ? inUse : addresses.indexOf(at.address.origin)]?.values() ??
       []),
   ];
   const services = (locations: readonly ServiceLocation[], at?: At) => {
@@ -108,7 +111,7 @@ export function timedCluster(count: number, isDirect = true) {
       failover = events;
       return {
         api,
-        address: () => settings.addresses[0] ?? assert.fail('no address'),
+        address: () => settings.addresses[inUse] ?? assert.fail('no address'),
         subscribe(listener) {
           push = listener;
           return {
@@ -125,8 +128,9 @@ export function timedCluster(count: number, isDirect = true) {
     },
   );
   const changes: RegistryChange[] = [];
+  const conditions: RegistryCondition[] = [];
   driver.start(
-    { changed: (change) => changes.push(change), condition: () => undefined },
+    { changed: (change) => changes.push(change), condition: (each) => conditions.push(each) },
     { known: 0 },
   );
 
@@ -134,12 +138,23 @@ export function timedCluster(count: number, isDirect = true) {
     clock,
     driver,
     changes,
+    conditions,
     write,
     registered,
     /** Loses the pushes from now on. */
     unsubscribe: () => subscribed.clear(),
     /** Lets only the server in use answer from now on. */
-    stopOthers: () => void (areOthersDown = true),
+    stopOthers: () => void (others = 'fail'),
+    /** The same, but the calls to the others only end with their time limit. */
+    freezeOthers: () => void (others = 'hang'),
+    /** Stops the first of two servers, so that the driver changes to the second. */
+    failOver: () => {
+      [inUse, others] = [1, 'fail'];
+      failover?.interrupted('another address answers');
+    },
+    /** Registers an instance that only this server ever lists. */
+    keepAt: (server: number, instance: NacosInstance) =>
+      void lists[server]?.set(keyOf(instance), instance),
     /** Lets time pass, and returns the calls of that time by their kind. */
     callsIn: async (ms: number, meanwhile?: () => unknown) => {
       calls = {};
