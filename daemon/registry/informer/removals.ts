@@ -168,8 +168,9 @@ export class Removals<Data> {
     const { cache } = this.#tracker;
     const absences = this.#instances;
     const lookUp = async (missing: readonly MissingInstance<Data>[], isFinal: boolean) => {
+      if (missing.length === 0) return { absent: [], error: undefined };
       const items = missing.map(({ item }) => item);
-      const found = items.length === 0 ? { absent: [] } : await confirmation.lookUp(items, isFinal);
+      const found = await confirmation.lookUp(items, isFinal);
       const stillMissing = (list: readonly Cached<Data>[] = []) =>
         list.flatMap(({ key }) => cache.missing.get(key) ?? []);
       for (const where of ['elsewhere', 'late'] as const) {

@@ -38,8 +38,10 @@ interface Report {
 }
 
 const inEtcd = '/cse-sr/inst/files/default/default/';
-/** As the registry calculates it for a service with one instance. */
-const revisionOf = (rev: number): string => createHash('sha1').update(`${rev}.1,`).digest('hex');
+const revisions: string[] = [];
+/** As the registry calculates it for a service with one instance. Every poll needs it for every name. */
+const revisionOf = (rev: number): string =>
+  (revisions[rev] ??= createHash('sha1').update(`${rev}.1,`).digest('hex'));
 
 const stamp = { originCluster: 'beijing', originService: 's', originInstance: 'i', epoch: 1 };
 
