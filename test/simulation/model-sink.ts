@@ -63,8 +63,11 @@ function serviceSink(
   const change = ({ serviceId }: Service, content: Partial<Service>): WriteResult<void> => {
     const held = registry.services.get(serviceId);
     if (held === undefined) return serviceGone(serviceId);
+    const changed = { ...held.service, ...content };
+    // Two processes may read the stamp and release the service at the same moment. The second one changes nothing.
+    if (isDeepStrictEqual(changed, held.service)) return done;
     registry.bookServiceWrite(held.service);
-    held.service = { ...held.service, ...content };
+    held.service = changed;
     return done;
   };
   return {
