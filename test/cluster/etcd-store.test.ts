@@ -182,4 +182,4 @@ it('ends with the last of many quick changes to a mapping, in etcd and on every 
   );
   await leader.close();
   await follower.close();
-}, 120_000);
+});

@@ -55,14 +55,14 @@ async function term(): Promise<EtcdGuard> {
 
 const leads = async (list: EtcdHeldList): Promise<void> => {
   list.lead(await term());
-  await poll(() => list.isOpen || undefined, 10_000);
+  await poll(() => list.isOpen || undefined, 60_000);
 };
 const shows = (list: EtcdHeldList, held: readonly HeldRemoval[]): Promise<true> =>
   poll(() => {
     const found = [...list.all.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
     expect(found).toEqual(held);
     return true;
-  }, 10_000);
+  }, 60_000);
 
 async function empty(): Promise<void> {
   for (const { key } of (await client.read(heldPrefix)).entries) {

@@ -156,7 +156,7 @@ describe('a site of three', () => {
     } finally {
       await listener.leave();
     }
-  }, 120_000);
+  });
 
   it(
     'holds a mass removal, which a follower approves and the next leader carries out',
@@ -225,7 +225,7 @@ describe('a site of three', () => {
 
   it(
     'accepts no decision about it while etcd has no quorum, and reports that',
-    { tags: 'posix', timeout: 120_000 },
+    { tags: 'posix' },
     async () => {
       const [one, other] = [...site.replicas.keys()] as [string, string];
       const [before, all] = [await listed(one), await copies()];

@@ -61,7 +61,7 @@ describe('clusters of three', () => {
       await isWhole(site);
     }
     await inSync();
-  }, 180_000);
+  });
 
   it('lose a leader to kill -9 without anybody noticing', async () => {
     const [here, there] = [sites[0]!, sites[1]!];

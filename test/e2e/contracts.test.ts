@@ -18,7 +18,6 @@ const schemasOf = (version: string, ids: readonly string[]): Service['schemas'] 
 
 it.each(['development', 'production'])(
   'replaces a contract before the new instance arrives, in %s',
-  { timeout: 120_000 },
   async (environment) => {
     const [home, away] = sites.all.map(({ registry }) => registry.url) as [string, string];
     const [provider, consumer] = [serviceCenterNative(home), serviceCenterNative(away)];

@@ -282,24 +282,20 @@ export function describeInjectedFaults(): void {
       ['has a cold cache that shows a part', { visibleShare: 0.3 }],
       ['says "not modified" whatever happened', { staleNotModified: true }],
       ['takes two seconds for each answer', { latencyMs: 2_000 }],
-    ] as const)(
-      '%s: nothing vanishes, and all is in sync afterwards',
-      { timeout: 180_000 },
-      async ([, faults]) => {
-        const sites = await takeSites();
-        const [here, there] = sites.all as [Site, Site];
-        const watched = await sites.watchNothingGoes();
-        await here.registry.faults(faults);
-        await sites.clock.pass(troubleMs);
-        // Applications of the other site go on meanwhile.
-        const serviceId = await there.applications.service({ serviceName: 'late', appId: 'late' });
-        await there.applications.instance(serviceId);
-        expect((await countCopies([there]))[0]).toBe(20);
-        await here.registry.faults({ clear: true });
-        await sites.inSync(90_000);
-        await watched.end();
-      },
-    );
+    ] as const)('%s: nothing vanishes, and all is in sync afterwards', async ([, faults]) => {
+      const sites = await takeSites();
+      const [here, there] = sites.all as [Site, Site];
+      const watched = await sites.watchNothingGoes();
+      await here.registry.faults(faults);
+      await sites.clock.pass(troubleMs);
+      // Applications of the other site go on meanwhile.
+      const serviceId = await there.applications.service({ serviceName: 'late', appId: 'late' });
+      await there.applications.instance(serviceId);
+      expect((await countCopies([there]))[0]).toBe(20);
+      await here.registry.faults({ clear: true });
+      await sites.inSync(90_000);
+      await watched.end();
+    });
   });
 }
 

@@ -54,7 +54,7 @@ describe('a machine in trouble', () => {
 
   it(
     'with one clock ten minutes off: in sync, and the delay shown excludes the offset',
-    { tags: ['linux', 'faketime'], timeout: 120_000 },
+    { tags: ['linux', 'faketime'] },
     async () => {
       const late = (command: readonly string[]): readonly string[] => [
         'faketime',

@@ -89,7 +89,10 @@ export async function startSharedClock(): Promise<TestClock> {
       void pass(atMostMs, () => isOver);
       return event.finally(() => (isOver = true));
     },
-    setFrozen: (pid, isFrozen) => void (isFrozen ? frozen.add(pid) : frozen.delete(pid)),
+    setFrozen(pid, isFrozen) {
+      if (isFrozen) frozen.add(pid);
+      else frozen.delete(pid);
+    },
     close() {
       isClosed = true;
       server.close();
