@@ -29,15 +29,15 @@ function current(): Clock {
 
 const socket = connect(query.get('address') ?? '');
 await once(socket, 'connect');
-const follow = (): void => {
+const answer = (): void => void socket.write(String(process.pid));
+socket.unref().on('data', () => {
   catchUp();
   // After the timers that are due, and after what has arrived meanwhile.
-  systemClock.after(0, () => setImmediate(() => socket.write(String(process.pid))));
-};
-socket.on('data', follow).unref();
+  systemClock.after(0, () => setImmediate(answer));
+});
 // The test has ended.
 socket.on('error', () => undefined);
-follow();
+answer();
 
 export const clock: Clock = {
   module: import.meta.url,

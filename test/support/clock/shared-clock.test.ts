@@ -36,9 +36,9 @@ it(
     const { clock, lab, skippedMs } = await startLab();
     process.kill(lab.pid, 'SIGSTOP');
     await clock.pass(1_000);
-    // The one step that it has not answered.
-    expect(skippedMs()).toBeLessThanOrEqual(50);
+    // At most one step before its connection was accepted, and one that it does not answer.
+    expect(skippedMs()).toBeLessThanOrEqual(100);
     await lab.freeze(5_000);
-    expect(skippedMs()).toBeGreaterThan(50);
+    expect(skippedMs()).toBeGreaterThan(100);
   },
 );

@@ -47,6 +47,7 @@ export async function startSharedClock(): Promise<TestClock> {
   const threads = new Map<Socket, { pid: number; isReady: boolean }>();
   const server = createServer((socket) => {
     socket.unref();
+    threads.set(socket, { pid: 0, isReady: false });
     socket.on('data', (pid) => threads.set(socket, { pid: Number(String(pid)), isReady: true }));
     // That of a killed process.
     socket.on('error', () => undefined);
