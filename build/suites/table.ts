@@ -96,7 +96,6 @@ export const sizes = {
     TEST_SEEDS: '30',
     TEST_PROPERTY_RUNS: '100',
     TEST_CHAOS_ROUNDS: '5',
-    TEST_OFFLINE_SECONDS: '30',
     TEST_SHORT_CACHES: '1',
     SOAK_MINUTES: '3',
   },

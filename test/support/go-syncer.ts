@@ -58,6 +58,9 @@ export function goSyncerUnavailable(version: GoVersion = '1.4'): string | undefi
   return missingProgram('go-syncer', `set ${variable} to a build of the Go syncer ${version}`);
 }
 
+/** A Go syncer crashes if a peer announces between its join and the start of its etcd. A service manager starts it again. */
+const earlyAnnouncement = /nil pointer dereference[^]*\(\*Server\)\.userEvent/;
+
 /** Starts a Go syncer, and waits until it runs. It announces at once, and then every 30 s. */
 export async function startGoSyncer(options: GoSyncerOptions): Promise<GoSyncer> {
   const { version = '1.4', cluster, node = `${cluster}-go` } = options;
@@ -98,7 +101,7 @@ export async function startGoSyncer(options: GoSyncerOptions): Promise<GoSyncer>
     await ended;
     clearTimeout(patience);
   };
-  const start = async (): Promise<void> => {
+  const start = async (triesLeft = 5): Promise<void> => {
     const from = output.length;
     child = spawn(program, args, { cwd: directory, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) {
@@ -110,6 +113,7 @@ export async function startGoSyncer(options: GoSyncerOptions): Promise<GoSyncer>
     await poll(() => hasStarted() || !isRunning() || undefined, 60_000).catch(() => undefined);
     if (hasStarted()) return;
     await stop('SIGKILL');
+    if (triesLeft > 0 && earlyAnnouncement.test(output.slice(from))) return start(triesLeft - 1);
     throw new Error(`the Go syncer ${node} did not start:\n${output.slice(-3_000)}`);
   };
   const close = async (): Promise<void> => {

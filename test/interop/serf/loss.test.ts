@@ -1,5 +1,5 @@
 // No member counts as failed while every host loses one packet in ten. Three real agents and three of our members
-// have their own network namespaces. Takes one minute, or ten with TEST_NIGHTLY=1.
+// have their own network namespaces. Takes one minute, ten with TEST_NIGHTLY=1, or SOAK_MINUTES.
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MemberProcess } from '../../support/member-process.ts';
@@ -10,7 +10,7 @@ import { serfUnavailable } from '../../support/serf-agent.ts';
 import { agentSees, settingsOf, startAgent } from './pool-of-six.ts';
 
 const missing = serfUnavailable() ?? lossUnavailable();
-const minutes = process.env.TEST_NIGHTLY === '1' ? 10 : 1;
+const minutes = Number(process.env.SOAK_MINUTES ?? (process.env.TEST_NIGHTLY === '1' ? 10 : 1));
 
 describe.skipIf(missing !== undefined)(
   `10 % loss${missing ? ` (skipped: ${missing})` : ''}`,
