@@ -82,7 +82,7 @@ export default defineConfig({
         globalSetup: buildProgram,
         exclude: ['test/{simulation,ui,interop,desktop}/**', journey, ...alone],
         // More workers than cores, because these tests spend much of their time waiting.
-        maxWorkers: 6,
+        maxWorkers: 8,
         sequence: { groupOrder: 1 },
       }),
       project('browser', ['test/ui/**/*.test.ts'], {
