@@ -48,7 +48,7 @@ function application(base: string, wish: NativeWish): Native {
     found: {
       serviceId: version === undefined ? app : `${app}:::${version}`,
       instanceId,
-      endpoints: [`rest://${host}:${port + 1}?sslEnabled=true`, `rest://${host}:${port}`],
+      endpoints: [`rest://${host}:${port}`, `rest://${host}:${port + 1}?sslEnabled=true`],
       hostName: host,
       status: 'UP',
       properties: { ...wish.properties, ...(version === undefined ? {} : { version }) },
