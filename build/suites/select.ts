@@ -5,7 +5,6 @@ import path from 'node:path';
 import { suites } from './table.ts';
 
 const root = path.join(import.meta.dirname, '..', '..');
-const { matchesGlob, dirname } = path.posix;
 
 /** Returns the files and folders that match. */
 export function find(globs: readonly string[]): string[] {
@@ -26,7 +25,8 @@ export function suiteOf(file: string): string | undefined {
 
 /** Whether `glob` matches the file or one of its folders. */
 export function covers(glob: string, file: string): boolean {
-  return file !== '.' && (matchesGlob(file, glob) || covers(glob, dirname(file)));
+  if (file === '.') return false;
+  return path.posix.matchesGlob(file, glob) || covers(glob, path.posix.dirname(file));
 }
 
 /** Returns the suites that changes to `files` call for, in the order of the table. */
