@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { SkipReporter } from './skip-reporter.ts';
+import { quickFiles } from './suites/quick.ts';
 import { find, suiteOf } from './suites/select.ts';
 import { sizes } from './suites/table.ts';
 import { testTags } from './test-tags.ts';
@@ -43,9 +44,11 @@ const buildProgram = 'test/support/build-program.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
-/** Returns the test files that match, limited to those of the suite that `npm run test:suites` has chosen. */
+/** Returns the test files that match, limited to `TEST_SUITE`: one of the longer suites, or `quick` for CI. */
 function ofSuite(include: string[]): string[] {
-  return suite === undefined ? include : find(include).filter((file) => suiteOf(file) === suite);
+  if (suite === undefined) return include;
+  const quick = suite === 'quick' ? quickFiles() : [];
+  return find(include).filter((file) => quick.includes(file) || suiteOf(file) === suite);
 }
 
 function project(name: string, include: string[], options: Options): { test: Options } {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { heavy, quickFiles, quickSets } from './quick.ts';
 import { covers, find, suiteOf, suitesFor } from './select.ts';
 import { suites } from './table.ts';
 
@@ -10,6 +11,22 @@ it('has a suite for every test file, and test files in every suite', () => {
 it('names only paths that exist', () => {
   const globs = Object.values(suites).flatMap(({ tests, paths }) => [...tests, ...paths]);
   expect([...new Set(globs)].filter((glob) => find([glob]).length === 0)).toEqual([]);
+});
+
+it('names only files that exist for the quick sets', () => {
+  const expanded = [...quickSets, ...heavy].flatMap((glob) => {
+    const [, start, names, end] = /^(.*)\{(.*)\}(.*)$/.exec(glob) ?? [];
+    return names?.split(',').map((name) => `${start}${name}${end}`) ?? [glob];
+  });
+  expect(expanded.filter((glob) => find([glob]).length === 0)).toEqual([]);
+});
+
+it('has every kind of registry in the quick sets', () => {
+  const kinds = find(['daemon/registry/drivers/*/index.ts']).map((file) => file.split('/')[3]);
+  expect(kinds).toHaveLength(6);
+  expect(quickFiles()).toEqual(
+    expect.arrayContaining(kinds.map((kind) => `test/interop/${kind}/contract.test.ts`)),
+  );
 });
 
 it('takes a folder for all that is in it', () => {

@@ -1,0 +1,26 @@
+// What `.ci/run` runs beside `npm test`. All other test files are left to the longer suites.
+
+import { find } from './select.ts';
+
+/** Every kind of registry, the other peers, the browser and the desktop program have a quick set. */
+export const quickSets = [
+  'test/interop/*/contract.test.ts',
+  'test/interop/{monitoring,zookeeper/access,serf/membership,serf/keys,serf/events-and-queries}.test.ts',
+  'test/ui/{catalogue,daemon-away,move,overview,pages,removals,replicas,settings,stop-waiting}.test.ts',
+  'test/desktop/{first-run,lifecycle,packaged,sandbox,security,tray}.test.ts',
+  'test/!(interop|ui|desktop)/**/*.test.ts',
+];
+
+/** The system tests that start the most processes. */
+export const heavy = [
+  'test/cluster/{bad-input,etcd-tls,rules-at-three}.test.ts',
+  'test/driver-{kit/faults,zoo/zoo}.test.ts',
+  'test/e2e/{capacity,clone,figures,impact,machine-faults,moved,notify}.test.ts',
+  'test/network/{first-sites,laptop,two-adapters}.test.ts',
+  'test/{package/sbom,pool/away,pool/secure,replication/quiet-sites}.test.ts',
+];
+
+export function quickFiles(): readonly string[] {
+  const leftOut = find(heavy);
+  return find(quickSets).filter((file) => !leftOut.includes(file));
+}
