@@ -132,8 +132,9 @@ function isMade(properties: Readonly<Record<string, string>>): boolean {
   return properties[`${stampPrefix}origin-cluster`] !== undefined;
 }
 
+/** Without the stamp, and without the marker that makes polaris-sync skip a copy at Nacos or Consul. */
 function unstamped(properties: Readonly<Record<string, string>>): object {
-  return Object.fromEntries(
-    Object.entries(properties).filter(([key]) => !key.startsWith(stampPrefix)),
-  );
+  const isOurs = ([key, value]: [string, string]): boolean =>
+    key.startsWith(stampPrefix) || (key === '__sync__' && value === 'syncer-copy');
+  return Object.fromEntries(Object.entries(properties).filter((entry) => !isOurs(entry)));
 }
