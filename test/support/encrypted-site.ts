@@ -53,7 +53,8 @@ export async function secure(
 ): Promise<(node: string, dataDir?: string) => Promise<void>> {
   const { invitations } = await ask<SecureResponse>(dataDirOf(site, at), 'secure');
   return async (node, dataDir = dataDirOf(site, node)) => {
-    await ask(dataDir, 'join', invitations.find((one) => one.node === node)?.code ?? '');
+    expect(invitations.map((one) => one.node)).toContain(node);
+    await ask(dataDir, 'join', invitations.find((one) => one.node === node)!.code);
   };
 }
 

@@ -80,6 +80,15 @@ describe('the etcd of a closed pool', () => {
     released = missing === undefined ? { program: releasedProgram(withClosedPools) } : {};
     await Promise.all(nodes.map((node) => start(node, released)));
     await settled(site, missing === undefined ? undefined : false);
+    // Only members that are known by then get an invitation.
+    const alive = async (): Promise<readonly string[]> => {
+      const { members } = await ask<{ members: { name: string; status: string }[] }>(
+        fileOf(one),
+        'members',
+      );
+      return members.filter(({ status }) => status === 'alive').map(({ name }) => name);
+    };
+    await poll(async () => (await alive()).length === nodes.length + 1 || undefined, 180_000, 500);
     const join = await secure(site, one);
     for (const node of [two, three]) await join(node);
     await join(far, dataDirOf(other, far));
