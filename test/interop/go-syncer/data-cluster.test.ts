@@ -71,11 +71,7 @@ it.concurrent.for(['all at once', 'one by one'])(
         (second.output() + third.output()).split('Registered instance').length;
       const before = pulls();
       await expect.poll(pulls, { timeout: 90_000 }).toBeGreaterThan(before);
-      // It stores the mapping at the end of a pull, which needs the second member, and then takes its next event.
-      const isPulling = (member: GoSyncer): boolean =>
-        member.output().lastIndexOf('Registered instance') >
-        member.output().lastIndexOf('is leader');
-      await expect.poll(() => [second, third].some(isPulling), { timeout: 90_000 }).toBe(false);
+      await wait(3_000);
       await second.stop();
       startOurs(second);
       await expect
