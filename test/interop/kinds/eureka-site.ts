@@ -39,7 +39,7 @@ export function eurekaApplications(url: string, reviving = false, renewMs?: numb
 }
 
 function application(base: string, wish: NativeWish): Native {
-  const { name, host, port, version, leaseSeconds = 60 } = wish;
+  const { name, host, port, version, leaseSeconds = 60, isPlainOnly = false } = wish;
   const app = name.toUpperCase();
   const instanceId = `${host}:${name}:${port}`;
   const path = `${base}/apps/${app}`;
@@ -48,7 +48,10 @@ function application(base: string, wish: NativeWish): Native {
     found: {
       serviceId: version === undefined ? app : `${app}:::${version}`,
       instanceId,
-      endpoints: [`rest://${host}:${port}`, `rest://${host}:${port + 1}?sslEnabled=true`],
+      endpoints: [
+        `rest://${host}:${port}`,
+        ...(isPlainOnly ? [] : [`rest://${host}:${port + 1}?sslEnabled=true`]),
+      ],
       hostName: host,
       status: 'UP',
       properties: { ...wish.properties, ...(version === undefined ? {} : { version }) },
@@ -65,7 +68,7 @@ function application(base: string, wish: NativeWish): Native {
           vipAddress: name,
           secureVipAddress: name,
           port: { $: port, '@enabled': 'true' },
-          securePort: { $: port + 1, '@enabled': 'true' },
+          securePort: { $: port + 1, '@enabled': String(!isPlainOnly) },
           leaseInfo: {
             renewalIntervalInSecs: Math.min(30, leaseSeconds),
             durationInSecs: leaseSeconds,

@@ -10,6 +10,8 @@ export interface NativeWish {
   readonly name: string;
   readonly host: string;
   readonly port: number;
+  /** At a Eureka, the next port is also registered, with TLS, unless this is set. */
+  readonly isPlainOnly?: boolean;
   /** Registered in the usual way of the registry. */
   readonly version?: string;
   readonly properties: Readonly<Record<string, string>>;

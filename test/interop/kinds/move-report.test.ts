@@ -25,9 +25,9 @@ const configure = (site: KindSite, text: string) => writeFile(fileOf(site.daemon
 const eventually = (check: () => Promise<void>) =>
   poll(() => check().then(() => true), limitMs, 250);
 
-/** The addresses are local, so that no syncer probes another machine. */
+/** The addresses are local, so that no syncer probes another machine. A second port would be a difference at ServiceCenter. */
 const register = (site: KindSite, name: string, port: number) =>
-  site.register({ name, host: '127.0.0.1', port, properties: {} });
+  site.register({ name, host: '127.0.0.1', port, isPlainOnly: true, properties: {} });
 
 async function reportAt(site: KindSite, ...more: string[]) {
   const { out, code } = await ask(site, 'move', '--check', '--json', ...more);
