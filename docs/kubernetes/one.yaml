@@ -44,7 +44,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.2.0
+          image: servicecenter-syncer:0.3.0
           env:
             - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry

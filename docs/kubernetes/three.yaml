@@ -77,7 +77,7 @@ spec:
                   matchLabels: { app: syncer-etcd }
       containers:
         - name: etcd
-          image: servicecenter-syncer:0.2.0
+          image: servicecenter-syncer:0.3.0
           command: [/usr/lib/servicecenter-syncer/etcd/etcd]
           args:
             - --name=$(POD)
@@ -149,7 +149,7 @@ spec:
                   matchLabels: { app: syncer }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.2.0
+          image: servicecenter-syncer:0.3.0
           env:
             - { name: SYNCER_MODE, value: cluster }
             - name: SYNCER_NODE
