@@ -1,9 +1,12 @@
 // What `syncer daemon` runs: logging first, then the syncer, until somebody ends it.
 
 import { join } from 'node:path';
+import type { Level } from '../../proto/compatibility.ts';
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput, LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
+import { differingKeys, levelKey, rulesOf } from '../config/rule-values.ts';
+import { readRulesRecord } from '../config/rules-record.ts';
 import type { Config } from '../config/schema.ts';
 import { createLogger } from '../monitor/observability/logger.ts';
 import { LogRing } from '../monitor/observability/log-ring.ts';
@@ -18,7 +21,7 @@ import { configOf, loadChecked } from './load-checked.ts';
 import { switchSiteIfDue } from './move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
 import { countOf } from '../api/control/rules-change.ts';
-import { openRules } from '../config/live/active-rules.ts';
+import { openRules, type ActiveRules } from '../config/live/active-rules.ts';
 
 export interface DaemonRun {
   readonly config: Config;
@@ -65,11 +68,12 @@ interface OneRun extends DaemonRun {
 }
 
 /** Returns the exit code, or `restart`. */
-async function runOnce(run: OneRun): Promise<number | 'restart'> {
-  const { clock, interrupt, failure } = run;
-  const inForce = await openRules(run, (error) =>
+async function runOnce(given: OneRun): Promise<number | 'restart'> {
+  const inForce = await openRules(given, (error) =>
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
+  const run = atLevel(given, inForce.config.compatibility);
+  const { clock, interrupt, failure } = run;
   const config = { ...run.config, ...inForce.config };
   const ring = new LogRing();
   const logger = createLogger({
@@ -92,22 +96,22 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     loaded: run.loaded,
     rules: inForce,
     ...(failure === undefined ? {} : { failure }),
-    onApplied({ rules, guard, move, log }) {
-      logger.setLevel(log.level);
-      syncer.setRules(rules, guard);
-      syncer.setMove(move);
+    onApplied(applied) {
+      logger.setLevel(applied.log.level);
+      syncer.setRules(rulesOf(applied), applied.guard);
+      syncer.setMove(applied.move);
     },
-    losses: ({ rules }) => syncer.lossesUnder(rules),
+    losses: (other) => syncer.lossesUnder(rulesOf(other)),
     knowsLosses: () => syncer.knowsLosses(),
-    copiesAtStake({ rules, guard }) {
-      const losses = syncer.lossesUnder(rules);
+    copiesAtStake(other) {
+      const losses = syncer.lossesUnder(rulesOf(other));
       const copies = countOf(losses);
       if (copies === 0) return 0;
       logger.warn(
         { copies, services: losses.slice(0, 100) },
         `the changed rules remove ${copies} copies`,
       );
-      return syncer.isMassLoss(losses, guard) ? copies : 0;
+      return syncer.isMassLoss(losses, other.guard) ? copies : 0;
     },
   });
   const syncer = createSyncer(config, {
@@ -129,7 +133,13 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   }
   keepNodeName(config.dataDir, run.loaded, logger);
   logger.info(
-    { ...addresses, version: run.version, cluster: config.clusterName, node: config.node },
+    {
+      ...addresses,
+      version: run.version,
+      cluster: config.clusterName,
+      node: config.node,
+      compatibility: config.compatibility,
+    },
     'ready',
   );
   inForce.started();
@@ -140,6 +150,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   }
   const unfollow = followConfig(configAccess, { clock, logger });
   const directory = dataDirGone(config.dataDir, clock);
+  restartAtOtherLevel(syncer, inForce, config, logger);
   const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
@@ -155,6 +166,37 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   await endSoon(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
   return reason === 'evicted' || reason === 'refused' ? exitCodes.config : exitCodes.ok;
+}
+
+/** Returns the run with the defaults of the level in force, which need not be that of the settings. */
+function atLevel(run: OneRun, levelInForce: Level): OneRun {
+  const input = { ...run.input, levelInForce };
+  if (levelInForce === run.config.compatibility) return { ...run, input };
+  const loaded = loadChecked(input);
+  // After a failed start, the file is the one that failed.
+  const config = run.failure === undefined ? loaded.config : undefined;
+  return config === undefined ? { ...run, input } : { ...run, input, loaded, config };
+}
+
+/** All parts but the rules read the compatibility level at their start. */
+function restartAtOtherLevel(
+  syncer: Syncer,
+  rules: ActiveRules,
+  started: Config,
+  logger: Logger,
+): void {
+  const check = (): void => {
+    const { compatibility } = rules.config;
+    if (compatibility === started.compatibility) return;
+    // Otherwise the next run would begin with the old level again, and so on without end.
+    const stored = readRulesRecord(started.dataDir)?.values;
+    if (stored === undefined || differingKeys(stored, rules.values).includes(levelKey)) return;
+    logger.info({ compatibility }, `the compatibility level is now ${compatibility}`);
+    // After the answer to the request that changed it.
+    setImmediate(() => syncer.requestRestart());
+  };
+  rules.onChange(check);
+  check();
 }
 
 /** Only after a successful start: a second daemon that fails on the ports of the first must not claim a directory. */

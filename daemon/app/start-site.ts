@@ -6,6 +6,7 @@ import { watchStorage } from '../api/control/durability-check.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { takeOverGoSyncer } from '../config/go-syncer/record.ts';
 import { etcdAccess, registryAccess } from '../config/registry-access.ts';
+import { rulesOf } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createStandalone } from '../ha/coordinator-standalone.ts';
@@ -33,10 +34,12 @@ export type Stores = Awaited<ReturnType<typeof openStores>>;
 export type Sync = ReturnType<typeof createSync>;
 
 /** Locks the data directory, and reads from it the names of this syncer and its security mode. */
-export async function openSite({ config, configAccess, clock, loggerOf, onStop }: StartContext) {
+export async function openSite(context: StartContext) {
+  const { config, configAccess, clock, loggerOf, onStop } = context;
   const { dataDir, clusterName: cluster } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
+  context.rules?.keepLevel();
   const goSyncer = takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
   const security = await choosePoolSetup(config, configAccess, {
@@ -143,7 +146,7 @@ export function createSync(
     cluster,
     driver,
     coordinator,
-    rules: config.rules,
+    rules: rulesOf(config),
     limits: config.guard,
     capacity: capacityOf(heapLimitBytes(), isRelay),
     objectives: config.objectives,

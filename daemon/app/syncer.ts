@@ -39,6 +39,8 @@ export interface Syncer {
   knowsLosses(): boolean;
   /** Whether these are too many to go without approval. */
   isMassLoss(losses: readonly RuleLoss[], limits: GuardLimits): boolean;
+  /** Resolves `exitRequested`, as the request `restart` does. */
+  requestRestart(): void;
   /** Resolves when the syncer is to end by itself. */
   readonly exitRequested: Promise<ExitReason>;
 }
@@ -131,6 +133,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       }
     },
     stop,
+    requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),
     lossesUnder: (rules) => (engine === undefined ? [] : lossesUnder(engine, rules)),

@@ -3,10 +3,12 @@
 
 import path from 'node:path';
 import * as z from 'zod';
+import type { Level } from '../../proto/compatibility.ts';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
+import { addFormerDefaults, deriveLevel, withFormerOptions } from './compatibility.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
 import { withOptionDefaults } from './option-defaults.ts';
@@ -42,6 +44,8 @@ export interface Machine {
   readonly stateRoot: string;
   /** What the data directory remembers about the name of its site; `undefined` if it is new. */
   readonly knownName?: (dataDir: string) => KnownName | undefined;
+  /** The compatibility level of the site in this data directory, if its settings name none. */
+  readonly levelOfData?: (dataDir: string) => Level;
   /** Stays when the host name changes. Missing if the system has none. */
   readonly id?: string;
   /** What the data directory remembers about its node; `undefined` if it has not run on this machine. */
@@ -65,6 +69,8 @@ export interface ConfigInput {
   readonly machine: Machine;
   /** Decrypts the secrets of the file, if there is a key. */
   readonly sealing?: Sealing | undefined;
+  /** Chooses the defaults, in place of the level in the settings: a change of that may still wait, or be overridden. */
+  readonly levelInForce?: Level;
 }
 
 /** One key with its present value. */
@@ -119,6 +125,9 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   problems.push(...combined.problems);
   problems.push(...replaceGoSyncer(goSyncer.finding, values, { ...input, layers, notices }));
   derive(values, wrong, { ...machine, node: nodeRecord.name, dataDir }, notices);
+  const levelOfSettings = deriveLevel(values, machine.levelOfData?.(dataDir));
+  const level = input.levelInForce ?? levelOfSettings;
+  addFormerDefaults(values, level);
   problems.push(...combinationProblems(values));
   const driver = readDriverOptions(values);
   problems.push(...driver.problems);
@@ -128,7 +137,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   }
   noticeLoopback(values, notices);
   return {
-    config: problems.length === 0 ? assemble(values) : undefined,
+    config: problems.length === 0 ? withFormerOptions(assemble(values), level) : undefined,
     entries: configKeys.flatMap((key): readonly ConfigEntry[] => {
       const isOptions = key.path === optionsKey;
       if (isOptions && driver.entries !== undefined) return driver.entries;
@@ -220,7 +229,7 @@ function goSyncerFileOf(input: ConfigInput): GoSyncerFile | undefined {
  * file inside it cannot.
  */
 function keptFileOf(input: ConfigInput): string | undefined {
-  const { keptSettings, ...machine } = input.machine;
+  const { keptSettings, levelOfData: _irrelevant, ...machine } = input.machine;
   if (keptSettings === undefined) return undefined;
   // The search may read a large file, and has no effect on the data directory.
   const goSyncer = machine.goSyncer && {

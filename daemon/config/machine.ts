@@ -9,6 +9,7 @@ import { stateRoot } from '../../proto/control/state-root.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';
 import type { Machine } from './load.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
+import { levelOfData } from './rules-record.ts';
 import { knownName } from './site-name.ts';
 
 /** Returns the host name and the default directory for state on this platform. */
@@ -21,6 +22,7 @@ export function thisMachine(environment: Readonly<Record<string, string | undefi
     knownNode,
     renamedNode: (facts, registry) => findRenamedNode(root, facts, registry),
     knownName,
+    levelOfData,
     home: os.homedir(),
     keptSettings: (dataDir) => path.join(dataDir, 'settings.yaml'),
     goSyncer: goSyncerMachine(workingDirectory()),

@@ -1,19 +1,22 @@
-// The keys under `rules`, `guard` and `move` as people write them. They take effect at once, and belong to the whole site.
+// `compatibility` and the keys under `rules`, `guard` and `move`, as people write them. They take effect at once, and belong
+// to the whole site.
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import type { Rules } from '../model/rules.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigEntry } from './load.ts';
 import { configSchema, type Config } from './schema.ts';
 
 /** Plain data by key, such as `rules.export`. */
 export type RuleValues = Readonly<Record<string, unknown>>;
-export type RuleConfig = Pick<Config, 'rules' | 'guard' | 'move'>;
+export type RuleConfig = Pick<Config, 'compatibility' | 'rules' | 'guard' | 'move'>;
 
 export const exportKey = 'rules.export';
+export const levelKey = 'compatibility';
 
 export function isOfRules(key: string): boolean {
-  return /^(?:rules|guard|move)\./.test(key);
+  return /^(?:compatibility|rules|guard|move)(?:\.|$)/.test(key);
 }
 
 export const ruleKeys: readonly string[] = configKeys.map(({ path }) => path).filter(isOfRules);
@@ -25,6 +28,7 @@ export function ruleValuesOf(entries: readonly Pick<ConfigEntry, 'key' | 'value'
 }
 
 const ruleConfigSchema = z.object({
+  compatibility: configSchema.shape.compatibility,
   rules: configSchema.shape.rules,
   guard: configSchema.shape.guard,
   move: configSchema.shape.move,
@@ -41,21 +45,28 @@ export const defaultRuleValues = ruleValuesOf(
 );
 
 export function hasRules(values: RuleValues): boolean {
-  return differingKeys(values, defaultRuleValues).length > 0;
+  return differingKeys(values, defaultRuleValues).some((key) => key !== levelKey);
 }
 
 /** Returns `undefined` if the values are damaged, or need a newer version. */
 export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
   const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {}, move: {} };
-  for (const key of ruleKeys.filter((each) => values[each] !== undefined)) {
+  for (const key of ruleKeys.filter((each) => each !== levelKey && values[each] !== undefined)) {
     const [group = '', name = ''] = key.split('.');
     tree[group] = { ...tree[group], [name]: values[key] };
   }
-  return ruleConfigSchema.safeParse(tree).data;
+  return ruleConfigSchema.safeParse({ ...tree, compatibility: values[levelKey] }).data;
 }
 
+/** Returns the rules as the engine reads them: what they mean depends on the level. */
+export function rulesOf({ rules, compatibility }: RuleConfig): Rules {
+  return { ...rules, compatibility };
+}
+
+/** A key that an older version did not store has its default. */
 export function differingKeys(one: RuleValues, other: RuleValues): readonly string[] {
-  return ruleKeys.filter((key) => !isDeepStrictEqual(one[key], other[key]));
+  const valueIn = (values: RuleValues, key: string) => values[key] ?? defaultRuleValues[key];
+  return ruleKeys.filter((key) => !isDeepStrictEqual(valueIn(one, key), valueIn(other, key)));
 }
 
 export function pickValues(values: RuleValues, keys: readonly string[]): RuleValues {
@@ -99,6 +110,13 @@ export function mergedList(base: unknown, edited: unknown, present: unknown): un
 
 /** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */
 export function stricterValues(present: RuleValues, other: RuleValues): RuleValues {
+  // The default level is that of any new machine, so it says nothing about the site.
+  const isDefaultLevel = !differingKeys(present, defaultRuleValues).includes(levelKey);
+  const level = (isDefaultLevel ? other : present)[levelKey] ?? present[levelKey];
+  return { ...stricterRules(present, other), ...(level !== undefined && { [levelKey]: level }) };
+}
+
+function stricterRules(present: RuleValues, other: RuleValues): RuleValues {
   if (!hasRules(present)) return other;
   const before = present[exportKey];
   const merged = mergedList([], other[exportKey], before);

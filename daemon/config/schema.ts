@@ -2,6 +2,7 @@
 // typed `Config`, `--help`, the variables and the table in docs/configuration.md all come from it.
 
 import * as z from 'zod';
+import { defaultLevel, levels } from '../../proto/compatibility.ts';
 import { webhookFormats } from '../model/webhook-format.ts';
 import { driverNames } from '../registry/driver-names.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
@@ -70,6 +71,10 @@ const receiver = z.strictObject({
 });
 
 export const configSchema = z.strictObject({
+  compatibility: z
+    .enum(levels)
+    .prefault(defaultLevel)
+    .register(keyFacts, { flag: 'compatibility', argument: 'version' }),
   mode: z
     .enum(['single', 'cluster'])
     .prefault('single')

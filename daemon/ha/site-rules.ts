@@ -119,7 +119,7 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     }
     this.#adopt();
     if (this.#joinedMs === undefined && !this.#isUnreadable) await rules.takeExport();
-    const [key, report] = [reportPrefix + node, rules.overridden.join()];
+    const [key, report] = [reportPrefix + node, rules.disagreeing.join()];
     const reported = overrides.shared.get(key);
     if (reported !== report) await overrides.replace(key, reported, report);
     this.#joinedMs ??= clock.monotonicMs();

@@ -1,6 +1,8 @@
 // What a site wants to share: which services, under which names, and what happens to a copy whose origin falls
 // silent. Plain data: `config/` reads it, `sync/` applies it.
 
+import { defaultLevel, type Level } from '../../proto/compatibility.ts';
+
 /** A glob (`orders-*`, `*`) for one field. `?` is one character, `*` any number. Case matters. */
 export type Pattern = string;
 
@@ -94,12 +96,15 @@ export interface Rules {
   readonly absence: AbsencePolicy;
   /** Likewise. If missing, they stay. */
   readonly unreachable?: UnreachablePolicy;
+  /** Decides what the rules mean. */
+  readonly compatibility: Level;
 }
 
 export const defaultRules: Rules = {
   export: [],
   import: [],
   absence: { kind: 'grace', seconds: 600 },
+  compatibility: defaultLevel,
 };
 
 /** When removals without proof wait for a person. */

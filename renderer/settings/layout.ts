@@ -58,6 +58,7 @@ const layout = {
     messages: under('notify', 'language', 'afterSeconds'),
   },
   advanced: {
+    compatibility: ['compatibility'],
     log: under('log', 'level', 'format', 'file', 'fileMaxMb', 'filesKept'),
     other: ['metrics.bind', 'dataDir', ...under('goSyncer', 'dataDir', 'version')],
   },

@@ -9,6 +9,7 @@ import type { Service } from '../../daemon/model/service.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
 import { interfaceOf } from '../../daemon/sync/rules/dubbo-names.ts';
+import { newestLevel } from '../../proto/compatibility.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 /** A service with one instance, at `10.0.0.<at>`. */
@@ -92,7 +93,7 @@ async function started(driver: Partial<RegistryDriver> = byName) {
     async importRules(...rules: readonly string[]) {
       const loaded = loadRules(`import: [${rules.join(', ')}]`, 'rules.yaml');
       if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
-      engine.setRules(loaded.rules, defaultGuardLimits);
+      engine.setRules({ ...loaded.rules, compatibility: newestLevel }, defaultGuardLimits);
       await clock.advanceAsync(3_000);
     },
     /** Returns the last part of the addresses in the registry, by name. */

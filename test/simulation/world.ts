@@ -9,6 +9,7 @@ import { randomInt, seededRandom, type Random } from '../../daemon/support/rando
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
+import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { differencesIn, originOf, removalViolation } from './invariants.ts';
@@ -53,6 +54,7 @@ export class World {
     this.story = story;
     this.#random = seededRandom(story.seed ^ 0x5eed);
     this.#rules = {
+      compatibility: newestLevel,
       export: [],
       import: [],
       absence: { kind: 'grace', seconds: story.graceSeconds },

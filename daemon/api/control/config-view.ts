@@ -1,5 +1,6 @@
 // Converts the configuration and its errors to messages, and the edits of a client back.
 
+import { isLevel } from '../../../proto/compatibility.ts';
 import type {
   ApplyConfigResponse,
   Argument,
@@ -13,6 +14,7 @@ import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.
 import { textArguments } from '../../../proto/health.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { locales, type MessageParameters } from '../../../proto/translate.ts';
+import { formerOptions } from '../../config/compatibility.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';
 import type {
@@ -22,6 +24,7 @@ import type {
   ConfigValidation,
   ConfigView,
 } from '../../config/live/types.ts';
+import { levelKey } from '../../config/rule-values.ts';
 import { inLanguage } from '../../registry/plugin/definition.ts';
 
 export function viewConfig(view: ConfigView): ConfigState {
@@ -58,11 +61,13 @@ export function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
   const whole = values.find(({ key }) => key === optionsKey);
   if (typeof whole?.value !== 'object' || whole.value === null) return [];
   const given = new Map<string, unknown>(Object.entries(whole.value));
+  const level = values.find(({ key }) => key === levelKey)?.value;
+  const former = isLevel(level) ? formerOptions(kind, level) : {};
   return Object.entries(builtInOptions(kind)).map(([name, option]) => {
     const entry = {
       ...whole,
       key: `${optionsKey}.${name}`,
-      value: given.get(name) ?? option.default,
+      value: given.get(name) ?? former[name] ?? option.default,
       source: given.has(name) || whole.locked ? whole.source : 'default',
       about: Object.fromEntries(locales.map((each) => [each, inLanguage(option.about, each)])),
     };

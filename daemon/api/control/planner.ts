@@ -12,8 +12,9 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { PreviewRulesRequest } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { editedRules } from '../../../proto/rules/rules-text.ts';
-import type { LoadedRules } from '../../config/rules-file.ts';
+import type { LoadedRules, WrittenRules } from '../../config/rules-file.ts';
 import { loadRulesInWorker } from '../../config/rules-in-worker.ts';
+import type { RuleInventory } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Steps } from '../../support/steps.ts';
@@ -72,7 +73,8 @@ export function createPlanner({
     return typed.loaded;
   };
 
-  function* planSteps(given: Rules | undefined) {
+  function* planSteps(written: WrittenRules | undefined) {
+    const given = written && atLevelInForce(written, engine.ruleInventory());
     const plan = yield* engine.planInSteps(given);
     const inventory = engine.ruleInventory();
     const rules = given ?? inventory.rules;
@@ -100,15 +102,16 @@ export function createPlanner({
     const inventory = await turn.inTurn(() => engine.ruleInventory());
     const names = await turn.inTurn(() => knownNames(inventory));
     if (!loaded.ok) return { problems: problemsOf(loaded), effects: undefined, names };
+    const given = atLevelInForce(loaded.rules, inventory);
     if (sharing === undefined) {
       return {
         problems: [],
-        effects: await compute(reviewRules(inventory, loaded.rules), true, turn),
+        effects: await compute(reviewRules(inventory, given), true, turn),
         names,
       };
     }
     const rules = await turn.inTurn(() =>
-      withTimeout(() => editedRules(text, sharingEdits(loaded.rules, sharing, inventory.subjects))),
+      withTimeout(() => editedRules(text, sharingEdits(given, sharing, inventory.subjects))),
     );
     return { ...(await preview({ rules }, turn)), rules };
   };
@@ -127,6 +130,10 @@ export function createPlanner({
     preview: (request, turn) => queued(() => preview(request, turn)),
     check: (text, turn) => queued(async () => problemsOf(await loadTyped(text, turn))),
   };
+}
+
+function atLevelInForce(written: WrittenRules, { rules }: RuleInventory): Rules {
+  return { ...written, compatibility: rules.compatibility };
 }
 
 function problemsOf(loaded: LoadedRules): ConfigProblem[] {

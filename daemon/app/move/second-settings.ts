@@ -2,6 +2,7 @@
 
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
+import { defaultLevel } from '../../../proto/compatibility.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
@@ -39,6 +40,8 @@ export async function secondEdits(
   const advertised = config.gossip.advertise?.host;
   const settings = {
     clusterName: name,
+    // The data directory is new, and so does not tell the level. The rules must mean the same.
+    ...(config.compatibility !== defaultLevel && { compatibility: config.compatibility }),
     node: `${config.node.slice(0, 120)}-new`,
     'gossip.bind': hostPort(gossip.host, gossip.port),
     'rpc.bind': hostPort(rpc.host, rpc.port),

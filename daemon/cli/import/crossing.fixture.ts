@@ -2,6 +2,7 @@
 
 import { expect } from 'vitest';
 import { createTranslator } from '../../../proto/translate.ts';
+import { rulesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import { sampleInstance, sampleService } from '../../driver-kit/conformance/native-application.ts';
 import type { Service } from '../../model/service.ts';
@@ -39,13 +40,13 @@ export function imported(
       const [name = '', app = defaultKey.app] = native.split('/').reverse();
       const service = { ...sampleService(), ...defaultKey, serviceId: 's', app, name, tags };
       const instance = { ...sampleInstance(), serviceId: 's', version: '', properties };
-      const exporter = compileRules(configOf(origin).rules);
+      const exporter = compileRules(rulesOf(configOf(origin)));
       const verdict = exporter.exportVerdict(service);
       if (!choiceFor(verdict, instance, service).included) return [];
       const offered = nameUnder(exporter, service, '');
-      return [...configs].flatMap(([site, { rules }]) => {
+      return [...configs].flatMap(([site, config]) => {
         if (site === origin || !isOfferedTo(site, verdict.offeredTo)) return [];
-        const importer = compileRules(rules);
+        const importer = compileRules(rulesOf(config));
         if (!choiceFor(importer.importVerdict(offered, origin), instance, offered).included)
           return [];
         const copy = nameUnder(importer, offered, origin);

@@ -7,9 +7,11 @@ import { areSettingsNamed, type ConfigInput, type LoadedConfig } from '../load.t
 import { sourceName, type ConfigProblem } from '../problems.ts';
 import { redacted } from '../../../proto/redact.ts';
 import {
+  defaultRuleValues,
   differingKeys,
   exportKey,
   isOfRules,
+  levelKey,
   pickValues,
   ruleKeys,
   ruleValuesOf,
@@ -128,7 +130,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
     const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
     const areOthers =
-      after.config && Object.keys(change.values).some((key) => key.startsWith('rules.'));
+      after.config &&
+      Object.keys(change.values).some((key) => key === levelKey || key.startsWith('rules.'));
     return {
       problems: [
         ...locked.map(({ key, source }) => lockedKeyError(key, sourceName(source))),
@@ -202,7 +205,10 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     ) {
       // Going back restores the rules that were in force, which may not be those that the file had.
       const overridden = rules.overridden.filter((key) => ordered.has(key));
-      const inForce = overridden.map((key) => ({ key, value: rules.values[key] }));
+      const inForce = overridden.map((key) => ({
+        key,
+        value: rules.values[key] ?? defaultRuleValues[key],
+      }));
       file.write(candidate, file.edited(text, inForce));
     }
     accept(after);
@@ -244,7 +250,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         value: value === redacted ? '(hidden)' : value,
         source:
           source.kind === 'default' || source.kind === 'derived' ? source.kind : sourceName(source),
-        ...(unused.includes(key) && !isUnread(key) && { value: rules.values[key], source: 'site' }),
+        ...(unused.includes(key) &&
+          !isUnread(key) && { value: rules.values[key] ?? defaultRuleValues[key], source: 'site' }),
         locked: file.path === '' || isLocked(source),
         live: isLive(key),
         ...(effective === undefined ? {} : { effective }),

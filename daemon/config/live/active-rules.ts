@@ -3,6 +3,7 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { defaultLevel } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/emitter.ts';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import { outlineOf } from '../file-outline.ts';
@@ -11,6 +12,7 @@ import {
   defaultRuleConfig,
   differingKeys,
   exportKey,
+  levelKey,
   mayWiden,
   mergedList,
   parseRuleValues,
@@ -20,6 +22,7 @@ import {
   type RuleValues,
 } from '../rule-values.ts';
 import {
+  levelOfData,
   readRulesRecord,
   rulesRecordFile,
   type ConfirmationReason,
@@ -75,7 +78,12 @@ export class ActiveRules {
     const config = found && configOf(found);
     this.#options = options;
     this.#latest = settings;
-    this.#record = found && config ? found : { values: settings.values, settings };
+    const level =
+      found?.levelOfData ?? (dataDir === undefined ? defaultLevel : levelOfData(dataDir));
+    // Behaviour that a site has had is changed with a plan, also if its rules were not recorded.
+    const values = { ...settings.values, ...(level !== defaultLevel && { [levelKey]: level }) };
+    const fresh = { values, settings: { ...settings, values }, levelOfData: level };
+    this.#record = found && config ? found : fresh;
     this.#config = config ?? configOf(this.#record) ?? defaultRuleConfig;
   }
 
@@ -101,6 +109,11 @@ export class ActiveRules {
     return differingKeys(this.#record.settings.values, this.values);
   }
 
+  /** Those of them that are worth reporting: settings that name no level accept that of the site. */
+  get disagreeing(): readonly string[] {
+    return this.overridden.filter((key) => key !== levelKey || this.#latest.namesLevel === true);
+  }
+
   status(): RulesStatus & { readonly waiting: number } {
     const { site } = this.#record;
     const pending = this.#isPending(this.#latest) ? this.#record.pending : undefined;
@@ -109,7 +122,7 @@ export class ActiveRules {
       ...(this.#sharing?.status() ?? { otherFiles: [], oldReplicas: [], isUnreadable: false }),
       waiting: pending?.copies ?? 0,
       doubt: pending?.doubt,
-      overridden: this.overridden,
+      overridden: this.disagreeing,
       changedAt: site?.node ?? '',
       withheld: withheld.length === 0 ? undefined : { node, count: withheld.length },
     };
@@ -123,7 +136,12 @@ export class ActiveRules {
     this.#sharing = sharing;
   }
 
-  /** Call it once this daemon holds the data directory. */
+  /** Call it once this daemon holds the data directory, before it writes what would hide which version had used it. */
+  keepLevel(): void {
+    if (this.#record.levelOfData !== defaultLevel) this.#write();
+  }
+
+  /** Call it once this daemon has started. */
   started(): void {
     this.#isStarted = true;
     const { pending, ...record } = this.#record;
@@ -189,14 +207,15 @@ export class ActiveRules {
 
   /**
    * Applies export rules that were changed while no daemon ran, without asking what they remove: what they hide must
-   * not reach a site that connects before that is known.
+   * not reach a site that connects before that is known. The level comes with them, because it decides what they mean.
    */
   async takeExport(): Promise<void> {
     if (!this.isUnjudged) return;
     const settings = this.#latest;
     const { values } = this.changeOf(settings);
     if (!(exportKey in values)) return;
-    await this.commit({ settings, values: pickValues(values, [exportKey]), doubt: undefined });
+    const keys = [exportKey, levelKey].filter((key) => key in values);
+    await this.commit({ settings, values: pickValues(values, keys), doubt: undefined });
   }
 
   /** Takes over the rules of the site. Returns false if this version cannot read them. */
@@ -265,21 +284,24 @@ export class ActiveRules {
   #store(record: RulesRecord): boolean {
     const config = configOf(record);
     if (config === undefined) return false;
-    const { dataDir, unstored } = this.#options;
     this.#record = record;
-    try {
-      if (dataDir !== undefined && this.#isStarted) {
-        replaceFile(rulesRecordFile(dataDir), JSON.stringify(record));
-      }
-    } catch (error) {
-      // The change itself is in the configuration file or in etcd, and the next start finds it there.
-      unstored?.(error);
-    }
+    if (this.#isStarted) this.#write();
     if (!isDeepStrictEqual(config, this.#config)) {
       this.#config = config;
       this.#changes.emit();
     }
     return true;
+  }
+
+  #write(): void {
+    const { dataDir, unstored } = this.#options;
+    try {
+      if (dataDir !== undefined)
+        replaceFile(rulesRecordFile(dataDir), JSON.stringify(this.#record));
+    } catch (error) {
+      // The change itself is in the configuration file or in etcd, and the next start finds it there.
+      unstored?.(error);
+    }
   }
 }
 
@@ -308,8 +330,10 @@ export function ruleSettingsOf(
   file: string,
   text: string,
 ): RuleSettings {
+  const levelSource = entries.find(({ key }) => key === levelKey)?.source.kind ?? 'default';
   return {
     values: ruleValuesOf(entries),
+    namesLevel: levelSource !== 'default' && levelSource !== 'derived',
     file,
     modifiedMs: text === '' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0),
     outline: outlineOf(text),

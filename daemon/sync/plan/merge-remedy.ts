@@ -6,6 +6,7 @@ import type { Rule, Rules } from '../../model/rules.ts';
 import type { Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
 import { isDubbo } from '../rules/dubbo-names.ts';
+import { matchedName } from '../rules/rules.ts';
 import { asWritten, narrowed } from '../rules/sharing.ts';
 import type { Contribution } from './desired.ts';
 import { allScopes, partsApart, type ServiceAtHome } from './lookup-names.ts';
@@ -49,7 +50,7 @@ export function describeMerge(
 ): Merge {
   const [stays, moves] = byClaim(one, other) <= 0 ? [one, other] : [other, one];
   const position = moves.contribution?.verdict.position ?? rules.import.length;
-  const rule = separatingRule(moves, stays, rules.import[position], isTaken);
+  const rule = separatingRule(moves, stays, rules, position, isTaken);
   return {
     name: stays.name,
     one: titleOf(stays.service),
@@ -62,11 +63,12 @@ export function describeMerge(
   };
 }
 
-/** Returns a rule that does what `deciding` does, for one service only, and takes that service out of the merge. */
+/** Returns a rule that does what the import rule at `position` does, for one service only, and takes that service out of the merge. */
 function separatingRule(
   moves: Member,
   stays: Member,
-  deciding: Rule = { match: {}, action: 'include' },
+  rules: Rules,
+  position: number,
   isTaken: (name: string) => boolean,
 ): Rule {
   const { service, here } = moves;
@@ -75,7 +77,10 @@ function separatingRule(
     ...Object.fromEntries(scopes.map((scope) => [scope, service[scope]])),
     service: service.name,
   };
-  const rule = narrowed(deciding, target, service);
+  const deciding = rules.import[position] ?? { match: {}, action: 'include' };
+  const rule = narrowed(deciding, target, (each) =>
+    matchedName(each, service, rules.compatibility),
+  );
   // Dubbo's consumers ask for the interface, whatever name a rule gives.
   if (isDubbo(service)) return { match: rule.match, action: 'exclude' };
   const words = scopes.map((scope) => service[scope]).join('-');

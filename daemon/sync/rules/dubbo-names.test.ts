@@ -41,7 +41,7 @@ describe('a Dubbo service in rules', () => {
     const rule: Rule = { match: { service: 'com.acme.*' }, action: 'include', rename };
     const expected = { name: ofNacos.name, app: 'PayoutApi' };
     expect(nameUnder(under(rule), ofNacos, 'b')).toMatchObject(expected);
-    const narrow = narrowed(rule, { service: ofNacos.name }, ofNacos);
+    const narrow = narrowed(rule, { service: ofNacos.name }, () => 'com.acme.PayoutApi');
     expect(nameUnder(under(narrow), ofNacos, 'b')).toMatchObject(expected);
   });
 

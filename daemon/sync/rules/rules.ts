@@ -1,6 +1,7 @@
 // Compiles the rules: which services cross, under which names and endpoints, and what happens to their copies when the
 // origin is silent. Pure.
 
+import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import {
   fillName,
   parseNameTemplate,
@@ -186,14 +187,15 @@ function compileRule(
   index: number,
   rules: Rules,
 ): CompiledRule {
+  const level = rules.compatibility;
   return {
-    matches: compileMatch(rule.match, rule.action),
-    mayName: compileNewNames(rule),
-    fits: compileChoice(rule),
+    matches: compileMatch(rule.match, level, rule.action),
+    mayName: compileNewNames(rule, level),
+    fits: compileChoice(rule, level),
     verdict: {
       included: rule.action === 'include',
       ruleName: rule.name ?? `rules.${side}[${index}]`,
-      rename: compileRename(rule),
+      rename: compileRename(rule, level),
       endpoints: rule.endpoints ?? [],
       absence: rule.absence ?? rules.absence,
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
@@ -228,26 +230,33 @@ function templatesOf({ rename = {} }: Rule) {
 }
 
 /** Returns a match for the names that a rule gives. */
-function compileNewNames(rule: Rule): CompiledRule['matches'] {
+function compileNewNames(rule: Rule, level: Level): CompiledRule['matches'] {
   const names: Partial<Record<PartName, string>> = {};
   for (const { name, template } of templatesOf(rule)) names[name] = fillName(template, () => '*');
-  return compileMatch({ ...rule.match, ...names });
+  return compileMatch({ ...rule.match, ...names }, level);
 }
 
 /** Returns the name of a service by which a rule matches it: its own, or the interface of a Dubbo service. */
-export function matchedName({ match, action }: Rule, service: Named): string | undefined {
+export function matchedName(
+  { match, action }: Rule,
+  service: Named,
+  level: Level,
+): string | undefined {
   const fits = compilePattern(match.service ?? '*');
-  return namesInRules(service, action).find((name) => fits(name) !== undefined);
+  return namesInRules(service, action, level).find((name) => fits(name) !== undefined);
 }
 
-function compileRename(rule: Rule): ServiceNamer | undefined {
+function compileRename(rule: Rule, level: Level): ServiceNamer | undefined {
   const { match, rename } = rule;
   if (rename === undefined) return undefined;
   const templates = templatesOf(rule);
   // The app of a Dubbo service is the application of its providers, and a name made from that is no registry group.
-  const namesGroup = rename.app !== undefined && !rename.app.includes('{app');
+  const namesGroup =
+    hasChange(level, 'rename-dubbo-group') &&
+    rename.app !== undefined &&
+    !rename.app.includes('{app');
   return (service, cluster) => {
-    const matched = matchedName(rule, service);
+    const matched = matchedName(rule, service, level);
     const read = ({ field, star }: Placeholder): string => {
       const own = field === 'cluster' ? cluster : service[partOf[field]];
       const value = field === 'service' ? (matched ?? own) : own;
@@ -271,6 +280,7 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
 /** Returns the test for the service of a match. Its conditions on single instances are ignored. */
 export function compileMatch(
   match: ServiceMatch,
+  level: Level,
   action: Rule['action'] = 'include',
 ): CompiledRule['matches'] {
   const tests = partNames.flatMap((name) => {
@@ -279,7 +289,11 @@ export function compileMatch(
     const fits = compilePattern(pattern);
     const isFit = (text: string): boolean => fits(text) !== undefined;
     if (name !== 'service') return [(service: Tagged) => isFit(service[partOf[name]])];
-    return [(service: Tagged) => isFit(service.name) || isKnownAs(service, action, isFit)];
+    // Services other than Dubbo's cost little, because there may be 10,000 rules.
+    return [
+      (service: Tagged) =>
+        isDubbo(service) ? namesInRules(service, action, level).some(isFit) : isFit(service.name),
+    ];
   });
   for (const [name, pattern] of Object.entries(match.tag ?? {})) {
     const fits = compilePattern(pattern);
@@ -292,21 +306,15 @@ export function compileMatch(
     (fitsCluster === undefined || fitsCluster(cluster) !== undefined);
 }
 
-/** Whether a Dubbo service fits by its interface. Other services cost little, because there may be 10,000 rules. */
-function isKnownAs(
-  service: Tagged,
-  action: Rule['action'],
-  isFit: (name: string) => boolean,
-): boolean {
-  return isDubbo(service) && namesInRules(service, action).slice(1).some(isFit);
-}
-
-function compileChoice({ match: { property, address }, action }: Rule): CompiledRule['fits'] {
+function compileChoice(
+  { match: { property, address }, action }: Rule,
+  level: Level,
+): CompiledRule['fits'] {
   if (property === undefined && address === undefined) return undefined;
   const properties = Object.entries(property ?? {}).map(
     ([name, pattern]) => [name, compilePattern(pattern)] as const,
   );
-  const isAt = address === undefined ? () => true : compileAddress(address, action);
+  const isAt = address === undefined ? () => true : compileAddress(address, action, level);
   return (instance, service) =>
     properties.every(([name, fits]) => {
       const value = instance.properties[name] ?? service.properties?.[name] ?? '';

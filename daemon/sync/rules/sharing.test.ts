@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
+import { newestLevel } from '../../../proto/compatibility.ts';
 import type { Sharing } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { editedRules } from '../../../proto/rules/rules-text.ts';
 import { loadRules } from '../../config/rules-file.ts';
@@ -20,7 +21,7 @@ const subjects = ['', ...sites].flatMap((cluster) =>
 function load(text: string): Rules {
   const loaded = loadRules(text, 'rules');
   if (!loaded.ok) throw new Error(`${JSON.stringify(loaded.problems)}\n${text}`);
-  return loaded.rules;
+  return { ...loaded.rules, compatibility: newestLevel };
 }
 
 function shared(text: string, change: Partial<Sharing>): string {

@@ -9,12 +9,14 @@ import { wrongArgument } from '../../../proto/errors.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import { admits, offeredToOf } from './audience.ts';
-import type { Named } from './dubbo-names.ts';
 import { compilePattern } from './patterns.ts';
 import { compileMatch, compileRules, matchedName, nameUnder, partOf, verdictOn } from './rules.ts';
 
 /** The exact names that the new rules match. */
 type Target = Pick<ServiceMatch, 'cluster' | 'service' | 'app' | 'environment' | 'version'>;
+
+/** Returns the name by which a rule matches the target's service (`matchedName`). */
+type NameIn = (rule: Rule) => string | undefined;
 
 /** What holds if no rule matches. */
 const fallback: Rule = { match: {}, action: 'include' };
@@ -30,6 +32,7 @@ export function sharingEdits(
     throw wrongArgument('direction', direction, 'export, import');
   }
   const compiled = compileRules(rules);
+  const level = rules.compatibility;
   const cluster = direction === 'export' ? '' : site;
   const wanted = defined({
     service: sharing.name,
@@ -37,7 +40,7 @@ export function sharingEdits(
     environment: sharing.environment,
     version: sharing.version,
   });
-  const isWanted = compileMatch(wanted);
+  const isWanted = compileMatch(wanted, level);
   const present = subjects.filter(
     (subject) =>
       subject.cluster === cluster &&
@@ -79,22 +82,25 @@ export function sharingEdits(
       put(0, { match: target, action: 'exclude' }, false);
       continue;
     }
-    const named = present.find(({ service }) => service.name === target.service)?.service;
+    const found = present.find(({ service }) => service.name === target.service);
+    const nameIn: NameIn = (rule) =>
+      matchedName(rule, found?.service ?? { name: target.service ?? '' }, level);
     // From the last rule to the first, so that positions stay valid.
-    for (const { rule, index, earlier } of candidatesFor(list, target, named).toReversed()) {
+    for (const { rule, index, earlier } of candidatesFor(list, target, nameIn).toReversed()) {
       // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
       if (share && !deciding.has(rule)) continue;
-      const following = candidatesFor(list, target, named, index + 1);
+      const following = candidatesFor(list, target, nameIn, index + 1);
       const changed =
         direction === 'export'
           ? exportRule(rule, site, share, earlier)
-          : includingRule(rule, following, target, named);
+          : includingRule(rule, following, target, nameIn);
       if (changed === undefined) continue;
-      const narrow = narrowed(changed, target, named);
+      const narrow = narrowed(changed, target, nameIn);
       const isOwn = rule !== fallback && isDeepStrictEqual(narrow.match, rule.match);
       const [next] = following;
       const isNeedless =
-        next?.earlier.length === 0 && isDeepStrictEqual(narrow, narrowed(next.rule, target, named));
+        next?.earlier.length === 0 &&
+        isDeepStrictEqual(narrow, narrowed(next.rule, target, nameIn));
       if (isOwn && rule.name !== undefined) put(index, { name: rule.name, ...narrow }, true);
       else put(index, isOwn && isNeedless ? undefined : narrow, isOwn);
     }
@@ -106,7 +112,9 @@ export function sharingEdits(
 function foreignTarget(wanted: Target, { cluster, service }: RuleSubject, rules: Rules): Target {
   // Parts that were left open still have to be named if renaming tells services apart by them.
   const isRenaming = rules.import.some(
-    (rule) => rule.rename !== undefined && compileMatch(rule.match, rule.action)(service, cluster),
+    (rule) =>
+      rule.rename !== undefined &&
+      compileMatch(rule.match, rules.compatibility, rule.action)(service, cluster),
   );
   const fields = (['service', 'app', 'environment', 'version'] as const).filter(
     (field) => field in wanted || (isRenaming && field !== 'version'),
@@ -125,7 +133,7 @@ interface Candidate {
 function candidatesFor(
   list: readonly Rule[],
   target: Target,
-  named: Named | undefined,
+  nameIn: NameIn,
   from = 0,
 ): readonly Candidate[] {
   const found: Candidate[] = [];
@@ -134,7 +142,7 @@ function candidatesFor(
     const { match } = rule;
     const fits = Object.entries(target).every(([field, name]) =>
       field === 'service'
-        ? matchedName(rule, named ?? { name }) !== undefined
+        ? nameIn(rule) !== undefined
         : compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
     );
     if (index < from || !fits) continue;
@@ -185,13 +193,13 @@ function includingRule(
   rule: Rule,
   following: readonly Candidate[],
   target: Target,
-  named: Named | undefined,
+  nameIn: NameIn,
 ): Rule | undefined {
   if (rule.action === 'include') return undefined;
   // Names and addresses are those that the service would have without this rule, unless it has its own.
   const next =
     isPlain(rule) && following.at(-1)?.earlier.length === 0 ? following.at(-1)?.rule : rule;
-  return { ...narrowed(next ?? rule, target, named), match: rule.match, action: 'include' };
+  return { ...narrowed(next ?? rule, target, nameIn), match: rule.match, action: 'include' };
 }
 
 /** Whether the rule only includes or excludes. */
@@ -203,11 +211,11 @@ function isPlain(rule: Rule): boolean {
 export function narrowed(
   { name: _name, ...rule }: Rule,
   target: ServiceMatch,
-  named: Named | undefined,
+  nameIn: NameIn,
 ): Rule {
   const match = { ...rule.match, ...target };
   if (rule.rename === undefined) return { ...rule, match };
-  const matched = (named && matchedName(rule, named)) ?? target.service;
+  const matched = target.service === undefined ? undefined : (nameIn(rule) ?? target.service);
   // `{service.1}` refers to a `*` that the exact name no longer has.
   const filled = (template: string): string =>
     template.replaceAll(

@@ -144,7 +144,7 @@ function earlierRule(
   index: number,
   subjects: readonly RuleSubject[],
 ): number | undefined {
-  const matches = compileMatch(rule.match, rule.action);
+  const matches = compileMatch(rule.match, rules.source.compatibility, rule.action);
   for (const { service, cluster } of subjects) {
     if (!matches(service, cluster)) continue;
     const { position = index } = verdictOn(rules, service, cluster);

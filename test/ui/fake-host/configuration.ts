@@ -8,6 +8,7 @@ import type { ConfigAccess, ConfigEdit } from '../../../daemon/config/live/types
 import { loadConfig } from '../../../daemon/config/load.ts';
 import { readConfigText } from '../../../daemon/config/machine.ts';
 import { configOf } from '../../../daemon/app/load-checked.ts';
+import { rulesOf } from '../../../daemon/config/rule-values.ts';
 import type { Rules } from '../../../daemon/model/rules.ts';
 
 const settings = `clusterName: beijing
@@ -44,12 +45,12 @@ export function openConfiguration(
   let rules: Rules;
   const start = (): ConfigAccess => {
     const loaded = loadConfig(input);
-    ({ rules } = configOf(loaded));
+    rules = rulesOf(configOf(loaded));
     return createConfigAccess({
       load: loadConfig,
       input,
       loaded,
-      onApplied: (config) => (rules = config.rules),
+      onApplied: (config) => (rules = rulesOf(config)),
       losses: (after) =>
         after.rules.absence.kind === 'drop'
           ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]

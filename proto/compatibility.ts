@@ -1,0 +1,118 @@
+// Every meaning or default that has changed since a release, and the compatibility level at which it changes. A site has
+// the behaviour of the version that its setting `compatibility` names. Code asks `hasChange`, and never compares versions.
+
+import type { Locale } from './translate.ts';
+
+/** The oldest first. */
+export const levels = ['0.1.0', '0.2.0', '0.3.0'] as const;
+export type Level = (typeof levels)[number];
+
+/** For new configurations. */
+export const newestLevel: Level = '0.3.0';
+/** The level of a site without the setting, unless 0.1.0 was the last to use its data. It never changes. */
+export const defaultLevel: Level = '0.2.0';
+
+export interface Change {
+  readonly since: Level;
+  /** What is different from that level on, for the operator. */
+  readonly about: Readonly<Record<Locale, string>>;
+  /** The defaults below that level, by key. They need no code of their own. */
+  readonly formerDefaults?: Readonly<Record<string, unknown>>;
+}
+
+export const changes = {
+  'dubbo-interface-rules': {
+    since: '0.2.0',
+    about: {
+      en: 'Rules also match a Dubbo service by its interface, so a pattern such as *Api can include or exclude more.',
+      'zh-CN': '规则也会按接口名匹配 Dubbo 服务，因此 *Api 这类模式可能包含或排除更多服务。',
+    },
+  },
+  'address-all-endpoints': {
+    since: '0.2.0',
+    about: {
+      en: 'A rule that includes by address needs all endpoints of an instance to match, not just one. Host names match in any case.',
+      'zh-CN': '按地址包含的规则要求实例的所有端点都匹配，而不只是其中一个。主机名不区分大小写。',
+    },
+  },
+  'rename-dubbo-group': {
+    since: '0.2.0',
+    about: {
+      en: 'A rule that renames the app of a Dubbo service also sets its group at a Nacos, so its copies leave DEFAULT_GROUP.',
+      'zh-CN':
+        '重命名 Dubbo 服务所属应用的规则也会设置它在 Nacos 中的分组，因此其同步实例会离开 DEFAULT_GROUP。',
+    },
+  },
+  'skip-tool-copies': {
+    since: '0.2.0',
+    about: {
+      en: 'Copies that polaris-sync or consul-k8s wrote are not exported, and an address that another sync tool provides gets no second copy.',
+      'zh-CN':
+        '不再导出 polaris-sync 或 consul-k8s 写入的副本；其他同步工具已提供的地址不再写入第二份。',
+    },
+    formerDefaults: {
+      'registry.options.exportCopiesOf': ['polaris-sync', 'consul-k8s'],
+      'registry.options.overlapTools': true,
+    },
+  },
+  'members-relay': {
+    since: '0.2.0',
+    about: {
+      en: 'In a closed pool, this site relays for members that cannot connect to each other, so a firewall between them no longer keeps their instances apart.',
+      'zh-CN':
+        '在封闭的池中，本站点会为无法互相连接的成员中继，因此它们之间的防火墙不再能隔开各自的实例。',
+    },
+    formerDefaults: { 'peers.relay': false },
+  },
+  'go-syncer-exchange': {
+    since: '0.2.0',
+    about: {
+      en: 'Instances cross to and from the Go syncers of an open pool.',
+      'zh-CN': '与开放的池中的 Go 同步器双向同步实例。',
+    },
+  },
+  'sign-in-matching': {
+    since: '0.2.0',
+    about: {
+      en: 'Sign-in needs a verified e-mail address, and its lists match more: roles in the access token, Keycloak’s group paths, and addresses in any case.',
+      'zh-CN':
+        '登录要求邮箱地址已验证，且名单匹配的范围更大：访问令牌中的角色、Keycloak 的组路径，以及不区分大小写的地址。',
+    },
+    formerDefaults: { 'ui.signIn.trustEmail': true },
+  },
+  'advertise-routed-address': {
+    since: '0.2.0',
+    about: {
+      en: 'A machine with several private addresses advertises the one in the subnet of a join address, or else that of its default route.',
+      'zh-CN': '有多个私有地址的机器会通告与加入地址同一子网的地址，否则通告默认路由所用的地址。',
+    },
+  },
+} as const satisfies Readonly<Record<string, Change>>;
+
+export type ChangeName = keyof typeof changes;
+export const changeNames = Object.keys(changes) as readonly ChangeName[];
+
+export function isLevel(value: unknown): value is Level {
+  return levels.includes(value as Level);
+}
+
+/** Whether a site at this level has the changed behaviour. */
+export function hasChange(level: Level, name: ChangeName): boolean {
+  return levels.indexOf(level) >= levels.indexOf(changes[name].since);
+}
+
+/** Returns the changes that one of the two levels has and the other has not. */
+export function changesBetween(one: Level, other: Level): readonly ChangeName[] {
+  return changeNames.filter((name) => hasChange(one, name) !== hasChange(other, name));
+}
+
+/** Returns the defaults that differ from today's at this level, by key. */
+export function formerDefaults(level: Level): ReadonlyMap<string, unknown> {
+  const missing = changeNames.filter((name) => !hasChange(level, name));
+  // If a default has changed twice, the earlier change knows what it was at this level.
+  return new Map(
+    missing
+      .toReversed()
+      .flatMap((name) => Object.entries((changes[name] as Change).formerDefaults ?? {})),
+  );
+}
