@@ -1,7 +1,7 @@
 // The authorization request, with which a browser begins to sign in: its scopes, and whether the provider accepts it.
 
 import * as oidc from 'openid-client';
-import { isGoogle } from './role-mapping.ts';
+import { isGoogle, type Policy } from './role-mapping.ts';
 import type { OAuthError } from './provider-errors.ts';
 import type { Provider } from './provider.ts';
 
@@ -51,12 +51,12 @@ export async function authorizationOf(
 export async function findScopes(
   provider: Provider,
   redirectUri: string,
-  claim: string,
+  { claim, isLiteral = false }: Policy,
 ): Promise<readonly string[]> {
   const offered = provider.config.serverMetadata().scopes_supported ?? defaultScopes;
   const wanted = new Set([
     ...defaultScopes,
-    ...(withoutGroups.test(claim) ? [] : ['groups']),
+    ...(withoutGroups.test(claim) && !isLiteral ? [] : ['groups']),
     claim,
   ]);
   const scopes = [...wanted].filter((scope) => offered.includes(scope));

@@ -1,31 +1,37 @@
 // Builds sign-in from the configuration.
 
 import { hostname } from 'node:os';
+import { hasChange } from '../../../proto/compatibility.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { createSignIn, type SignIn } from './sign-in.ts';
 import { hostPort, isLoopback, isWildcard } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 
+type Settings = Pick<Config, 'ui' | 'compatibility'>;
+
 /** Returns `undefined` if no provider is configured. */
-export function signInOf(ui: Config['ui'], clock: Clock): SignIn | undefined {
+export function signInOf({ ui, compatibility }: Settings, clock: Clock): SignIn | undefined {
   const { issuer, clientId, secret, secretFile, ca } = ui.signIn;
   if (issuer === undefined || clientId === undefined) return undefined;
   const { claim, scopes, domains, trustEmail, administrators, operators, viewers } = ui.signIn;
   const allowed = { administrator: administrators, operator: operators, viewer: viewers };
   const provider = { issuer, clientId, secret, secretFile, ca };
-  return createSignIn({ ...provider, claim, scopes, domains, trustEmail, allowed }, clock);
+  const isLiteral = !hasChange(compatibility, 'sign-in-matching');
+  const policy = { claim, domains, trustEmail, allowed, isLiteral };
+  return createSignIn({ ...provider, ...policy, scopes }, clock);
 }
 
 /** Tries the sign-in for `syncer doctor`. Rejects with what keeps everybody out. */
 export async function probeSignIn(
-  ui: Config['ui'],
+  settings: Settings,
   clock: Clock,
 ): Promise<{
   readonly clockOffsetMs: number | undefined;
   readonly warning: SyncerError | undefined;
 }> {
-  const found = await signInOf(ui, clock)?.probe(`${ui.url ?? likelyUrl(ui)}sign-in/done`);
+  const { ui } = settings;
+  const found = await signInOf(settings, clock)?.probe(`${ui.url ?? likelyUrl(ui)}sign-in/done`);
   const { clockOffsetMs, redirectError, risk } = found ?? {};
   // Without `ui.url`, people may use another name for this machine than the one that was tried.
   if (redirectError !== undefined && ui.url !== undefined) throw redirectError;

@@ -46,6 +46,11 @@ it.each<[Partial<Policy>, Claims, string]>([
 it.each<[Partial<Policy>, Claims, string]>([
   [google, { ...verified(email), hd: 'example.test' }, 'administrator'],
   [google, verified(email), 'sign-in.unverified-email'],
+  [
+    { ...google, ...everybody, isLiteral: true, trustEmail: true },
+    verified('eve@gmail.com'),
+    'sign-in.public-provider',
+  ],
   [{ ...google, ...everybody }, verified('eve@gmail.com'), 'sign-in.public-provider'],
   [{ ...google, ...company }, { ...verified('li@example.test'), hd: 'example.test' }, 'viewer'],
   [{ ...google, ...company }, verified('li@example.test'), 'sign-in.other-domain'],
@@ -58,6 +63,11 @@ it.each<[Partial<Policy>, Claims, string]>([
 
 it.each<[Partial<Policy>, Claims, string]>([
   [keycloak, { groups: ['/ops'] }, 'administrator'],
+  [
+    { ...keycloak, isLiteral: true },
+    { groups: ['/ops', groupId.toUpperCase()] },
+    'sign-in.no-role',
+  ],
   [keycloak, { groups: ['/guests/ops', '/ops/guests', 'OPS'] }, 'sign-in.no-role'],
   [{ claim: 'groups' }, { groups: ['/ops'] }, 'sign-in.no-role'],
   [{ claim: 'groups' }, { groups: [groupId.toUpperCase()] }, 'administrator'],

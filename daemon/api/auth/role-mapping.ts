@@ -15,6 +15,8 @@ export interface Policy {
   readonly domains?: readonly string[];
   /** An address counts as verified unless the provider says that it is not. */
   readonly trustEmail?: boolean;
+  /** Values match letter for letter, each dot of the claim is a step, and the access token has no say. */
+  readonly isLiteral?: boolean;
 }
 
 export interface Admitted {
@@ -46,7 +48,7 @@ export function admit(policy: Policy, sources: readonly Claims[]): Admitted {
   if (domains.length > 0 && !domains.map(lowerCase).includes(domain)) {
     throw new SyncerError('sign-in.other-domain', { name, domain: domain || 'none' });
   }
-  const values = valuesOf(claim, sources);
+  const values = valuesOf(policy, sources);
   const obstacle = obstacleOf(policy, sources, name);
   const groups = obstacle === undefined ? values : [];
   const role = roleOf(policy, groups);
@@ -68,7 +70,7 @@ export function lacksClaims(policy: Policy, sources: readonly Claims[]): boolean
   const { claim, domains = [] } = policy;
   const usesAddress = claim === 'email' || domains.length > 0;
   return (
-    firstOf(claim, sources) === undefined ||
+    claimOf(policy, sources) === undefined ||
     (usesAddress && emailOf(sources).isVerified === undefined)
   );
 }
@@ -104,8 +106,8 @@ function refusedWildcard({ issuer, allowed, domains = [] }: Policy): SyncerError
     : undefined;
 }
 
-function matches({ claim, issuer }: Policy, wanted: string, value: string): boolean {
-  if (wanted === value) return true;
+function matches({ claim, issuer, isLiteral }: Policy, wanted: string, value: string): boolean {
+  if (wanted === value || isLiteral === true) return wanted === value;
   // Keycloak sends paths. A bare name is a top-level group, never a subgroup of that name.
   if (issuer.includes('/realms/') && value === `/${wanted}`) return true;
   const ignoresCase =
@@ -120,7 +122,7 @@ function obstacleOf(
   name: string,
 ): SyncerError | undefined {
   const { claim } = policy;
-  const value = firstOf(claim, sources);
+  const value = claimOf(policy, sources);
   if (value === undefined) {
     // Above 200 groups, Entra ID only says where they can be looked up.
     const isOverage =
@@ -134,7 +136,7 @@ function obstacleOf(
       : addressClaims.has(claim) && isUnverifiedEmail(value, sources);
   if (!isUnverified) return undefined;
   return new SyncerError('sign-in.unverified-email', {
-    email: valuesOf(claim, sources).join(', '),
+    email: valuesOf(policy, sources).join(', '),
     verified: emailOf(sources).isVerified === false ? 'no' : 'unknown',
   });
 }
@@ -189,11 +191,21 @@ function nameOf(sources: readonly Claims[]): string {
 }
 
 /** A claim is one value, or a list of them. */
-function valuesOf(claim: string, sources: readonly Claims[]): readonly string[] {
-  return [firstOf(claim, sources)]
+function valuesOf(policy: Policy, sources: readonly Claims[]): readonly string[] {
+  return [claimOf(policy, sources)]
     .flat()
     .filter((value) => ['string', 'number', 'boolean'].includes(typeof value))
     .map(String);
+}
+
+/** Returns the claim that gives the role, from the first source that has it. */
+export function claimOf({ claim, isLiteral }: Policy, sources: readonly Claims[]): unknown {
+  if (isLiteral !== true) return firstOf(claim, sources);
+  return sources
+    .map((source) =>
+      Object.hasOwn(source, claim) ? source[claim] : claim.split('.').reduce<unknown>(at, source),
+    )
+    .find((value) => value !== undefined);
 }
 
 /** Returns a claim, by its name or its path (`realm_access.roles`), from the first source that has it. */

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import type { Role } from '../../../proto/control/roles.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Clock } from '../../support/clock.ts';
-import { admit, lacksClaims, riskOf, roleOf } from './role-mapping.ts';
+import { admit, claimOf, lacksClaims, riskOf, roleOf } from './role-mapping.ts';
 import type { Admitted, Claims, Policy } from './role-mapping.ts';
 import { authorizationOf, findScopes, tryAuthorization } from './authorization.ts';
 import { failure, oauthErrorOf, refusal } from './provider-errors.ts';
@@ -60,13 +60,15 @@ const pendingShape = z.object({
 
 export function createSignIn(settings: SignInSettings, clock: Clock): SignIn {
   const { issuer, clientId, claim, scopes = [], domains = [], trustEmail = false } = settings;
-  const policyId = hash('sha256', JSON.stringify([issuer, clientId, claim, domains, trustEmail]));
+  const literal = settings.isLiteral === true ? ['literal'] : [];
+  const policy = [issuer, clientId, claim, domains, trustEmail, ...literal];
+  const policyId = hash('sha256', JSON.stringify(policy));
   const withProvider = <T>(use: (provider: Provider) => T | Promise<T>): Promise<T> =>
     discover(settings, clock)
       .then(use)
       .catch((error: unknown) => Promise.reject(failure(error, issuer)));
   const scopesAt = async (provider: Provider, redirectUri: string): Promise<readonly string[]> =>
-    scopes.length > 0 ? scopes : findScopes(provider, redirectUri, claim);
+    scopes.length > 0 ? scopes : findScopes(provider, redirectUri, settings);
 
   return {
     issuer,
@@ -136,8 +138,15 @@ async function claimSources(
   const sources = [identity];
   if (!lacksClaims(settings, sources)) return sources;
   if (config.serverMetadata().userinfo_endpoint !== undefined) {
-    sources.push(await oidc.fetchUserInfo(config, accessToken, String(identity.sub)));
+    try {
+      sources.push(await oidc.fetchUserInfo(config, accessToken, String(identity.sub)));
+    } catch (error) {
+      // It could only have marked a trusted address as unverified, and this machine may never have needed to reach it.
+      const isOptional = settings.isLiteral === true && claimOf(settings, sources) !== undefined;
+      if (!isOptional) throw error;
+    }
   }
+  if (settings.isLiteral === true) return sources;
   // Keycloak puts roles only into the access token. Like the ID token, it came straight from the token endpoint, so its
   // signature adds nothing. It may be meant for another service, though, as Entra ID's is.
   const access = z.looseObject({}).safeParse(decoded(accessToken.split('.')[1] ?? '')).data ?? {};

@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
+import { renderText } from '../../../proto/health.ts';
+import { createTranslator } from '../../../proto/translate.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import { goSite } from '../../mesh/go-syncer/exchange.fixture.ts';
 import { assess, type HealthInput } from './assess.ts';
+import { goConditions } from './go-conditions.ts';
 import { input, nowMs } from './input.fixture.ts';
 import { overallOf } from './summary.ts';
 
@@ -33,8 +36,19 @@ it.each<[Partial<GoSite>, string[]]>([
   expect(found([{ ...fine, ...more }])).toEqual(expected);
 });
 
-it('names a Go syncer that a closed pool exchanges nothing with', () => {
-  expect(found([])).toEqual(['degraded', 'peer-foreign-version']);
+it.each([
+  ['closed', 'cannot take part in a closed pool'],
+  ['open', 'compatibility level 0.1.0'],
+])('says why a Go syncer in a pool that is %s gets nothing', (standing, why) => {
+  const pool = { standing, expelled: [], expelledBy: '' };
+  expect(found([], [], { pool })).toEqual(
+    expect.arrayContaining(['degraded', 'peer-foreign-version']),
+  );
+  const view = { peers: [goSite('shanghai', '192.0.2.1')], conflicts: [], replicas: [] };
+  const texts = goConditions(input({}, { view, pool })).map(({ text }) =>
+    renderText(text, createTranslator('en'), nowMs),
+  );
+  expect(texts).toEqual([expect.stringContaining(why)]);
 });
 
 it('warns of names that a Go syncer confuses', () => {
