@@ -58,9 +58,9 @@ export const changes = {
   'members-relay': {
     since: '0.2.0',
     about: {
-      en: 'In a closed pool, this site relays for members that cannot connect to each other, so a firewall between them no longer keeps their instances apart.',
+      en: 'In a closed pool, this site uses relays and is one, so a firewall between two members no longer keeps their instances apart.',
       'zh-CN':
-        '在封闭的池中，本站点会为无法互相连接的成员中继，因此它们之间的防火墙不再能隔开各自的实例。',
+        '在封闭的池中，本站点会使用中继并充当中继，因此两个成员之间的防火墙不再能隔开各自的实例。',
     },
     formerDefaults: { 'peers.relay': false },
   },
@@ -74,17 +74,18 @@ export const changes = {
   'sign-in-matching': {
     since: '0.2.0',
     about: {
-      en: 'Sign-in needs a verified e-mail address, and its lists match more: roles in the access token, Keycloak’s group paths, and addresses in any case.',
+      en: 'Sign-in by e-mail address needs the provider to mark it as verified, and its lists match more: roles in the access token, Keycloak’s group paths, and addresses in any case.',
       'zh-CN':
-        '登录要求邮箱地址已验证，且名单匹配的范围更大：访问令牌中的角色、Keycloak 的组路径，以及不区分大小写的地址。',
+        '按邮箱地址登录时要求提供方标明其已验证，且名单匹配的范围更大：访问令牌中的角色、Keycloak 的组路径，以及不区分大小写的地址。',
     },
     formerDefaults: { 'ui.signIn.trustEmail': true },
   },
   'advertise-routed-address': {
     since: '0.2.0',
     about: {
-      en: 'A machine with several private addresses advertises the one in the subnet of a join address, or else that of its default route.',
-      'zh-CN': '有多个私有地址的机器会通告与加入地址同一子网的地址，否则通告默认路由所用的地址。',
+      en: 'A machine with several private addresses advertises the one in the subnet of a join address, or else that of its default route, and no longer that of a virtual adapter.',
+      'zh-CN':
+        '有多个私有地址的机器会通告与加入地址同一子网的地址，否则通告默认路由所用的地址，且不再通告虚拟网卡的地址。',
     },
   },
 } as const satisfies Readonly<Record<string, Change>>;

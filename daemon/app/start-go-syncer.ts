@@ -1,5 +1,6 @@
 // Connects the adapter for Go syncers to the engine and to replication.
 
+import { hasChange } from '../../proto/compatibility.ts';
 import { GoAdapter } from '../mesh/go-syncer/adapter.ts';
 import { goClient } from '../mesh/go-syncer/rpc.ts';
 import type { Claim } from '../mesh/membership/claim.ts';
@@ -13,7 +14,7 @@ import type { Site, Sync } from './start-site.ts';
 const proofTimeoutMs = 5_000;
 
 export function createGoAdapter(
-  { clock, loggerOf }: StartContext,
+  { config, clock, loggerOf }: StartContext,
   { site, engine, registryKind }: Sync & { readonly site: Site },
   claim: Claim,
   replication: Replication,
@@ -40,7 +41,10 @@ export function createGoAdapter(
     sinkFor: (peer) => engine.peer(peer),
     connect: (peer, address, tls) =>
       goClient(address, replication.credentials(readAddress(address).host, tls, peer)),
-    isOffered: () => security.mode !== 'waiting' && security.pool?.roster.isClosed !== true,
+    isOffered: () =>
+      hasChange(config.compatibility, 'go-syncer-exchange') &&
+      security.mode !== 'waiting' &&
+      security.pool?.roster.isClosed !== true,
     isLeader,
     isCurrent: async () => (isLeader() || (await hasCaughtUp())) && claim.mayExport(),
     clock,

@@ -20,10 +20,12 @@ import { writeTags, type SyncerTags } from '../mesh/membership/tags.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { guardConnector } from '../mesh/pool-guard.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
+import { usesLinks } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
 import { watchOtherSites } from '../monitor/diagnostics/other-sites.ts';
 import { hostPort } from '../support/address.ts';
+import { addressOrderAt } from '../support/host-addresses.ts';
 import { RelayedExports } from '../sync/export/relayed-exports.ts';
 import type { StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
@@ -125,7 +127,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     api: replicationApi,
     version: context.version,
     runId: randomBytes(6).toString('hex'),
-    hasLinks: security.pool !== undefined,
+    hasLinks: security.pool !== undefined && usesLinks(config),
     ...(advertise && { rpcAddress: hostPort(advertise.host, advertise.port) }),
   };
   const gossiping = createGossipPool(
@@ -134,6 +136,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
       bind: security.listen(config.gossip.bind),
       ...(config.gossip.advertise === undefined ? {} : { advertise: config.gossip.advertise }),
       joinAddresses: config.gossip.join,
+      addressOrder: addressOrderAt(config.compatibility),
       preferredHost: coordinator.preferredHost,
       tags: writeTags(tags),
       profile: config.gossip.profile,
@@ -170,7 +173,7 @@ function startLinks(
   gossip: BlockingPool,
 ): Links | undefined {
   const closedPool = site.security.pool;
-  if (closedPool === undefined) return undefined;
+  if (closedPool === undefined || !usesLinks(config)) return undefined;
   const links = new Links({
     closedPool,
     gossip,

@@ -53,7 +53,7 @@ export interface PoolAdminOptions {
   readonly config: Config;
   readonly place: PoolSetup;
   readonly gossip: GossipPool;
-  /** Only in a closed pool. */
+  /** Only in a closed pool, and not at every compatibility level. */
   readonly links?: Pick<Links, 'paths' | 'hasFailed' | 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;
@@ -136,6 +136,13 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   let begun: ClosedPool | undefined;
   const restart = (): void => void clock.after(restartDelayMs, () => parts.restart());
 
+  /** This works even after a month, when the key has changed: the exchange has brought the new one. */
+  const rejoinIfAlone = async ({ neighbours: stored, expulsion }: ClosedPool): Promise<void> => {
+    const isAlone = !others().some(({ status }) => status === 'alive');
+    if (!isAlone || stored.length === 0 || expulsion !== undefined) return;
+    await gossip.join(stored.map((one) => one.gossip)).catch(() => undefined);
+  };
+
   const check = async (): Promise<void> => {
     if (pool === undefined || exchange === undefined) return;
     storeNeighbours();
@@ -144,7 +151,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (status === 'failed' && expelled.has(readTags({ tags })?.cluster ?? ''))
         void gossip.forceLeave(name, true).catch(() => undefined);
     }
-    await parts.links?.rejoin();
+    await (parts.links?.rejoin() ?? rejoinIfAlone(pool));
     // One member closes the pool; the others need not.
     if (pool.roster.isClosed || waitingNames().length > 0 || !pool.isFirst) return;
     const { told, present: asked } = await exchange.broadcast();

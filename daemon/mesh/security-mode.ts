@@ -3,6 +3,7 @@
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { hasChange } from '../../proto/compatibility.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import type { Config } from '../config/schema.ts';
@@ -112,6 +113,11 @@ export async function choosePoolSetup(
   };
 }
 
+/** Whether a member of a closed pool takes part in links, and so in relaying, at either end or in between. */
+export function usesLinks({ compatibility, peers }: Config): boolean {
+  return hasChange(compatibility, 'members-relay') || peers.relay;
+}
+
 async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);
@@ -171,10 +177,11 @@ function waitingSetup(
 
 function certificatesOf(
   pool: ClosedPool,
-  { mode }: Config,
+  config: Config,
   parts: SecurityModeOptions,
 ): Certificates {
-  return poolCertificates(pool, createGate(pool, { ...parts, greets: mode === 'cluster' }));
+  const options = { ...parts, greets: config.mode === 'cluster', hasLinks: usesLinks(config) };
+  return poolCertificates(pool, createGate(pool, options));
 }
 
 /** The files that the configuration names. */

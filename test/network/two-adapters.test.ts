@@ -3,17 +3,28 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { it } from 'vitest';
-import { createMachines } from './machines.ts';
+import { it, type TestContext } from 'vitest';
+import { createMachines, type Machine } from './machines.ts';
 
-it('keeps the address that its etcd was formed with', { tags: 'etcd' }, async (context) => {
-  const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
-  context.onTestFinished(() => rm(dataDir, { recursive: true, force: true }));
+async function createServer(context: TestContext): Promise<Machine> {
   const [server] = await createMachines(context, 'server');
   server.ip('link add eth1 type veth peer name eth2');
   server.ip('addr add 192.168.77.2/24 dev eth1');
   for (const adapter of ['eth1', 'eth2']) server.ip(`link set ${adapter} up`);
   server.ip('route replace default via 192.168.77.1');
+  return server;
+}
+
+it('advertises its first private address at compatibility level 0.1.0', async (context) => {
+  const server = await createServer(context);
+  await server.start(['--bind-addr', '0.0.0.0:30190', '--compatibility', '0.1.0']);
+  context.expect(server.daemon.gossip).toBe(`${server.address}:30190`);
+});
+
+it('keeps the address that its etcd was formed with', { tags: 'etcd' }, async (context) => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
+  context.onTestFinished(() => rm(dataDir, { recursive: true, force: true }));
+  const server = await createServer(context);
   const advertised = async (): Promise<string> => {
     await server.start([
       '--mode',

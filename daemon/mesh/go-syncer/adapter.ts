@@ -29,7 +29,7 @@ export interface GoAdapterOptions extends Omit<ResponderOptions, 'sites' | 'inhe
   readonly storedExport: StoredExport | undefined;
   sinkFor(cluster: string): ImportSink;
   connect(cluster: string, address: string, tls: boolean): GoClient;
-  /** False in a closed pool. */
+  /** False in a closed pool, and at a compatibility level without the exchange. */
   isOffered(): boolean;
   isLeader(): boolean;
   readonly logger: Logger;
@@ -90,7 +90,7 @@ export class GoAdapter {
 
   readonly reply = async (caller: Caller): Promise<Reply> => {
     if (!this.#options.isOffered()) {
-      return { code: status.UNIMPLEMENTED, details: 'this pool is closed' };
+      return { code: status.UNIMPLEMENTED, details: 'this site exchanges nothing with Go syncers' };
     }
     const before = JSON.stringify(this.sites());
     const reply = await this.#responder.reply(caller);

@@ -156,7 +156,9 @@ describe('no answer is given', () => {
   });
 
   it('in a closed pool, or to version 2.0', async () => {
-    expect(await setUp({ isOffered: () => false }).pull()).toBe('this pool is closed');
+    expect(await setUp({ isOffered: () => false }).pull()).toBe(
+      'this site exchanges nothing with Go syncers',
+    );
     const caller = { host: '192.0.2.1', userAgent: '', isVersion2: true };
     expect(await setUp().adapter.reply(caller)).toMatchObject({ details: 'version 2.0' });
   });

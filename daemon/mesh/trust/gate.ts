@@ -40,11 +40,14 @@ export interface GateOptions {
   readonly logger: Logger;
   /** Whether replicas knock here. */
   readonly greets: boolean;
+  /** Without links, callers take this syncer for a version that has none. */
+  readonly hasLinks?: boolean;
   readonly tokens: TokenList;
 }
 
 /** Returns the gate of a pool. */
-export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: GateOptions): Gate {
+export function createGate(pool: ClosedPool, options: GateOptions): Gate {
+  const { clock, logger, greets, hasLinks = true, tokens } = options;
   const open = new Map<Socket, Caller | undefined>();
   const callers = new Map<string, Caller>();
   const invitationServer = new Server({
@@ -61,7 +64,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     requestCert: true,
     // Callers without a certificate may still have an invitation.
     rejectUnauthorized: false,
-    ALPNProtocols: [linkProtocol, 'h2'],
+    ALPNProtocols: hasLinks ? [linkProtocol, 'h2'] : ['h2'],
     handshakeTimeout: handshakeTimeoutMs,
   });
   const refresh = (): void => {

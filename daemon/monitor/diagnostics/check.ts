@@ -6,6 +6,7 @@ import type { RegistryAccess } from '../../registry/access.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { AddressOrder } from '../../support/host-addresses.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
@@ -55,6 +56,7 @@ export interface CheckContext {
   readonly advertise: HostPort | undefined;
   /** As configured: `host` or `host:port`. */
   readonly joinAddresses: readonly string[];
+  readonly addressOrder?: AddressOrder;
   /** URLs of the registry, in the order that they are tried. */
   readonly registryAddresses: readonly string[];
   /** Returns the certificates for these, if some are configured. Throws if a file cannot be read. */

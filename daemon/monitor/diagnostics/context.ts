@@ -14,6 +14,7 @@ import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import type { Clock } from '../../support/clock.ts';
+import { addressOrderAt } from '../../support/host-addresses.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
 import { etcdAccess, registryAccess } from '../../config/registry-access.ts';
@@ -57,6 +58,7 @@ export function checkContextOf(
     },
     advertise: config.gossip.advertise,
     joinAddresses: config.gossip.join,
+    addressOrder: addressOrderAt(config.compatibility),
     registryAddresses: config.registry.addresses,
     registryTls: () => registryAccess(config.registry, config.clusterName).tls,
     askDriver:
@@ -85,11 +87,12 @@ function markersOf(
   return markers.length > 0 || pool.closed ? markers : undefined;
 }
 
-function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> {
-  const { issuer } = ui.signIn;
+function signInPart(config: Config, clock: Clock): Pick<CheckContext, 'signIn'> {
+  const { issuer } = config.ui.signIn;
   if (issuer === undefined) return {};
   // Loaded only here: few sites use sign-in, and the start should be fast.
-  const probe = async () => (await import('../../api/auth/from-config.ts')).probeSignIn(ui, clock);
+  const probe = async () =>
+    (await import('../../api/auth/from-config.ts')).probeSignIn(config, clock);
   return { signIn: { issuer, probe } };
 }
 

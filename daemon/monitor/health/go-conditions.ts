@@ -8,7 +8,12 @@ import { condition, type Condition } from './condition.ts';
 /** From this share of the limit on, the size of our answer is a warning. */
 const largeShare = 0.75;
 
-export function goConditions({ view, members = [], sync }: HealthInput): readonly Condition[] {
+export function goConditions({
+  view,
+  members = [],
+  sync,
+  pool,
+}: HealthInput): readonly Condition[] {
   const sites = view?.goSites?.filter(({ version }) => version !== '2.0') ?? [];
   const running = view?.peers.filter(({ presence }) => presence === 'live') ?? [];
   const unsupported = running.filter(
@@ -28,7 +33,9 @@ export function goConditions({ view, members = [], sync }: HealthInput): readonl
     ...sites.flatMap(siteConditions),
     ...unsupported.map(({ cluster: subject }) => {
       const isVersion2 = view?.goSites?.some(({ cluster }) => cluster === subject) === true;
-      const values = { why: isVersion2 ? 'version' : 'closed' };
+      // In an open pool, only the compatibility level turns the exchange off.
+      const refusal = pool?.standing === 'closed' ? 'closed' : 'level';
+      const values = { why: isVersion2 ? 'version' : refusal };
       return condition('peer-foreign-version', { subject, values });
     }),
     ...namesakes.map(({ name }) => condition('go-same-name', { subject: name })),

@@ -52,10 +52,11 @@ export const advertiseAddress: Check = {
 async function chosenAddress({
   bind,
   joinAddresses,
+  addressOrder,
   running,
 }: CheckContext): Promise<string | undefined> {
   const own = running?.members.find(({ name }) => name === running.node);
-  const host = own?.address ?? (await hostAddresses(joinAddresses))[0]?.address;
+  const host = own?.address ?? (await hostAddresses(joinAddresses, addressOrder))[0]?.address;
   if (host === undefined || isLoopback(host) || !isOwnAddress(host)) return undefined;
   return hostPort(host, own?.port ?? bind.port);
 }
