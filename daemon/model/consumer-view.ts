@@ -67,13 +67,6 @@ export function affectsCalls({ kind }: Pick<ViewDifference, 'kind'>): boolean {
   return kind !== 'renamed';
 }
 
-/** Whether people would guess a name in DNS, because only signs have become hyphens: `order-api.shop` for `order_api`. */
-export function isGuessable({ name }: Pick<ComparedView, 'name'>, ownName: string): boolean {
-  const own = ownName.toLowerCase();
-  const label = own.replaceAll(/[_. ]/g, '-');
-  return label !== own && `${name}.`.startsWith(`${label}.`);
-}
-
 /** The services that a site cannot export, although no rule withholds them. */
 export interface UnexportedList {
   /** Without those of `insideOnly`. */

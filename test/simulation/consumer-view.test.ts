@@ -107,7 +107,7 @@ it('names what the driver says in diff, why, the status and the report, while it
 
   await see({ name: 's-orders', isRenamed: true });
   expect(await shown()).toMatchObject({
-    diff: ['different', 'renamed'],
+    diff: ['equal', 'renamed'],
     why: ['here', true],
     words: expect.stringContaining('consumers must ask for s-orders'),
     conditions: expect.arrayContaining(['renamed-copies']),
@@ -259,19 +259,10 @@ it('names the further names of a virtual address, which consumers here do not fi
   engine.peer('b').upsert([instanceRecord(0, { properties })], clock.nowMs());
   await pass(3_000);
   expect(await shown()).toMatchObject({
-    diff: ['different', 'renamed'],
+    diff: ['equal', 'renamed'],
     words: expect.stringContaining('billing'),
     site: 'in-sync',
   });
-});
-
-it('lists a name that people would guess, and is equal', async () => {
-  const { engine, pass, shown, see } = await site(1);
-  const rule = { match: {}, action: 'include', rename: { service: 'Order_Api' } } as const;
-  engine.setRules({ ...defaultRules, import: [rule] }, defaultGuardLimits);
-  await see({ name: 'order-api.shop', isRenamed: true });
-  await pass(10_000);
-  expect((await shown()).diff).toEqual(['equal', 'renamed']);
 });
 
 it('says whether the address of a copy was tried that its site no longer offers', async () => {

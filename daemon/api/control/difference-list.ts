@@ -1,7 +1,7 @@
 // Compares what consumers find here and at the other sites: a state per site, and the differences.
 
 import { originCause } from '../../monitor/health/peer-conditions.ts';
-import { isGuessable, type UnexportedService } from '../../model/consumer-view.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { because, causeOf, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import type {
@@ -34,8 +34,8 @@ const kinds = [
 type Kind = (typeof kinds)[number];
 const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
 
-/** These are listed, but consumers miss nothing or, while the origin is silent, nobody can tell. */
-const uncounted: readonly DifferenceKind[] = ['other-tool', 'twin', 'echo', 'expired'];
+/** These are listed, but calls arrive or, while the origin is silent, nobody can tell. */
+const uncounted: readonly DifferenceKind[] = ['renamed', 'other-tool', 'twin', 'echo', 'expired'];
 
 type Listed = Omit<Difference, 'kind' | 'row'> & {
   readonly kind: Kind;
@@ -93,7 +93,7 @@ export function compareSites(
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (!isWanted(found)) continue;
       const { originCluster } = found.row;
-      if (isCounted(found)) {
+      if (!uncounted.includes(found.kind)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       }
       if (found.kind === 'unreachable') {
@@ -133,12 +133,6 @@ export function compareSites(
       );
     }),
   };
-}
-
-/** Whether a difference makes its site `different`. */
-function isCounted({ kind, row }: Difference): boolean {
-  if (kind !== 'renamed') return !uncounted.includes(kind);
-  return row.view === undefined || !isGuessable(row.view, row.key.name);
 }
 
 /** Since when the service is left out is not known. */
