@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/topology.ts';
+import { readActivity } from '../activity-list.ts';
 import { compareSites } from '../difference-list.ts';
 import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
@@ -68,7 +69,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     }),
     listActivity: serve.unary(async (request) => {
       const limit = Math.min(request.limit || defaultActivityLimit, maxActivityLimit);
-      const entries = await backend.audit.read({
+      const entries = await readActivity(backend.audit, {
         ...(request.cluster === '' ? {} : { cluster: request.cluster }),
         ...(request.service === '' ? {} : { service: request.service }),
         ...(request.instance === '' ? {} : { instance: request.instance }),
