@@ -4,6 +4,12 @@
 /** For each line, its beginning up to the first colon, and its length. */
 export type Outline = readonly (readonly [head: string, length: number])[];
 
+/** Without these keys, a site shares the same instances with the same sites, and lets in nobody else. */
+const harmlessKeys = [
+  ...['log', 'metrics', 'notify', 'objectives', 'canary', 'reach', 'ui.bind', 'ui.url'],
+  ...['registry.pollMinMs', 'registry.maxReadShare', 'gossip.profile', 'gossip.rejoinAfterLeave'],
+];
+
 /** Whether a text has nothing but comments. `{}` is not blank: it asks for all defaults. */
 export function isBlank(text: string): boolean {
   return text.split('\n').every((line) => /^[\s\0]*(?:---|\.\.\.)?\s*(?:#|$)/.test(line));
@@ -18,7 +24,7 @@ export function outlineOf(text: string): Outline {
 /** Returns what has happened to a file since it had this outline. A cut at the end of a line looks like an edit. */
 export function damageOf(text: string, before: Outline): 'emptied' | 'truncated' | undefined {
   if (before.length === 0) return undefined;
-  if (isBlank(text)) return 'emptied';
+  if (isBlank(text)) return isHarmless(before) ? undefined : 'emptied';
   const lines = linesOf(text);
   const rest = lines.pop() ?? '';
   const [head = '', length = 0] = before[lines.length] ?? [];
@@ -30,6 +36,29 @@ export function damageOf(text: string, before: Outline): 'emptied' | 'truncated'
     (rest.startsWith(head) || head.startsWith(rest)) &&
     lines.every((line, at) => line.length === before[at]?.[1]);
   return isCut ? 'truncated' : undefined;
+}
+
+/** Whether a file had only harmless keys. A line that its beginning does not explain, as in JSON, may have had any. */
+function isHarmless(outline: Outline): boolean {
+  const lines = outline.filter(
+    ([head, length]) => !/^\s*#?$/.test(head) && !(head === '-' && length === '---'.length),
+  );
+  const [first] = lines;
+  // The record of 0.1.0 has such an outline for a file with rules.
+  if (first === undefined) return false;
+  if (lines.length === 1 && first[0] === '{' && first[1] === '{}'.length) return true;
+  let parents: readonly { readonly indent: number; readonly name: string }[] = [];
+  return lines.every(([head, length]) => {
+    const indent = head.search(/\S/);
+    const name = /[\w.]+(?=:)/.exec(head)?.[0];
+    // The items of a list need not be indented more than its key.
+    const depth = head.endsWith('-') ? indent + 1 : indent;
+    parents = parents.filter((parent) => parent.indent < depth);
+    if (name !== undefined) parents = [...parents, { indent, name }];
+    const path = `${parents.map((parent) => parent.name).join('.')}.`;
+    const hasNoValue = name !== undefined && length === head.length;
+    return hasNoValue || harmlessKeys.some((key) => path.startsWith(`${key}.`));
+  });
 }
 
 function linesOf(text: string): string[] {
