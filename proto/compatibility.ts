@@ -88,6 +88,14 @@ export const changes = {
         '有多个私有地址的机器会通告与加入地址同一子网的地址，否则通告默认路由所用的地址，且不再通告虚拟网卡的地址。',
     },
   },
+  'desktop-uses-service': {
+    since: '0.2.0',
+    about: {
+      en: 'From its next start, the desktop program uses the system service, if one is enabled, in place of its own syncer. Settings and state are not migrated.',
+      'zh-CN':
+        '从下次启动起，如果启用了系统服务，桌面程序会使用它而不是自己的同步器。设置和状态不会迁移。',
+    },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

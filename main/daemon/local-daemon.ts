@@ -1,9 +1,11 @@
 // This machine's daemon, as the tray and the window see it: the system service if one is registered, and otherwise
-// our own. Every launch checks for the service first, so there is never a second daemon beside it.
+// our own. Every launch checks for the service first, so there is no second daemon beside it, unless ours is from 0.1.0.
 
+import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
+import { hasChange, isLevel } from '../../proto/compatibility.ts';
 import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
@@ -62,8 +64,19 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
     silent: () => (system === undefined ? own.silent() : void system.supervisor.refresh()),
   });
 
+  const file = configFileHandlers({
+    file: places.configFile,
+    dataDirectory: places.dataDirectory,
+    run: (args) => launcher.run(args),
+  });
+  const findService = async (): Promise<SystemService | undefined> => {
+    const service = await parts.findService();
+    if (service === undefined || !existsSync(places.dataDirectory)) return service;
+    return (await precedesService(file)) ? undefined : service;
+  };
+
   const adoptService = async (): Promise<boolean> => {
-    const service = system === undefined ? await parts.findService() : undefined;
+    const service = system === undefined ? await findService() : undefined;
     if (service !== undefined && system === undefined) {
       const supervisor = superviseService({
         service,
@@ -97,11 +110,6 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
   await adoptService();
 
   const current = (): DaemonProcess => (system?.supervisor ?? own).process;
-  const file = configFileHandlers({
-    file: places.configFile,
-    dataDirectory: places.dataDirectory,
-    run: (args) => launcher.run(args),
-  });
   return {
     get process() {
       return current();
@@ -125,6 +133,15 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
       link.close();
     },
   };
+}
+
+/** Whether our own daemon has a compatibility level at which the system service is ignored. */
+async function precedesService(file: Pick<DaemonHandlers, 'config'>): Promise<boolean> {
+  // Settings that cannot be read start no daemon either.
+  const shown = await file.config({}).catch(() => undefined);
+  const entry = shown?.entries.find(({ key }) => key === 'compatibility');
+  const level: unknown = JSON.parse(entry?.valueJson ?? 'null');
+  return isLevel(level) && !hasChange(level, 'desktop-uses-service');
 }
 
 function accountName(): string {
