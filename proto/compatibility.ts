@@ -3,6 +3,9 @@
 
 import type { Locale } from './translate.ts';
 
+/** The key in the configuration. */
+export const levelKey = 'compatibility';
+
 /** The oldest first. */
 export const levels = ['0.1.0', '0.2.0', '0.3.0'] as const;
 export type Level = (typeof levels)[number];

@@ -78,6 +78,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '其他规则会带来的变化，按站点和服务列出。',
   },
   applyRules: { en: 'Replaces the rules.', 'zh-CN': '替换规则。' },
+  compatibility: {
+    en: 'What another compatibility level would change; empty for the newest.',
+    'zh-CN': '改用其他兼容级别会带来的变化；留空表示最新级别。',
+  },
   plan: {
     en: 'What would be written, optionally with other rules (YAML).',
     'zh-CN': '将要写入的内容，可试用其他规则（YAML）。',

@@ -8,6 +8,7 @@ import { configReference, optionReference } from '../../daemon/config/reference.
 import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
 import { createTranslator, locales, type Locale } from '../../proto/translate.ts';
 import { commandReference } from './commands.ts';
+import { compatibilityReference } from './compatibility.ts';
 import { httpApiReference } from './http-api.ts';
 import { metricReference } from './metrics.ts';
 
@@ -23,6 +24,11 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
   const say = createTranslator(locale);
   return [
     { path: `${folder}/commands.md`, mark: 'commands', generate: () => commandReference(locale) },
+    {
+      path: `${folder}/compatibility.md`,
+      mark: 'changes',
+      generate: () => compatibilityReference(locale),
+    },
     { path: `${folder}/configuration.md`, mark: 'keys', generate: () => configReference(say) },
     { path: `${folder}/http-api.md`, mark: 'methods', generate: () => httpApiReference(locale) },
     { path: `${folder}/metrics.md`, mark: 'metrics', generate: () => metricReference(locale) },

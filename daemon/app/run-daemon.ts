@@ -1,11 +1,11 @@
 // What `syncer daemon` runs: logging first, then the syncer, until somebody ends it.
 
 import { join } from 'node:path';
-import type { Level } from '../../proto/compatibility.ts';
+import { levelKey, type Level } from '../../proto/compatibility.ts';
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput, LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
-import { differingKeys, levelKey, rulesOf } from '../config/rule-values.ts';
+import { differingKeys, rulesOf } from '../config/rule-values.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
 import type { Config } from '../config/schema.ts';
 import { createLogger } from '../monitor/observability/logger.ts';

@@ -118,6 +118,11 @@ export const commands: readonly CommandEntry[] = [
   entry('logs', '[options]', async () => (await import('./commands/logs.ts')).logsCommand),
   entry('config', '', async () => (await import('./commands/config.ts')).configCommand),
   entry(
+    'compatibility',
+    '[options] [level]',
+    async () => (await import('./commands/compatibility.ts')).compatibilityCommand,
+  ),
+  entry(
     'import',
     '[options] <file-or-url>',
     async () => (await import('./commands/import.ts')).importCommand,

@@ -1,12 +1,17 @@
 // Applies the compatibility level to a configuration: which level a site has without the setting, and its defaults.
 
-import { defaultLevel, formerDefaults, isLevel, type Level } from '../../proto/compatibility.ts';
+import {
+  defaultLevel,
+  formerDefaults,
+  isLevel,
+  levelKey,
+  type Level,
+} from '../../proto/compatibility.ts';
 import { optionsKey } from './driver-options.ts';
 import { builtInOptions } from './fields.ts';
 import { findKey } from './keys.ts';
 import type { RawValue } from './layers.ts';
 import type { ValueSource } from './problems.ts';
-import { levelKey } from './rule-values.ts';
 import type { Config } from './schema.ts';
 
 /** Adds the level of the data directory unless one is set, and returns the level of the settings. */

@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import { levelKey } from '../../proto/compatibility.ts';
 import type { Rules } from '../model/rules.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigEntry } from './load.ts';
@@ -13,7 +14,6 @@ export type RuleValues = Readonly<Record<string, unknown>>;
 export type RuleConfig = Pick<Config, 'compatibility' | 'rules' | 'guard' | 'move'>;
 
 export const exportKey = 'rules.export';
-export const levelKey = 'compatibility';
 
 export function isOfRules(key: string): boolean {
   return /^(?:compatibility|rules|guard|move)(?:\.|$)/.test(key);

@@ -5,9 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { defaultLevel, levels, type Level } from '../../proto/compatibility.ts';
+import { defaultLevel, levelKey, levels, type Level } from '../../proto/compatibility.ts';
 import type { Rule } from '../model/rules.ts';
-import { levelKey, ruleValuesOf } from './rule-values.ts';
+import { ruleValuesOf } from './rule-values.ts';
 import type { ConfigEntry } from './load.ts';
 import { knownName } from './site-name.ts';
 

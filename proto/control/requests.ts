@@ -176,6 +176,7 @@ export const requests = {
     role: 'administrator',
     routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
   },
+  planCompatibility: { role: 'viewer', routes: { compatibility: body({ level: name }) } },
   listDifferences: {
     role: 'viewer',
     routes: {

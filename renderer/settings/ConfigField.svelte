@@ -2,6 +2,7 @@
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Lock from '@lucide/svelte/icons/lock';
+  import { levelKey } from '../../proto/compatibility.ts';
   import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import { access } from '../lib/access.svelte.ts';
@@ -11,6 +12,7 @@
   import { draftsOf } from './drafts.svelte.ts';
   import { isDefault, isPreset, kindOf, toText } from './keys.ts';
   import { helpOf, labelOf } from './layout.ts';
+  import LevelControl from './LevelControl.svelte';
   import { otherPageOf } from './other-pages.ts';
   import { describeAnswer } from './problem.ts';
   import SettingRow from './SettingRow.svelte';
@@ -27,6 +29,7 @@
   const text = $derived(draft?.text ?? toText(field, entry.valueJson));
   const disabled = $derived(entry.locked || !access.may('applyConfig'));
   const otherPage = $derived(otherPageOf(entry, t));
+  const isLevel = $derived(entry.key === levelKey);
   const errors = $derived(
     draft !== undefined && 'unreadable' in draft.meaning
       ? [{ text: unreadableText(), remedy: '' }]
@@ -74,7 +77,9 @@
   sought={router.get('key') === entry.key}
 >
   {#snippet children(attributes)}
-    {#if otherPage === undefined}
+    {#if isLevel}
+      <LevelControl {...attributes} {entry} />
+    {:else if otherPage === undefined}
       <ValueControl
         {...attributes}
         {entry}
@@ -110,7 +115,7 @@
         <Lock size={12} />{t('ui.settings.locked', { source: entry.source })}
       </p>
     {/if}
-    {#if !disabled && otherPage === undefined && (draft !== undefined || !isDefault(entry))}
+    {#if !disabled && !isLevel && otherPage === undefined && (draft !== undefined || !isDefault(entry))}
       <div class="row">
         {#if draft !== undefined && !entry.live}
           <span class="tag">{t('ui.settings.needs-a-restart')}</span>

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { levelOfData } from '../../daemon/config/rules-record.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
@@ -122,6 +123,7 @@ export class RulesMachine {
       machine: {
         hostname: this.node,
         stateRoot: this.#site.root,
+        levelOfData,
         keptSettings: (dataDir) => join(dataDir, 'settings.yaml'),
       },
     };

@@ -138,3 +138,19 @@ it('leads from a failed check to its setting, and keeps the log at its newest li
   expect([...messages]).toEqual(['the peer has been silent']);
   expect(complaints).toEqual([]);
 });
+
+it('shows the plan for another compatibility level, and changes to it', async ({ open }) => {
+  const { page } = await open('calm', 'settings?section=advanced');
+  const level = page.locator('[data-key="compatibility"] output');
+  await eventually(() => level.textContent()).toBe('0.2.0');
+  await page.getByRole('button', { name: 'Lower to 0.1.0 …' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Change the compatibility level to 0.1.0?' });
+  await dialog.getByText(/^Level 0.1.0 takes back \d+ changes/).waitFor();
+  await dialog.getByText(/not concern this site now$/).click();
+  await dialog.getByText('Rules also match a Dubbo service by its interface').waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await dialog.getByRole('button', { name: 'Change to 0.1.0' }).click();
+  await eventually(() => level.textContent()).toBe('0.1.0');
+  await page.getByRole('button', { name: 'Undo', exact: true }).click();
+  await eventually(() => level.textContent()).toBe('0.2.0');
+});

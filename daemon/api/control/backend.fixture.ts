@@ -147,6 +147,7 @@ export function fixtureBackend(
         values: [{ key: 'node', value: 'bj-1', source: '--node', locked: true, live: false }],
       }),
       rulesText: () => 'rules:\n',
+      atLevel: () => undefined,
       validate: () => ({ problems: [], restartKeys: [] }),
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),

@@ -1,6 +1,6 @@
 // Converts the configuration and its errors to messages, and the edits of a client back.
 
-import { isLevel } from '../../../proto/compatibility.ts';
+import { isLevel, levelKey } from '../../../proto/compatibility.ts';
 import type {
   ApplyConfigResponse,
   Argument,
@@ -24,7 +24,6 @@ import type {
   ConfigValidation,
   ConfigView,
 } from '../../config/live/types.ts';
-import { levelKey } from '../../config/rule-values.ts';
 import { inLanguage } from '../../registry/plugin/definition.ts';
 
 export function viewConfig(view: ConfigView): ConfigState {

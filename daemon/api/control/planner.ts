@@ -1,10 +1,11 @@
-// Answers `plan` and `previewRules`, the requests whose cost a viewer chooses: rules are parsed in a worker thread,
+// Answers `plan`, `previewRules` and `planCompatibility`, the requests whose cost a viewer chooses: rules are parsed in a worker thread,
 // and the plan is computed in slices.
 
 import { setImmediate } from 'node:timers/promises';
 import { createContext, runInContext, type Context } from 'node:vm';
 import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';
 import type {
   ConfigProblem,
   PlanResponse,
@@ -23,6 +24,7 @@ import type { SyncEngine } from '../../sync/types.ts';
 import { reviewRules } from '../../sync/views/rule-review.ts';
 import { idleRules, knownNames } from '../../sync/views/rule-uses.ts';
 import { configErrorOf } from '../../config/live/errors.ts';
+import { planLevel, type LevelFacts } from './compatibility-plan.ts';
 import { viewProblem } from './config-view.ts';
 import { viewPlan } from './row-view.ts';
 import type { InTurn } from './serve.ts';
@@ -42,6 +44,7 @@ export interface Planner {
   /** Without a text, it plans under the rules in force. */
   plan(text: string | undefined, turn: Turn): Promise<PlanResponse>;
   preview(request: PreviewRulesRequest, turn: Turn): Promise<PreviewRulesResponse>;
+  level(facts: () => Promise<LevelFacts>, turn: Turn): Promise<CompatibilityPlan>;
   /** Returns what is wrong with rules that were typed on the page. */
   check(text: string, turn: Turn): Promise<ConfigProblem[]>;
 }
@@ -128,6 +131,7 @@ export function createPlanner({
   return {
     plan: (text, turn) => queued(() => plan(text, turn)),
     preview: (request, turn) => queued(() => preview(request, turn)),
+    level: (facts, turn) => queued(async () => compute(planLevel(await facts()), false, turn)),
     check: (text, turn) => queued(async () => problemsOf(await loadTyped(text, turn))),
   };
 }

@@ -6,6 +6,7 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import type {
   ApplyConfigRequest,
   ApplyConfigResponse,
+  ConfigEntry,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import type {
@@ -89,15 +90,7 @@ export const setCommand: CommandSpec = {
       }
       const apply = { ...request, unconfirmed: true };
       const outcome = await viaDaemon(client, client.call('applyConfig', apply), async () => {
-        // So that going back restores the rules of the site, not those that this file had.
-        const inForce = edits.flatMap(({ key }) => {
-          const entry = entries.get(key);
-          return entry?.source === 'site'
-            ? { key, value: JSON.parse(entry.valueJson) as unknown }
-            : [];
-        });
-        const before = await access.apply(expected ?? access.view().version, inForce);
-        await access.apply(before.version, edits);
+        await writeRules(access, entries, edits, expected);
         return apply;
       });
       return report(session, file, outcomeOf(session, outcome));
@@ -146,6 +139,40 @@ export const backCommand: CommandSpec = {
     return report(session, file, await access.rollBack(expected ?? version));
   },
 };
+
+/** Brings a change of the site's rules into force whose plan a person has seen. */
+export async function applyConfirmed(
+  session: Session,
+  expectedVersion: string,
+  edits: Edits,
+): Promise<ConfigResult> {
+  const client = await session.connect();
+  const request = { expectedVersion, changes: changesOf(edits) };
+  const asked = client.call('applyConfig', request);
+  if (session.isElsewhere) return outcomeOf(session, await asked);
+  const outcome = await viaDaemon(client, asked, async () => {
+    const { options, daemon } = await runningConfig(session, {});
+    const access = accessTo(session, options, (each) => verdictOf(session, client, each));
+    await writeRules(access, daemon?.entries ?? new Map(), edits);
+    return request;
+  });
+  return outcomeOf(session, outcome);
+}
+
+/** Writes the file so that going back restores the rules of the site, not those that this file had. */
+async function writeRules(
+  access: ConfigAccess,
+  entries: ReadonlyMap<string, ConfigEntry>,
+  edits: Edits,
+  expected = access.view().version,
+): Promise<void> {
+  const inForce = edits.flatMap(({ key }) => {
+    const entry = entries.get(key);
+    return entry?.source === 'site' ? { key, value: JSON.parse(entry.valueJson) as unknown } : [];
+  });
+  const before = await access.apply(expected, inForce);
+  await access.apply(before.version, edits);
+}
 
 /**
  * Only the daemon can tell whether etcd has a change of rules. If it may not write its file, `writeHere` does, and

@@ -3,11 +3,11 @@
 import { exitCodes } from '../../../proto/errors.ts';
 import type { Offer, PlanItem } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { RuleEffects } from '../../../proto/gen/syncer/control/v1/rules.ts';
-import { planParts, warningText } from '../../../proto/rules/plan-text.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { printProblems } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
+import { printEffects } from '../rule-effects.ts';
 import type { Session } from '../session.ts';
 
 export const planCommand: CommandSpec = {
@@ -52,7 +52,7 @@ export const planCommand: CommandSpec = {
     }
     for (const rule of plan.idleRules)
       session.paragraph(t('cli.say.idle-rule', { rule }), '  ', '! ');
-    if (plan.effects !== undefined) printEffects(session, plan.effects);
+    if (plan.effects !== undefined) printEffects(session, withoutRepeats(plan.effects));
     if (plan.offers.length > 0) printOffers(session, plan.offers);
     session.line();
     session.line(t('cli.say.nothing-written'));
@@ -60,37 +60,13 @@ export const planCommand: CommandSpec = {
   },
 };
 
-/** Prints what the page shows beside the rules. The table of writes already has the addresses that change here. */
-function printEffects(session: Session, effects: RuleEffects): void {
-  const { t } = session;
-  for (const warning of effects.warnings) {
-    const { direction, index, kind, suggestion } = warning;
-    // `idleRules` has said that.
-    if (kind === 'idle') continue;
-    const hint =
-      suggestion === '' ? '' : ` ${t('errors.config.unknown-key.remedy', { nearest: suggestion })}`;
-    session.paragraph(
-      `rules.${direction}[${index}]: ${warningText(warning, t)}${hint}`,
-      '  ',
-      '! ',
-    );
-  }
-  const changes = effects.changes.map((each) => (each.here ? { ...each, addressCount: 0 } : each));
-  for (const { title, aside, note, lines, total } of planParts({ ...effects, changes }, t)) {
-    session.line();
-    session.paragraph(aside === '' ? title : `${title} (${aside})`);
-    for (const line of lines) session.line(`  ${line.title}: ${line.before} → ${line.after}`);
-    if (lines.length < total)
-      session.line(`  ${t('ui.rules.plan.more', { count: total - lines.length })}`);
-    if (note !== '') session.paragraph(note, '  ');
-  }
-  if (effects.unknownSites.length === 0) return;
-  session.line();
-  session.paragraph(
-    t('ui.rules.plan.unknown', { sites: effects.unknownSites.join(', ') }),
-    '  ',
-    '! ',
-  );
+/** The table of writes already has the addresses that change here, and `idleRules` the rules that match nothing. */
+function withoutRepeats({ changes, warnings, ...rest }: RuleEffects): RuleEffects {
+  return {
+    ...rest,
+    changes: changes.map((each) => (each.here ? { ...each, addressCount: 0 } : each)),
+    warnings: warnings.filter(({ kind }) => kind !== 'idle'),
+  };
 }
 
 /** Prints which sites are offered which services. */

@@ -2,6 +2,7 @@
 // whole before anything is written, and the version before it is kept beside the file, so that any process can go back
 // to it.
 
+import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { areSettingsNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
 import { sourceName, type ConfigProblem } from '../problems.ts';
@@ -11,7 +12,6 @@ import {
   differingKeys,
   exportKey,
   isOfRules,
-  levelKey,
   pickValues,
   ruleKeys,
   ruleValuesOf,
@@ -271,6 +271,12 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const key = `${version} ${JSON.stringify(values.map(({ source }) => source))}`;
       if (section?.key !== key) section = { key, text: rulesSection(file.read() ?? '', values) };
       return section.text;
+    },
+    atLevel(levelInForce) {
+      const text = file.read();
+      const after = new ConfigFile({ ...input, levelInForce }, options.load).load(text);
+      const inForce = rules.configAfter(rules.changeOf(settingsOf(after, text)));
+      return after.config && { ...after.config, ...inForce, compatibility: levelInForce };
     },
     mayTake() {
       if (options.knowsLosses?.() !== false) return true;

@@ -3,7 +3,7 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { defaultLevel } from '../../../proto/compatibility.ts';
+import { defaultLevel, levelKey } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/emitter.ts';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import { outlineOf } from '../file-outline.ts';
@@ -12,7 +12,6 @@ import {
   defaultRuleConfig,
   differingKeys,
   exportKey,
-  levelKey,
   mayWiden,
   mergedList,
   parseRuleValues,

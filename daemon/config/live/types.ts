@@ -1,9 +1,11 @@
 // The configuration of a running daemon, as the control API reads and changes it.
 
+import type { Level } from '../../../proto/compatibility.ts';
 import type { ErrorCode } from '../../../proto/errors.ts';
 import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
 import type { ConfigProblem } from '../problems.ts';
 import type { ConfirmationReason } from '../rules-record.ts';
+import type { Config } from '../schema.ts';
 
 interface ConfigValue {
   readonly key: string;
@@ -120,6 +122,8 @@ export interface ConfigAccess {
   view(): ConfigView;
   /** The section `rules:` with the values of `view` and the comments of the file. */
   rulesText(): string;
+  /** The configuration as it would be after a change to this level; `undefined` if the file has problems. */
+  atLevel(level: Level): Config | undefined;
   validate(edits: readonly ConfigEdit[]): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(

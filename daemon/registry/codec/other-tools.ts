@@ -43,6 +43,25 @@ export function toolOf(metadata: StringMap, tags: readonly string[] = []): Other
   return isOfCatalogSync ? 'consul-k8s' : undefined;
 }
 
+/** The property that holds the tags of a Consul instance, as JSON. */
+export const consulTagsKey = 'consul-tags';
+
+/** Like `toolOf`, for an instance that a driver has already decoded. */
+export function toolOfNative(properties: StringMap): OtherTool | undefined {
+  return toolOf(properties, consulTagsOf(properties));
+}
+
+export function consulTagsOf({ [consulTagsKey]: json }: StringMap): readonly string[] {
+  if (json === undefined) return [];
+  try {
+    const value: unknown = JSON.parse(json);
+    return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : [];
+  } catch {
+    // An application's own property can have this name.
+    return [];
+  }
+}
+
 function isTaggedByNacosSync(tags: readonly string[]): boolean {
   return nacosSyncKeys.every((key) => tags.some((tag) => tag.startsWith(`${key}=`)));
 }

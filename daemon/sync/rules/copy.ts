@@ -155,7 +155,7 @@ function hashService(service: Service): number {
   );
 }
 
-const blankService: Service = {
+export const blankService: Service = {
   serviceId: '-',
   domain: '',
   project: '',

@@ -1,4 +1,4 @@
-// Requests that read, try out and change the rules.
+// Requests that read, try out and change the rules, and plan the compatibility level that decides what they mean.
 
 import { SyncerError } from '../../../../proto/errors.ts';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
@@ -9,6 +9,7 @@ import { versionOf } from '../../../config/live/edit.ts';
 import { lockedKeyError } from '../../../config/live/errors.ts';
 import type { ConfigAccess, ConfigError } from '../../../config/live/types.ts';
 import { because } from '../../../model/reason.ts';
+import { levelFacts } from '../compatibility-facts.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
 import { createPlanner } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -26,6 +27,9 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
     })),
     previewRules: serve.unary((request, signal, _by, inTurn) =>
       planner.preview(request, { signal, inTurn }),
+    ),
+    planCompatibility: serve.unary(({ level }, signal, _by, inTurn) =>
+      planner.level(() => levelFacts(backend, level), { signal, inTurn }),
     ),
     applyRules: serve.unary(async ({ expectedVersion, rules }, signal, by, inTurn) => {
       const problems = await planner.check(rules, { signal, inTurn });

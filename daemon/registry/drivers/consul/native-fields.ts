@@ -2,11 +2,11 @@
 // that a copy in another Consul has the same values.
 
 import type { StringMap } from '../../../model/service.ts';
+import { consulTagsKey, consulTagsOf } from '../../codec/other-tools.ts';
 import type { ConsulInstance } from './wire.ts';
 
 type NativeFields = Pick<ConsulInstance, 'tags' | 'weights'>;
 
-const tagsKey = 'consul-tags';
 const weightsKey = 'consul-weights';
 /** Consul's defaults. */
 const defaultWeights = { passing: 1, warning: 1 } as const;
@@ -16,7 +16,7 @@ export function nativeProperties({ tags, weights }: NativeFields): StringMap {
   const { passing, warning } = weights;
   const isDefault = passing === defaultWeights.passing && warning === defaultWeights.warning;
   return {
-    ...(tags.length === 0 ? {} : { [tagsKey]: JSON.stringify(tags) }),
+    ...(tags.length === 0 ? {} : { [consulTagsKey]: JSON.stringify(tags) }),
     ...(isDefault ? {} : { [weightsKey]: `${passing}/${warning}` }),
   };
 }
@@ -26,7 +26,7 @@ export function nativeFieldsFrom(properties: StringMap): NativeFields {
   const weights = /^(\d{1,5})\/(\d{1,5})$/.exec(properties[weightsKey] ?? ofNacos(properties));
   const [passing, warning] = [Number(weights?.[1]), Number(weights?.[2])];
   return {
-    tags: tagsIn(properties[tagsKey]),
+    tags: consulTagsOf(properties),
     // Consul requires a passing weight of at least 1, and accepts weights up to 65,535.
     weights:
       weights === null || passing < 1 || passing > 65_535 || warning > 65_535
@@ -38,15 +38,4 @@ export function nativeFieldsFrom(properties: StringMap): NativeFields {
 /** Converts the weight of a Nacos instance, which may be a fraction. */
 function ofNacos({ 'nacos-weight': weight = '' }: StringMap): string {
   return `${Math.max(1, Math.round(Number(weight)))}/1`;
-}
-
-function tagsIn(json: string | undefined): readonly string[] {
-  if (json === undefined) return [];
-  try {
-    const value: unknown = JSON.parse(json);
-    return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : [];
-  } catch {
-    // An application's own property can have this name.
-    return [];
-  }
 }

@@ -20,6 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import { CompatibilityPlan, CompatibilityRequest } from './compatibility.ts';
 import {
   HeldGroup,
   ListHeldCopiesRequest,
@@ -17077,6 +17078,18 @@ export const ControlServiceService = {
       Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
+  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
+  planCompatibility: {
+    path: '/syncer.control.v1.ControlService/PlanCompatibility' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CompatibilityRequest): Buffer =>
+      Buffer.from(CompatibilityRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CompatibilityRequest => CompatibilityRequest.decode(value),
+    responseSerialize: (value: CompatibilityPlan): Buffer =>
+      Buffer.from(CompatibilityPlan.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CompatibilityPlan => CompatibilityPlan.decode(value),
+  },
   /** As whom the daemon knows the caller. */
   whoAmI: {
     path: '/syncer.control.v1.ControlService/WhoAmI' as const,
@@ -17283,6 +17296,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Refused with ABORTED when `expected_version` is not the present one. */
   applyConfig: handleUnaryCall<ApplyConfigRequest, ApplyConfigResponse>;
   rollBackConfig: handleUnaryCall<RollBackConfigRequest, ApplyConfigResponse>;
+  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
+  planCompatibility: handleUnaryCall<CompatibilityRequest, CompatibilityPlan>;
   /** As whom the daemon knows the caller. */
   whoAmI: handleUnaryCall<WhoAmIRequest, Person>;
   /** Tokens by which scripts and people are known where they are not on the daemon's machine. */
@@ -18163,6 +18178,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
+  planCompatibility(
+    request: CompatibilityRequest,
+    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
+  ): ClientUnaryCall;
+  planCompatibility(
+    request: CompatibilityRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
+  ): ClientUnaryCall;
+  planCompatibility(
+    request: CompatibilityRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
   ): ClientUnaryCall;
   /** As whom the daemon knows the caller. */
   whoAmI(

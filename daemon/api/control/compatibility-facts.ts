@@ -1,0 +1,42 @@
+// Gathers what the plan for another compatibility level needs to know about this daemon.
+
+import { isIPv4 } from 'node:net';
+import { isLevel, levels, newestLevel } from '../../../proto/compatibility.ts';
+import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import type { Config } from '../../config/schema.ts';
+import { isWildcard } from '../../support/address.ts';
+import { hostAddresses } from '../../support/host-addresses.ts';
+import type { LevelFacts } from './compatibility-plan.ts';
+import { errorOf } from './config-view.ts';
+import type { ControlBackend } from './ports.ts';
+
+/** `wanted` is empty for the newest level. Rejects with the first problem of the configuration, if it has any. */
+export async function levelFacts(backend: ControlBackend, wanted: string): Promise<LevelFacts> {
+  const { engine, config, identity } = backend;
+  const target = wanted === '' ? newestLevel : wanted;
+  if (!isLevel(target)) throw wrongArgument('level', wanted, levels.join(', '));
+  const after = config.atLevel(target);
+  const addresses = after === undefined ? [] : await candidateAddresses(after);
+  const inventory = engine.ruleInventory();
+  const before = config.atLevel(inventory.rules.compatibility);
+  if (before === undefined || after === undefined) {
+    const [problem] = config.validate([]).problems;
+    throw problem ? errorOf(problem) : new SyncerError('config.invalid', { count: 1 });
+  }
+  const own = identity.poolSite ?? identity.cluster;
+  const peers = backend.poolView()?.peers ?? [];
+  return {
+    before,
+    after,
+    inventory,
+    toolCopies: [...engine.toolCopies()],
+    members: backend.poolAdmin.view().sites.filter((site) => site !== own),
+    goSites: peers.filter(({ replicates }) => !replicates).map(({ cluster }) => cluster),
+    addresses,
+  };
+}
+
+async function candidateAddresses({ gossip }: Config): Promise<readonly string[]> {
+  if (gossip.advertise !== undefined || !isWildcard(gossip.bind.host)) return [];
+  return (await hostAddresses([])).map(({ address }) => address).filter((one) => isIPv4(one));
+}

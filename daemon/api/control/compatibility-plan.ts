@@ -1,0 +1,167 @@
+// What another compatibility level would change at this site: which rows of the table (proto/compatibility.ts) concern it,
+// and who gains and who loses which copies. Pure.
+
+import {
+  changes,
+  changesBetween,
+  hasChange,
+  levels,
+  type ChangeName,
+} from '../../../proto/compatibility.ts';
+import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';
+import type { RuleEffects } from '../../../proto/gen/syncer/control/v1/rules.ts';
+import { rulesOf } from '../../config/rule-values.ts';
+import type { Config } from '../../config/schema.ts';
+import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { dubboGroupKey } from '../../registry/codec/dubbo.ts';
+import type { ToolCopy } from '../../registry/other-writers.ts';
+import type { Steps } from '../../support/steps.ts';
+import { choiceFor, compileRules, verdictOn, type RuleVerdict } from '../../sync/rules/rules.ts';
+import { reviewRules } from '../../sync/views/rule-review.ts';
+import { exportedTools, toolSubjects } from '../../sync/views/tool-subjects.ts';
+
+export interface LevelFacts {
+  /** The settings of this syncer, with the defaults of the level in force and with those of the other one. */
+  readonly before: Config;
+  readonly after: Config;
+  readonly inventory: RuleInventory;
+  readonly toolCopies: readonly ToolCopy[];
+  /** The other members, if the pool is closed. */
+  readonly members: readonly string[];
+  readonly goSites: readonly string[];
+  /** The addresses among which this syncer chooses the one that it advertises. */
+  readonly addresses: readonly string[];
+}
+
+/** The facts, with the services that are exported at only one of the levels among the subjects. */
+interface Comparison extends LevelFacts {
+  readonly judged: readonly Judged[];
+}
+
+interface Judged {
+  readonly subject: RuleSubject;
+  readonly before: RuleVerdict;
+  readonly after: RuleVerdict;
+}
+
+const maxNamed = 100;
+
+/** For each change, what it concerns at this site now. */
+const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]> | string[]>> = {
+  'dubbo-interface-rules': (site) => servicesWhere(site, (one) => !hasSameRules(one)),
+  'address-all-endpoints': (site) =>
+    servicesWhere(site, (one) => hasSameRules(one) && choosesOthers(one)),
+  'rename-dubbo-group': (site) =>
+    servicesWhere(site, ({ subject: { service, cluster }, before, after }) => {
+      const [one, other] = [before, after].map(({ rename }) => rename?.(service, cluster));
+      return (
+        (one ?? service).properties[dubboGroupKey] !== (other ?? service).properties[dubboGroupKey]
+      );
+    }),
+  'skip-tool-copies': ({ before, after, inventory, toolCopies }) => [
+    ...inventory.subjects.flatMap(({ service, only }) => (only ? [serviceTitle(service)] : [])),
+    ...(Boolean(before.registry.options.overlapTools) ===
+    Boolean(after.registry.options.overlapTools)
+      ? []
+      : toolCopies.map(({ key }) => serviceTitle(key))),
+  ],
+  'members-relay': ({ before, after, members }) =>
+    before.peers.relay !== after.peers.relay && members.length > 1 ? [...members] : [],
+  'go-syncer-exchange': ({ goSites }) => [...goSites],
+  'sign-in-matching': ({ before: { ui } }) =>
+    ui.signIn.issuer === undefined ? [] : [ui.signIn.issuer],
+  'advertise-routed-address': ({ addresses }) => (addresses.length > 1 ? [...addresses] : []),
+};
+
+export function* planLevel(facts: LevelFacts): Steps<CompatibilityPlan> {
+  const [level, target] = [facts.before.compatibility, facts.after.compatibility];
+  const tools = { before: exportedTools(facts.before), after: exportedTools(facts.after) };
+  const subjects = yield* toolSubjects(facts.inventory.subjects, facts.toolCopies, tools);
+  const inventory = { ...facts.inventory, subjects };
+  const present = compileRules(inventory.rules);
+  const other = compileRules({ ...inventory.rules, compatibility: target });
+  const judged: Judged[] = [];
+  for (const subject of subjects) {
+    yield;
+    const { service, cluster } = subject;
+    const before = verdictOn(present, service, cluster);
+    judged.push({ subject, before, after: verdictOn(other, service, cluster) });
+  }
+  const site = { ...facts, inventory, judged };
+  const rows: CompatibilityPlan['changes'] = [];
+  for (const name of changesBetween(level, target)) {
+    const found = concerns[name](site);
+    const names = [...new Set(Array.isArray(found) ? found : yield* found)].sort();
+    const { since, about } = changes[name];
+    rows.push({
+      name,
+      since,
+      about,
+      concerns: names.slice(0, maxNamed),
+      concernCount: names.length,
+    });
+  }
+  // Rules in the file that still wait for a person come into force with the level.
+  const effects = yield* withGoSites(site, yield* reviewRules(inventory, rulesOf(facts.after)));
+  return {
+    level,
+    target,
+    levels: [...levels],
+    changes: rows,
+    effects: { ...effects, warnings: [] },
+  };
+}
+
+/** Go syncers get the whole export, or nothing. What they would send is not known. */
+function* withGoSites(site: Comparison, effects: RuleEffects): Steps<RuleEffects> {
+  const { before, after, inventory, goSites } = site;
+  const exchanges = hasChange(after.compatibility, 'go-syncer-exchange');
+  if (goSites.length === 0 || exchanges === hasChange(before.compatibility, 'go-syncer-exchange')) {
+    return effects;
+  }
+  const only = exchanges ? 'after' : 'before';
+  const subjects = inventory.subjects
+    .filter((subject) => subject.cluster === '' && (subject.only ?? only) === only)
+    .map((subject): RuleSubject => ({ ...subject, only }));
+  const ofGo = yield* reviewRules(
+    { ...inventory, sites: goSites, subjects, compareCopies: () => [] },
+    rulesOf(after),
+  );
+  const isOurs = (name: string): boolean => !goSites.includes(name);
+  return {
+    ...effects,
+    changes: [
+      ...effects.changes.map((effect) => ({ ...effect, sites: effect.sites.filter(isOurs) })),
+      ...ofGo.changes.map((effect) => ({ ...effect, laterSites: false })),
+    ].filter(({ sites, laterSites }) => sites.length > 0 || laterSites),
+    unchangedSites: effects.unchangedSites.filter(isOurs),
+    unknownSites: [...new Set([...effects.unknownSites, ...goSites])],
+  };
+}
+
+function* servicesWhere({ judged }: Comparison, test: (one: Judged) => boolean): Steps<string[]> {
+  const titles: string[] = [];
+  for (const one of judged) {
+    yield;
+    if (test(one)) titles.push(serviceTitle(one.subject.service));
+  }
+  return titles;
+}
+
+function hasSameRules({ before, after }: Judged): boolean {
+  const { sources } = after;
+  return (
+    before.sources.length === sources.length &&
+    before.sources.every((rule, at) => rule === sources[at])
+  );
+}
+
+function choosesOthers({ subject, before, after }: Judged): boolean {
+  if (before.choose === undefined) return false;
+  const { service } = subject;
+  return [...subject.instances()].some(
+    (each) =>
+      choiceFor(before, each, service).included !== choiceFor(after, each, service).included,
+  );
+}

@@ -1,0 +1,73 @@
+// The replicas of a site have one compatibility level, whatever their files and data directories say.
+
+import { writeFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
+import { fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
+
+let site: RulesSite;
+beforeEach(() => {
+  site = new RulesSite();
+});
+
+/** Returns a machine on which 0.1.0 has run. */
+function upgraded(node: string): RulesMachine {
+  const machine = site.machine(node);
+  writeFileSync(rulesRecordFile(machine.dataDir), '{"entries":[],"copies":0}');
+  return machine;
+}
+
+async function startAll(...machines: RulesMachine[]): Promise<RulesMachine[]> {
+  for (const machine of machines) {
+    await machine.start();
+    await site.settle();
+  }
+  return machines;
+}
+
+async function expectLevel(all: readonly RulesMachine[], level: string): Promise<void> {
+  await site.settle();
+  const found = all.map(({ running, conditions }) => [
+    running.rules.config.compatibility,
+    conditions,
+  ]);
+  expect(found).toEqual(all.map(() => [level, []]));
+}
+
+it('an upgraded site keeps 0.1.0 without a warning, also at a replica with a new disk', async () => {
+  await site.ledBy('c');
+  await expectLevel(await startAll(site.machine('a'), upgraded('b'), upgraded('c')), '0.1.0');
+});
+
+it('replicas that still run 0.1.0 are no warning at that level', async () => {
+  site.alive.add('b').add('c');
+  await expectLevel(await startAll(upgraded('a')), '0.1.0');
+});
+
+it('a raise at one replica reaches all, survives their restart, and can be undone there', async () => {
+  const all = await startAll(upgraded('a'), upgraded('b'), site.machine('c'));
+  const fresh = all[2]!;
+  await fresh.set('compatibility', '0.3.0');
+  await expectLevel(all, '0.3.0');
+  await expectLevel(await startAll(...all), '0.3.0');
+  const { access } = fresh.running;
+  await site.done(access.rollBack(access.view().version));
+  await expectLevel(all, '0.1.0');
+});
+
+it('new replicas take the level of the single syncer that they replace', async () => {
+  site.single = 'a';
+  const joining = await startAll(site.machine('b'), site.machine('c'));
+  site.single = undefined;
+  await expectLevel([...joining, ...(await startAll(upgraded('a')))], '0.1.0');
+});
+
+it('a file that names another level than the site has is reported', async () => {
+  const [, , late] = await startAll(
+    upgraded('a'),
+    upgraded('b'),
+    site.machine('c', `compatibility: 0.3.0\n${fileHiding()}`),
+  );
+  expect(late!.running.rules.config.compatibility).toBe('0.1.0');
+  expect(late!.conditions).toEqual(['config-differs']);
+});
