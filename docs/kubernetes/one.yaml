@@ -46,6 +46,8 @@ spec:
         - name: syncer
           image: servicecenter-syncer:0.3.0
           env:
+            # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
+            - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
             - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # The address that the Service gets. Then: kubectl exec syncer-0 -- syncer invite --addr 203.0.113.7:30191

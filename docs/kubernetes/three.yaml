@@ -154,6 +154,8 @@ spec:
             - { name: SYNCER_MODE, value: cluster }
             - name: SYNCER_NODE
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
+            - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
             - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # The other two, and behind a comma any syncer of another site.

@@ -5,6 +5,7 @@ import { shellWord } from '../../proto/typed-text.ts';
 
 /** Flags of the keys that the wizard asks for (daemon/config/schema.ts). */
 export const flags: Readonly<Record<string, string>> = {
+  compatibility: '--compatibility',
   clusterName: '--cluster-name',
   'registry.kind': '--sc-plugin',
   'registry.addresses': '--sc-addr',

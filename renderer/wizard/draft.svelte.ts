@@ -1,9 +1,11 @@
 // The answers in the wizard. They last as long as the page, so that people can return to any step.
 // Nothing is written before the last step.
 
+import { levelKey, newestLevel } from '../../proto/compatibility.ts';
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { safeOptions } from './safe-options.ts';
 import { isPreset } from '../settings/keys.ts';
@@ -14,6 +16,8 @@ export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
 const optionsKey = 'registry.options';
+/** A site with one of these has been set up before. */
+const siteKey = /^(?:clusterName|gossip\.join|(?:registry|rules|peers)\..*)$/;
 
 /** Where each key is asked for: what is wrong with it is said there. */
 const placeOf: readonly (readonly [string, Step])[] = [
@@ -135,11 +139,20 @@ class Draft {
     return this.clusterName.trim().replace(/。$/, '');
   }
 
+  /** Whether the wizard writes the first configuration of a site, and so the newest compatibility level. */
+  get #isNew(): boolean {
+    const entries = [...this.#entries.values()];
+    const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
+    const isSetUp = entries.some((entry) => !isPreset(entry) && siteKey.test(entry.key));
+    return this.#entries.get(levelKey)?.source === 'default' && !isSetUp && !hasPeers;
+  }
+
   /** Every answer as a key of the configuration; `undefined`: its default. */
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
     const { joinAddresses: join, password } = this;
     const ofSite: readonly (readonly [string, unknown])[] = [
+      ...(this.#isNew ? [[levelKey, newestLevel] as const] : []),
       ['clusterName', trimmed(this.site)],
       ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
       ...safeOptions(this.registryKind, this.inForce('registry.kind')),

@@ -1,6 +1,7 @@
 // What Start does: writes the answers, starts the syncer with them, and joins with the invitation. Unlike a change
 // in Settings it is not watched and offers no Undo, because there is nothing to go back to.
 
+import { levelKey } from '../../proto/compatibility.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Host } from '../lib/host.ts';
 import { processState } from '../lib/process-state.svelte.ts';
@@ -64,14 +65,16 @@ class Start {
     const { entries, version } = await daemon.config({});
     draft.fill(entries);
     const changes = [...draft.changes];
+    const before = await daemon.version({}).catch(() => undefined);
     if (changes.length > 0) {
       draft.problems = (await daemon.applyConfig({ expectedVersion: version, changes })).problems;
       if (draft.problems.length > 0) return false;
     }
     await desktop?.changeSettings({ changes: { wizardDone: true } });
-    const before = await daemon.version({}).catch(() => undefined);
     if (changes.length === 0 && before !== undefined) return true;
     if (before !== undefined) this.outdated = [before.startedMs];
+    // A daemon restarts itself for another level.
+    if (before !== undefined && changes.some(({ key }) => key === levelKey)) return true;
     const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
     await (isOurs ? desktop : daemon).restart({});
     return true;

@@ -1,5 +1,6 @@
 // Writes the configuration of one site, with comments in the reader's language. Pure.
 
+import { newestLevel } from '../../../proto/compatibility.ts';
 import type { MessageKey, Translate } from '../../../proto/translate.ts';
 import type { Rule } from '../../model/rules.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
@@ -29,6 +30,8 @@ export function configText(site: Site, setup: Setup, language: Language): string
     ...say('cli.import.comment.head'),
     ...[...new Set(todos)].flatMap((text) => comment(text)),
     '',
+    ...say('cli.import.comment.compatibility'),
+    `compatibility: ${newestLevel}`,
     `clusterName: ${flow(site.name)}`,
     '',
     'registry:',
