@@ -11,6 +11,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const first = '141988c268c3880b9c4649588fad444e0b5e2d28';
 /** The first release with closed pools. Its etcd members talk in plain text. */
 export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
+/** Version 0.2.0. */
+export const second = 'bf47725027a835835675a31a7346593eaa8569cd';
 
 /** Returns why the released version is not available here, or `undefined`. */
 export function releasedMissing(commit = first): string | undefined {
@@ -23,10 +25,10 @@ export function releasedMissing(commit = first): string | undefined {
 }
 
 /** Extracts a folder of the released version, and returns where it is. */
-export function releasedFolder(path: string): string {
-  const folder = join(root, 'dist', `released-${first.slice(0, 12)}-sources`);
+export function releasedFolder(path: string, commit = first): string {
+  const folder = join(root, 'dist', `released-${commit.slice(0, 12)}-sources`);
   mkdirSync(folder, { recursive: true });
-  const archive = execFileSync('git', ['archive', first, path], { cwd: root });
+  const archive = execFileSync('git', ['archive', commit, path], { cwd: root, maxBuffer: 2 ** 28 });
   execFileSync('tar', ['-x', '-C', folder], { input: archive });
   return join(folder, path);
 }
