@@ -5,6 +5,8 @@ import { because } from '../../daemon/model/reason.ts';
 import { decodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
+import { failedAs } from '../../daemon/registry/write-failure.ts';
+import { startGraceMs } from '../../daemon/sync/rules/absence.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 describe('an engine with rules', () => {
@@ -64,6 +66,43 @@ describe('an engine with rules', () => {
     expect(held).toEqual([{ name: 'shop-orders', copies: 3 }]);
     void second.stop(0);
     await clock.advanceAsync(1000);
+  });
+
+  describe('that rename a service at a slow registry', () => {
+    const rename = { service: '{app}-{service}' };
+    const rules: Rules = { ...defaultRules, import: [{ match: {}, action: 'include', rename }] };
+    async function renaming() {
+      const site = setUp();
+      const engine = await site.start();
+      site.snapshot(engine, 2);
+      // The end of the grace after the start plans everything again.
+      await site.clock.advanceAsync(2 * startGraceMs);
+      const copiesOf = (name: string) =>
+        site.registry.findService({ ...service, name })?.instances.size ?? 0;
+      return { ...site, engine, copiesOf };
+    }
+
+    it('removes each old copy as soon as the new one is there', async () => {
+      const { clock, engine, registry, copiesOf } = await renaming();
+      registry.latencyMs = 1_500;
+      engine.setRules(rules, defaultGuardLimits);
+      await clock.advanceAsync(20_000);
+      expect([copiesOf('orders'), copiesOf('shop-orders')]).toEqual([0, 2]);
+    });
+
+    it('removes the old copy of an instance that leaves meanwhile', async () => {
+      const { clock, engine, driver, copiesOf } = await renaming();
+      vi.spyOn(driver(), 'putInstance').mockResolvedValue(failedAs('policy', 'not now'));
+      engine.setRules(rules, defaultGuardLimits);
+      await clock.advanceAsync(5_000);
+      expect(copiesOf('orders')).toBe(2);
+      const { kind, key } = instanceRecord(0);
+      const removal = { kind, key, revision: 101, proof: 'tombstone', originTimeMs: 1 } as const;
+      engine.peer('b').remove([removal], clock.nowMs());
+      engine.peer('b').advance({ epoch: 'e', revision: 101 });
+      await clock.advanceAsync(5_000);
+      expect(copiesOf('orders')).toBe(1);
+    });
   });
 
   it('keeps the renamed copies of a silent site as their rule says, also after a restart', async () => {

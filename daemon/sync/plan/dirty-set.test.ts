@@ -4,6 +4,8 @@ import { DirtySet } from './dirty-set.ts';
 import type { Plans } from './plans.ts';
 import type { SyncState } from './state.ts';
 
+const plans = { keysAwaiting: () => [] } as unknown as Plans;
+
 it('finds the services of a place without looking at all services again', () => {
   const keys = vi.fn(() => ['orders', 'stock']);
   const state = {
@@ -11,11 +13,7 @@ it('finds the services of a place without looking at all services again', () => 
     driver: { toolCopies: { placeOf: ({ name }: { name: string }) => name } },
     moves: { noteChange: () => [] },
   };
-  const dirty = new DirtySet(
-    state as unknown as SyncState,
-    {} as unknown as Plans,
-    new VirtualClock(),
-  );
+  const dirty = new DirtySet(state as unknown as SyncState, plans, new VirtualClock());
   dirty.markPlaces(new Set(['orders']));
   dirty.mark('added');
   expect([...dirty.take()]).toEqual(['orders', 'added']);
@@ -27,11 +25,7 @@ it('finds the services of a place without looking at all services again', () => 
 it('looks at the copies of a peer only once until a service is planned', () => {
   const keysWithCopiesOf = vi.fn(() => ['orders', 'stock']);
   const state = { view: { keysWithCopiesOf }, moves: { noteChange: () => [] } };
-  const dirty = new DirtySet(
-    state as unknown as SyncState,
-    {} as unknown as Plans,
-    new VirtualClock(),
-  );
+  const dirty = new DirtySet(state as unknown as SyncState, plans, new VirtualClock());
   dirty.markCopiesOf('b');
   dirty.markCopiesOf('b');
   expect(keysWithCopiesOf).toHaveBeenCalledOnce();

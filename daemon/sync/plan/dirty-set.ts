@@ -56,6 +56,7 @@ export class DirtySet {
   mark(keyText: string): void {
     this.#dirty.add(keyText);
     for (const related of this.#state.moves.noteChange(keyText)) this.#dirty.add(related);
+    for (const former of this.#plans.keysAwaiting(keyText)) this.#dirty.add(former);
     this.#schedule();
   }
   /** Marks a service a little later, after a write of our own. */

@@ -8,7 +8,13 @@ import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
 import { isConfirmed, type Contribution, type DesiredService, type LeftOut } from './desired.ts';
 import type { DesiredState } from './desired-state.ts';
-import { removalCause, type RemovalEvidence, type RemovalCause } from './guard.ts';
+import {
+  awaiting,
+  removalCause,
+  type RemovalEvidence,
+  type RemovalCause,
+  type Replacement,
+} from './guard.ts';
 import type { SyncState } from './state.ts';
 import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
 
@@ -81,15 +87,15 @@ function aliasCause(
       return { kind: 'unproven', reason: because('unproven', { cluster: stamp.originCluster }) };
     }
   }
-  const { where: place, present } = replacementOf(copy, contribution, view);
+  const replacement = replacementOf(copy, contribution, view);
   const copyId = copyIdOf(copy.instance, copy.stamp);
   const isAwaited =
-    !present &&
+    !replacement.present &&
     desiredState
       .desired(contribution.keyText, view)
       .instances.some((each) => each.copyId === copyId);
   return isAwaited
-    ? { kind: 'unproven', reason: because('place-later', { place }) }
+    ? awaiting(replacement)
     : { kind: 'decision', reason: because('spelling-unused', { name: local.service.name }) };
 }
 
@@ -98,11 +104,11 @@ function replacementOf(
   { stamp, instance }: LocalCopy,
   { keyText, service }: Contribution,
   view: LocalView,
-): NonNullable<RemovalEvidence['replacement']> {
+): Replacement {
   const copyId = copyIdOf(instance, stamp);
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
-  return { where, present: view.byKey(keyText)?.copies.has(copyId) === true };
+  return { keyText, where, present: view.byKey(keyText)?.copies.has(copyId) === true };
 }
 
 function excludedBy(contribution: Contribution | undefined): RemovalEvidence['leftOut'] {

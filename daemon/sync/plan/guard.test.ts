@@ -15,9 +15,12 @@ const evidence: fc.Arbitrary<RemovalEvidence> = fc.record({
     }),
     { nil: undefined },
   ),
-  replacement: fc.option(fc.record({ where: fc.constant('there'), present: fc.boolean() }), {
-    nil: undefined,
-  }),
+  replacement: fc.option(
+    fc.record({ keyText: fc.constant('key'), where: fc.constant('there'), present: fc.boolean() }),
+    {
+      nil: undefined,
+    },
+  ),
   takenOver: fc.option(
     fc.record({ cluster: fc.constant('c'), endpoint: fc.constant('rest://a:1') }),
     { nil: undefined },
@@ -68,7 +71,7 @@ describe('removalGround', () => {
     const moved: RemovalEvidence = {
       cluster: 'b',
       leftOut: undefined,
-      replacement: { where: 'there', present: false },
+      replacement: { keyText: 'key', where: 'there', present: false },
       takenOver: undefined,
       live: true,
       removal: undefined,
@@ -79,7 +82,7 @@ describe('removalGround', () => {
       policy: 'keep',
     };
     expect(removalCause(moved).kind).toBe('unproven');
-    const arrived = { ...moved, replacement: { where: 'there', present: true } };
+    const arrived = { ...moved, replacement: { keyText: 'key', where: 'there', present: true } };
     expect(removalCause(arrived).kind).toBe('decision');
   });
 });

@@ -15,8 +15,8 @@ export type RemovalCause =
   | { readonly kind: 'absence'; readonly reason: Reason }
   /** The peer is silent, and the time of its absence policy has run out. */
   | { readonly kind: 'expired'; readonly reason: Reason }
-  /** There is no proof: the copy stays. */
-  | { readonly kind: 'unproven'; readonly reason: Reason };
+  /** There is no proof: the copy stays. `awaitedKey` is the service in which its replacement is awaited. */
+  | { readonly kind: 'unproven'; readonly reason: Reason; readonly awaitedKey?: string };
 
 /**
  * Whether the condition of the local registry allows a removal. Tombstones and decisions only need a registry that
@@ -27,13 +27,20 @@ export function mayRemove(condition: RegistryCondition, cause?: RemovalCause): b
   return !isAway(condition) && (cause?.kind === 'tombstone' || cause?.kind === 'decision');
 }
 
+export interface Replacement {
+  readonly keyText: string;
+  /** For people. */
+  readonly where: string;
+  readonly present: boolean;
+}
+
 /** What is known about an unwanted copy. */
 export interface RemovalEvidence {
   readonly cluster: string;
   /** Why an exported instance gets no copy. */
   readonly leftOut: { readonly code: string; readonly reason: Reason } | undefined;
   /** Where the copy belongs now, if it moved to another service or id. */
-  readonly replacement: { readonly where: string; readonly present: boolean } | undefined;
+  readonly replacement: Replacement | undefined;
   /** Its cluster is silent, and another one has taken the instance over (evidence.ts, `takenOverBy`). */
   readonly takenOver: { readonly cluster: string; readonly endpoint: string } | undefined;
   /** The peer exports the instance. */
@@ -71,7 +78,7 @@ export function removalCause(evidence: RemovalEvidence): RemovalCause {
   if (replacement !== undefined) {
     return replacement.present
       ? { kind: 'decision', reason: because('place-now', { place: replacement.where }) }
-      : { kind: 'unproven', reason: because('place-later', { place: replacement.where }) };
+      : awaiting(replacement);
   }
   if (evidence.live) return { kind: 'unproven', reason: because('service-unheard') };
   if (evidence.takenOver !== undefined) {
@@ -98,6 +105,11 @@ export function removalCause(evidence: RemovalEvidence): RemovalCause {
     return { kind: 'absence', reason: because('absent', { cluster }) };
   }
   return { kind: 'unproven', reason: because('unproven', { cluster }) };
+}
+
+/** Keeps a copy until its replacement is there. */
+export function awaiting({ keyText, where: place }: Replacement): RemovalCause {
+  return { kind: 'unproven', reason: because('place-later', { place }), awaitedKey: keyText };
 }
 
 export interface GuardInput {

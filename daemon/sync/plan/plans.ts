@@ -45,6 +45,8 @@ export class Plans {
   readonly #counts: PlanIndex<PlanSummary, PlanCounts>;
   #sums: ReadonlyMap<string, PlanCounts> = new Map();
   readonly #withMissingCopies = new Set<string>();
+  /** By the key of a service: those with copies that stay until their replacements are in it. */
+  readonly #awaiting = new Map<string, Set<string>>();
   readonly #rejections = new Map<string, Rejection>();
   /** Writes that the queue retries, by their key. */
   readonly #refusals = new Map<string, Refusal>();
@@ -93,9 +95,22 @@ export class Plans {
     }
   }
 
+  /** Returns the services with copies that stay until their replacements are in this one. */
+  keysAwaiting(keyText: string): Iterable<string> {
+    return this.#awaiting.get(keyText) ?? [];
+  }
+
   /** Replaces the plan of a service. */
   put(plan: ServicePlan, absent: readonly Unwanted[]): void {
     const { keyText, desired } = plan;
+    for (const awaited of awaitedKeys(this.#last.get(keyText)?.plan)) {
+      const keys = this.#awaiting.get(awaited);
+      keys?.delete(keyText);
+      if (keys?.size === 0) this.#awaiting.delete(awaited);
+    }
+    for (const awaited of awaitedKeys(plan)) {
+      this.#awaiting.set(awaited, (this.#awaiting.get(awaited) ?? new Set<string>()).add(keyText));
+    }
     const exists = this.#view.byKey(keyText) !== undefined;
     if (!exists && desired.instances.length + desired.leftOut.length === 0) {
       this.#last.delete(keyText);
@@ -139,5 +154,11 @@ export class Plans {
     if (rejection.contentKey === contentKey && !isOld) return true;
     this.#rejections.delete(key);
     return false;
+  }
+}
+
+function* awaitedKeys(plan: ServicePlan | undefined): Iterable<string> {
+  for (const { cause } of plan?.unwanted ?? []) {
+    if (cause.kind === 'unproven' && cause.awaitedKey !== undefined) yield cause.awaitedKey;
   }
 }

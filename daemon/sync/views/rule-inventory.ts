@@ -116,7 +116,7 @@ function copiesAfter({ desired, unwanted }: ServicePlan): ReadonlyMap<string, Co
   }
   for (const { copy, cause } of unwanted) {
     // A copy that moves to another service is unproven until its replacement exists.
-    if (cause.kind !== 'unproven' || cause.reason.key === 'reason.place-later') continue;
+    if (cause.kind !== 'unproven' || cause.awaitedKey !== undefined) continue;
     const { instance, stamp } = copy;
     const endpoints = endpointKeys(instance);
     copies.set(instance.instanceId, { origin: stamp.originCluster, endpoints, isMarked: false });
