@@ -4,6 +4,28 @@ import { canaryService } from '../measure/canary.ts';
 import { buildCopy } from '../rules/copy.ts';
 import { LocalView } from './local-view.ts';
 
+const copy = buildCopy(
+  {
+    serviceId: 's',
+    instanceId: 'i',
+    hostName: 'h',
+    status: 'UP',
+    version: '',
+    endpoints: [],
+    properties: {},
+    healthCheck: undefined,
+    dataCenterInfo: undefined,
+  },
+  {
+    cluster: 'west',
+    endpoints: [],
+    leaseSeconds: 60,
+    quarantined: false,
+    epoch: 1,
+    localServiceId: 'first',
+  },
+);
+
 it('finds the other one of two services with the same key when one leaves', () => {
   const view = new LocalView();
   for (const serviceId of ['first', 'second']) view.putService({ ...canaryService, serviceId });
@@ -16,30 +38,19 @@ it.each([
   ['after', ['first', 'second', 'copy']],
 ])('keeps a key with the service that gets copies %s another one has it', (_when, steps) => {
   const view = new LocalView();
-  const copy = buildCopy(
-    {
-      serviceId: 's',
-      instanceId: 'i',
-      hostName: 'h',
-      status: 'UP',
-      version: '',
-      endpoints: [],
-      properties: {},
-      healthCheck: undefined,
-      dataCenterInfo: undefined,
-    },
-    {
-      cluster: 'west',
-      endpoints: [],
-      leaseSeconds: 60,
-      quarantined: false,
-      epoch: 1,
-      localServiceId: 'first',
-    },
-  );
   for (const step of steps) {
     if (step === 'copy') view.putInstance(copy);
     else view.putService({ ...canaryService, serviceId: step });
   }
   expect(view.byKey(serviceKeyText(canaryService))?.copies.size).toBe(1);
+});
+
+it('passes a key on to the service that still has copies', () => {
+  const view = new LocalView();
+  for (const serviceId of ['first', 'second']) {
+    view.putService({ ...canaryService, serviceId });
+    view.putInstance({ ...copy, serviceId });
+  }
+  view.removeInstance('first', copy.instanceId);
+  expect(view.byKey(serviceKeyText(canaryService))?.service.serviceId).toBe('second');
 });

@@ -237,7 +237,12 @@ export class LocalView {
   /** Removes an instance; returns the key of its service, or `undefined` if it was not there. */
   removeInstance(serviceId: string, instanceId: string): string | undefined {
     const entry = this.#byId.get(serviceId);
-    return entry !== undefined && this.#drop(entry, instanceId) ? entry.keyText : undefined;
+    if (entry === undefined || !this.#drop(entry, instanceId)) return undefined;
+    // A driver may have moved the copies to another service with the same key.
+    for (const other of entry.copies.size === 0 ? this.#withKeyOf(entry) : []) {
+      if (other.copies.size > 0) this.#offer(other);
+    }
+    return entry.keyText;
   }
 
   removeService(serviceId: string): string | undefined {
@@ -310,7 +315,12 @@ export class LocalView {
     if (versions?.size === 0) this.#versions.delete(name);
     if (this.#byKey.get(keyText) !== entry) return;
     this.#byKey.delete(keyText);
-    for (const other of versions ?? []) if (other.keyText === keyText) this.#offer(other);
+    for (const other of this.#withKeyOf(entry)) this.#offer(other);
+  }
+  *#withKeyOf({ keyText }: Entry): Iterable<Entry> {
+    for (const other of this.#versions.get(withoutVersion(keyText)) ?? []) {
+      if (other.keyText === keyText) yield other;
+    }
   }
   /**
    * Two applications in a Eureka may have one virtual address, and so the same key. That stays with the one that has the
