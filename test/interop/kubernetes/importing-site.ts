@@ -100,6 +100,8 @@ export async function startImportingSite(options: ApiServerOptions, undo: (() =>
       const serviceId = await applications.service({ serviceName, appId });
       const instanceId = await applications.instance(serviceId, {
         endpoints: [`rest://${endpoint}`],
+        // The lease outlasts the tests. If many older instances left at once, the lab's syncer would wait for their return.
+        healthCheck: { mode: 'push', interval: 900, times: 3 },
       });
       return () => applications.remove(serviceId, instanceId);
     },
