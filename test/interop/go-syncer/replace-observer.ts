@@ -122,10 +122,10 @@ export class Observer {
         const [natives, copies] = await Promise.all([origin.list(origin), other.list(origin)]);
         for (const instance of this.#of(origin)) {
           const own = natives.filter(({ host }) => host === instance.host);
-          if (own.length > 1) this.#fault('echo', instance);
-          if (own.some(({ properties }) => 'syncer-origin-cluster' in properties)) {
-            this.#fault('changed native', instance);
-          }
+          const isStamped = own.some(({ properties }) => 'syncer-origin-cluster' in properties);
+          // An echo may outlive the instance.
+          if (own.length > 1 || (isStamped && !instance.isAlive)) this.#fault('echo', instance);
+          else if (isStamped) this.#fault('changed native', instance);
           const count = copies.filter(({ host }) => host === instance.host).length;
           this.#judge(instance, count, askedMs);
         }
