@@ -58,6 +58,15 @@ export const changes = {
       'registry.options.overlapTools': true,
     },
   },
+  'dubbo-default-group': {
+    since: '0.2.0',
+    about: {
+      en: 'At a ZooKeeper, Dubbo providers with only default.version or default.group get that version and group. That can change their name, and so which rules match.',
+      'zh-CN':
+        '在 ZooKeeper 中，只有 default.version 或 default.group 的 Dubbo 提供者会获得该版本和分组。这可能改变其名称，从而改变匹配的规则。',
+    },
+    formerDefaults: { 'registry.options.dubboDefaults': false },
+  },
   'members-relay': {
     since: '0.2.0',
     about: {

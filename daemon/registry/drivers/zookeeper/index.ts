@@ -52,6 +52,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         tools,
         roots: settings.roots,
         layouts: settings.layouts,
+        dubboDefaults: settings.dubboDefaults,
         user: settings.credentials?.name,
         permissionsHelp: environment.errorText('rights'),
         nowMs: () => clock.nowMs(),

@@ -31,6 +31,7 @@ export function syncerAt(
   server: FakeServer,
   layouts: readonly LayoutName[] = [],
   roots: Partial<Roots> = {},
+  dubboDefaults = true,
 ) {
   /** Milliseconds since 1970. */
   const wall = { ms: 1_797_700_000_000 };
@@ -42,6 +43,7 @@ export function syncerAt(
     tools: { of: (metadata) => toolOf(metadata) },
     roots: { ...usualRoots, ...roots },
     layouts,
+    dubboDefaults,
     user: undefined,
     permissionsHelp: 'permissions',
     nowMs: () => wall.ms,

@@ -21,6 +21,10 @@ export interface DubboUrl {
   readonly port: number;
   readonly path: string;
   readonly parameters: StringMap;
+  /** The parameters that it only has with the prefix `default.`, if any. */
+  readonly implied?: readonly string[];
+  /** Rules of Dubbo still see these, but its service and instance are read without them. */
+  readonly ignoresImplied?: boolean;
 }
 
 /** The parameter with the id of a copy. */
@@ -57,11 +61,12 @@ export function parseUrlText(url: string): DubboUrl | undefined {
   );
   // Up to 2.7.1, the settings of `<dubbo:provider>` have this prefix. The others keep it, because without it they would
   // take precedence over those of `<dubbo:consumer>`.
-  for (const key of ['version', 'group']) {
-    const value = parameters[`default.${key}`];
-    if (value !== undefined) parameters[key] ??= value;
-  }
+  const implied = ['version', 'group'].filter(
+    (key) => parameters[key] === undefined && parameters[`default.${key}`] !== undefined,
+  );
+  for (const key of implied) parameters[key] = parameters[`default.${key}`] ?? '';
   return {
+    ...(implied.length > 0 && { implied }),
     protocol,
     user,
     host: host.replace(/^\[|\]$/g, ''),
@@ -94,7 +99,11 @@ export function copyIn(url: DubboUrl | undefined): string | undefined {
 
 /** Returns `undefined` if the URL has another category than `providers`. */
 export function readProvider(url: DubboUrl, interfaceName: string): Native | undefined {
-  const { protocol, host, port, path, parameters } = url;
+  const { protocol, host, port, path, implied } = url;
+  const parameters =
+    implied !== undefined && url.ignoresImplied === true
+      ? Object.fromEntries(Object.entries(url.parameters).filter(([key]) => !implied.includes(key)))
+      : url.parameters;
   const { enabled: _enabled, disabled: _disabled, ...rest } = parameters;
   const { application, version = '', group = '', category = 'providers' } = parameters;
   if (category !== 'providers') return undefined;
