@@ -4,7 +4,7 @@
 import { followParent, followParentVariable } from '../proto/follow-parent.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
-if (isNodeEnough(process.versions.node)) {
+if (isNodeEnough(process.versions)) {
   if (process.argv.includes('daemon')) {
     (await import('./support/heap.ts')).keepHeapSmall();
     (await import('./app/idle-mode.ts')).followIdleness();
@@ -20,7 +20,7 @@ if (isNodeEnough(process.versions.node)) {
   const { systemLocale } = await import('./cli/system-locale.ts');
   const error = new SyncerError('runtime.too-old', {
     found: process.version,
-    needed: neededNode,
+    needed: neededNode(process.versions),
   });
   const { text, remedy } = describeError(
     error,

@@ -3,6 +3,7 @@
 // older ones cannot read TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { fileURLToPath, pathToFileURL, URL } from 'node:url';
@@ -13,25 +14,38 @@ const places = ['./index.js', './index.ts', '../dist/daemon/index.js'];
 const program = places
   .map((place) => fileURLToPath(new URL(place, import.meta.url)))
   .find((file) => existsSync(file));
-/** As daemon/support/runtime.ts says. */
-const needed = [22, 19];
 
-/** @param {string} version */
-function isEnough(version) {
-  const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number);
-  return major > needed[0] || (major === needed[0] && minor >= needed[1]);
+/**
+ * Returns how well a Node runs the program: 2 fully, 1 without the system's CAs, 0 not at all. Other Nodes are asked
+ * with the text of this function, so it uses only its parameters.
+ * @param {NodeJS.Process} node
+ * @param {NodeJS.Require} load
+ * @param {boolean} isSource
+ */
+function fitness(node, load, isSource) {
+  // As daemon/support/runtime.ts says.
+  if (Number(node.versions.napi) < 10 || (isSource && !node.features.typescript)) return 0;
+  return 'setDefaultCACertificates' in load('tls') ? 2 : 1;
 }
 
-/** The Node that is named, or the one that npm installed, when it is new enough. */
+/** Returns the fittest of this Node, the one that is named, and the one that npm installed. The first wins a tie. */
 function findNode() {
-  const candidates = [process.env.SYNCER_NODE_BINARY, bundledNode()];
-  return candidates.find((candidate) => {
-    if (!candidate) return false;
-    const answer = spawnSync(candidate, ['--version'], { encoding: 'utf8' });
-    return answer.status === 0 && isEnough(answer.stdout.trim());
-  });
+  const isSource = String(program).endsWith('.ts');
+  let best = {
+    file: process.execPath,
+    fit: fitness(process, createRequire(import.meta.url), isSource),
+  };
+  if (best.fit === 2) return best.file;
+  const question = `process.exitCode = 100 + (${String(fitness)})(process, require, ${isSource})`;
+  for (const file of [process.env.SYNCER_NODE_BINARY, bundledNode()]) {
+    if (!file || best.fit === 2) continue;
+    const fit = [100, 101, 102].indexOf(spawnSync(file, ['-e', question]).status ?? 0);
+    if (fit > best.fit) best = { file, fit };
+  }
+  return best.fit === 0 ? undefined : best.file;
 }
 
+const node = findNode();
 if (program === undefined) {
   process.stderr.write(
     'The program was not built when this package was installed. ' +
@@ -39,13 +53,12 @@ if (program === undefined) {
       '安装此包时未构建程序。请加上 "--ignore-scripts=false" 重新安装，或安装 "npm pack --ignore-scripts=false" 生成的文件。\n',
   );
   process.exit(71);
-} else if (isEnough(process.version)) {
+} else if (node === process.execPath) {
   process.argv[1] = program;
   await import(pathToFileURL(program).href);
 } else {
-  const node = findNode();
   if (node === undefined) {
-    const wanted = needed.join('.');
+    const wanted = process.version.startsWith('v23.') ? '24.5' : '22.19';
     process.stderr.write(
       `Node ${process.version} runs this program; it needs Node ${wanted} or newer. ` +
         `Install one, or name one with SYNCER_NODE_BINARY=/path/to/node; in a checkout, "npm ci" installs one.\n` +

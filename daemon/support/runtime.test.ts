@@ -2,13 +2,15 @@ import { expect, it } from 'vitest';
 import { isNodeEnough, neededNode } from './runtime.ts';
 
 it.each([
-  ['v20.20.2', false],
-  ['22.13.9', false],
-  [neededNode, true],
-  ['v22.18.9', false],
-  ['v24.0.0', true],
-  ['v100.1.0', true],
-  ['nonsense', false],
-])('Node %s: %s', (version, enough) => {
-  expect(isNodeEnough(version)).toBe(enough);
+  ['9', false],
+  ['10', true],
+  ['11', true],
+  [undefined, false],
+])('Node-API %s: %s', (napi, enough) => {
+  expect(isNodeEnough({ napi })).toBe(enough);
+});
+
+it('asks for no version that is older than the present one', () => {
+  expect(neededNode({ node: '20.20.2' })).toBe('22.14.0');
+  expect(neededNode({ node: '23.2.0' })).toBe('23.6.0');
 });

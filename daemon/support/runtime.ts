@@ -1,11 +1,13 @@
-// The oldest Node that can run the product: it must let us choose the trusted CAs.
+// Whether this Node can run the product. `launch.mjs` asks the same, and prefers a Node that lacks nothing.
 
-export const neededNode = '22.19.0';
+/** With an older Node-API, the binary of better-sqlite3 does not fail to load: it crashes the process. */
+const neededNodeApi = 10;
 
-/** Whether a version (`v24.21.0`, `22.14.0`) is new enough. */
-export function isNodeEnough(version: string): boolean {
-  const parts = (text: string): readonly number[] => text.replace(/^v/, '').split('.').map(Number);
-  const [major = 0, minor = 0] = parts(version);
-  const [neededMajor = 0, neededMinor = 0] = parts(neededNode);
-  return major > neededMajor || (major === neededMajor && minor >= neededMinor);
+export function isNodeEnough({ napi }: Readonly<NodeJS.Dict<string>>): boolean {
+  return Number(napi) >= neededNodeApi;
+}
+
+/** Returns the next version after this one that has that Node-API. */
+export function neededNode({ node }: { readonly node: string }): string {
+  return node.startsWith('23.') ? '23.6.0' : '22.14.0';
 }

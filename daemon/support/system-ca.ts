@@ -1,7 +1,10 @@
 // Node trusts its own list of CAs. A private CA, which curl accepts, is only in the system's
 // list.
 
-import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import tls from 'node:tls';
+
+/** Node 23 lacks these functions, as do versions before 22.19 and 24.5. `launch.mjs` avoids those if it can. */
+const canChoose = 'setDefaultCACertificates' in tls;
 
 let isDone = false;
 
@@ -10,7 +13,13 @@ let isDone = false;
  * connection; it takes a tenth of a second, once.
  */
 export function trustSystemCas(): void {
-  if (isDone) return;
+  if (isDone || !canChoose) return;
   isDone = true;
-  setDefaultCACertificates([...getCACertificates('default'), ...getCACertificates('system')]);
+  tls.setDefaultCACertificates([...trustedCas(), ...tls.getCACertificates('system')]);
+}
+
+/** Returns the CAs that this thread trusts wherever none are given. */
+export function trustedCas(): readonly string[] {
+  const { getCACertificates } = tls as Partial<typeof tls>;
+  return getCACertificates?.('default') ?? tls.rootCertificates;
 }

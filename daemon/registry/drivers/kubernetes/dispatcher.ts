@@ -1,9 +1,9 @@
 // Connections that accept the same certificates and proxies as those of kubectl.
 
 import { isIP } from 'node:net';
-import { DEFAULT_CIPHERS, getCACertificates } from 'node:tls';
+import { DEFAULT_CIPHERS } from 'node:tls';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
-import { trustSystemCas } from '../../../support/system-ca.ts';
+import { trustedCas, trustSystemCas } from '../../../support/system-ca.ts';
 import { trustOptions, type ClientTls } from '../../http/tls-options.ts';
 
 export type Tls = Omit<ClientTls, 'passphrase'>;
@@ -55,7 +55,7 @@ function proxyOptions(proxy: string, tls: Tls) {
   if (url.protocol !== 'https:') return login;
   // kubectl checks a proxy like the cluster. The usual authorities count too, as for other proxies.
   trustSystemCas();
-  const ca = tls.ca && [tls.ca, ...getCACertificates('default')].join('\n');
+  const ca = tls.ca && [tls.ca, ...trustedCas()].join('\n');
   return { ...login, proxyTls: optionsOf({ ...tls, ca, serverName: undefined }) };
 }
 
