@@ -1,5 +1,6 @@
-// The projects: `unit` beside the source, with the simulations; `journey` and `system` with built daemons; `browser` with
-// Chromium; `interop` with real peers; `desktop` with a real Electron; `alone`, whose tests need the machine for themselves.
+// The projects: `unit` beside the source, with the simulations; `node-sqlite`, the store's tests with its other library;
+// `journey` and `system` with built daemons; `browser` with Chromium; `interop` with real peers; `desktop` with a real
+// Electron; `alone`, whose tests need the machine for themselves.
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
@@ -31,6 +32,11 @@ const { TEST_NIGHTLY: nightly, TEST_SUITE: suite } = process.env;
 const limitMs = (byDayMs: number): number => (nightly === '1' ? 1_800_000 : byDayMs);
 
 const journey = 'test/e2e/journey.test.ts';
+const usingSqlite = [
+  'daemon/support/sqlite.test.ts',
+  'daemon/store/{sqlite,go-syncer}/*.test.ts',
+  'daemon/config/data-dir.test.ts',
+];
 const alone = [
   'test/gossip/flood.test.ts',
   'test/interop/kinds/delay.test.ts',
@@ -80,6 +86,12 @@ export default defineConfig({
         ['{daemon,proto,build,renderer,main}/**/*.test.ts', 'test/simulation/**/*.test.ts'],
         { testTimeout: limitMs(120_000) },
       ),
+      project('node-sqlite', usingSqlite, {
+        testTimeout: limitMs(120_000),
+        // As on a system where the binary of better-sqlite3 does not load. Workers inherit the flag.
+        execArgv: ['--no-addons'],
+        env: { TEST_SQLITE: 'node:sqlite' },
+      }),
       project('journey', [journey], { globalSetup: buildProgram }),
       project('system', ['test/**/*.test.ts'], {
         globalSetup: buildProgram,

@@ -1,10 +1,10 @@
-// The system libraries that Node and the SQLite addon link to on Linux. The addon needs the newer ones:
-// GLIBC_2.34 and GLIBCXX_3.4.29, which Debian 12, Ubuntu 22.04 and RHEL 9 have.
+// The system libraries that Node links to on Linux. It supports those of Debian 10 and RHEL 8. The SQLite addon needs
+// newer ones, but the daemon runs without it.
 
-/** The oldest version that works, by Debian package. */
-export const systemLibraries = { libc6: '2.34', 'libstdc++6': '11', 'libgcc-s1': '11' } as const;
+export const oldestGlibc = '2.28';
 
-/** The same for the `Depends` field of a Debian package. */
-export const libraryDepends = Object.entries(systemLibraries).map(
-  ([name, version]) => `${name} (>= ${version})`,
-);
+/** Their Debian packages. */
+export const systemLibraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
+
+/** The same for the `Depends` field of a Debian package. Debian 10 has the last under another name. */
+export const libraryDepends = [`libc6 (>= ${oldestGlibc})`, 'libstdc++6', 'libgcc-s1 | libgcc1'];

@@ -1,40 +1,53 @@
-// Opens SQLite files with better-sqlite3, whose npm package has a prebuilt binary for every supported system.
+// Opens SQLite files with better-sqlite3, or with Node's own SQLite where its binary does not load. On Linux that binary
+// needs glibc 2.34, and Node only 2.28. Both write the same format, and respect each other's locks.
 
 import Sqlite from 'better-sqlite3';
+import { hasNodeSqlite, nodeSqliteCode, openNodeSqlite } from './node-sqlite.ts';
+import type { Database, OpenSettings } from './sqlite-database.ts';
 
-export type Database = Sqlite.Database;
+export type { Database };
 
-export interface OpenSettings {
-  /** Throws if there is no file. */
-  readonly readOnly?: boolean;
-  /** How long a call waits while another process has locked the file. */
-  readonly timeoutMs: number;
+let library: 'better-sqlite3' | 'node:sqlite' | undefined;
+
+/** Returns the library that opens files on this system. */
+export function sqliteLibrary(): NonNullable<typeof library> {
+  if (library !== undefined) return library;
+  try {
+    new Sqlite(':memory:').close();
+    library = 'better-sqlite3';
+  } catch (thrown) {
+    if (!isLoadFailure(thrown)) throw thrown;
+    // A Node can be built or started without its SQLite.
+    if (!hasNodeSqlite()) throw thrown;
+    library = 'node:sqlite';
+  }
+  return library;
 }
 
-export function openSqlite(file: string, { readOnly = false, timeoutMs }: OpenSettings): Database {
-  return new Sqlite(file, { readonly: readOnly, timeout: timeoutMs });
-}
-
-/** Sets or reads a pragma. Returns the first cell of the answer, if any. */
-export function pragma(database: Database, text: string): unknown {
-  return database.pragma(text, { simple: true });
-}
-
-/** Returns the rows of a query as arrays, read as they are taken. */
-export function rowsOf<Row extends readonly unknown[]>(
-  database: Database,
-  sql: string,
-): IterableIterator<Row> {
-  return database.prepare<[], Row>(sql).raw().iterate();
+export function openSqlite(file: string, settings: OpenSettings): Database {
+  if (sqliteLibrary() === 'node:sqlite') return openNodeSqlite(file, settings);
+  const { readOnly = false, timeoutMs } = settings;
+  const database = new Sqlite(file, { readonly: readOnly, timeout: timeoutMs });
+  return {
+    exec: (sql) => void database.exec(sql),
+    prepare: (sql) => database.prepare(sql),
+    pragma: (text) => database.pragma(text, { simple: true }),
+    rows: <Row>(table: string, columns: string) =>
+      database.prepare<[], Row>(`SELECT ${columns} FROM ${table}`).raw().iterate(),
+    transaction: (work) => database.transaction(work)(),
+    close: () => void database.close(),
+  };
 }
 
 /** Returns the primary result code (`SQLITE_IOERR` for `SQLITE_IOERR_WRITE`), or `undefined` for other errors. */
 export function sqliteCode(thrown: unknown): string | undefined {
-  return thrown instanceof Sqlite.SqliteError ? /^SQLITE_[A-Z]+/.exec(thrown.code)?.[0] : undefined;
+  return thrown instanceof Sqlite.SqliteError
+    ? /^SQLITE_[A-Z]+/.exec(thrown.code)?.[0]
+    : nodeSqliteCode(thrown);
 }
 
-/** Whether `openSqlite` threw because this system has no binary of the library, or cannot load it. */
+/** Whether `openSqlite` threw because neither library can be loaded. */
 export function isLoadFailure(thrown: unknown): boolean {
   const { code } = thrown as { readonly code?: unknown };
-  return code === 'ERR_DLOPEN_FAILED' || code === 'MODULE_NOT_FOUND';
+  return ['ERR_DLOPEN_FAILED', 'ERR_DLOPEN_DISABLED', 'MODULE_NOT_FOUND'].includes(String(code));
 }

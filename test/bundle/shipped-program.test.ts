@@ -89,16 +89,17 @@ it('gossips in one worker, and stores the mapping with better-sqlite3 in another
   expect(results).toContainEqual(expect.objectContaining({ id: 'store', status: 'ok' }));
 });
 
-it('explains a system that cannot load SQLite', async () => {
+it('explains a system that can load neither library of SQLite', async () => {
   const daemon = path.join(folder, 'incompatible');
   await cp(path.dirname(program), daemon, { recursive: true });
   await writeFile(path.join(daemon, 'node_modules', sqliteAddon(thisMachine())), 'not a library');
+  const start = ['--no-experimental-sqlite', path.join(daemon, 'index.js')];
   const words = ['daemon', '--data-dir', path.join(folder, 'unused'), '--lang', 'en'];
   await expect(
-    run(process.execPath, [path.join(daemon, 'index.js'), ...words], { env: cleanEnvironment() }),
+    run(process.execPath, [...start, ...words], { env: cleanEnvironment() }),
   ).rejects.toMatchObject({
     code: exitCodes.system,
-    stderr: expect.stringMatching(/SQLite cannot be loaded[^]*glibc\s2\.34/),
+    stderr: expect.stringMatching(/SQLite cannot be loaded[^]*official\sbuild/),
   });
 });
 

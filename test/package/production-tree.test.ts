@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { copyProductionTree, sqliteAddon } from '../../build/package/production-tree.ts';
-import { systemLibraries } from '../../build/package/system-libraries.ts';
+import { copyProductionTree } from '../../build/package/production-tree.ts';
 import { root } from './bundles.ts';
 
 let folder = '';
@@ -38,16 +37,3 @@ it('works outside the checkout', async () => {
   });
   expect(answer.trim()).toBe('42');
 });
-
-it.each(['x64', 'arm64'] as const)(
-  'needs the libraries on Linux %s that the Debian packages depend on',
-  async (processor) => {
-    const addon = path.join(root, 'node_modules', sqliteAddon({ platform: 'linux', processor }));
-    const symbols = await readFile(addon, 'latin1');
-    const newest = (pattern: RegExp): number =>
-      Math.max(...[...symbols.matchAll(pattern)].map(([, minor]) => Number(minor)));
-    expect(`2.${newest(/GLIBC_2\.(\d+)/g)}`).toBe(systemLibraries.libc6);
-    // GCC 11 introduced GLIBCXX_3.4.29.
-    expect([newest(/GLIBCXX_3\.4\.(\d+)/g), systemLibraries['libstdc++6']]).toEqual([29, '11']);
-  },
-);

@@ -72,7 +72,7 @@ async function writeArchitecture(
 ): Promise<Blob> {
   const architecture = debianName(target);
   const system = path.join(stage, 'system');
-  await unpackDebianPackages(Object.keys(systemLibraries), architecture, system);
+  await unpackDebianPackages(systemLibraries, architecture, system);
   await writeSystemFiles(system);
 
   const program = path.join(stage, 'program');

@@ -80,7 +80,8 @@ export function migrate(database: Database, file: string, nowMs: number): void {
       version INTEGER PRIMARY KEY, name TEXT NOT NULL, applied_ms REAL NOT NULL
     ) STRICT;
   `);
-  const found = database.prepare('SELECT max(version) FROM migration').pluck().get();
+  const newest = database.prepare('SELECT max(version) AS found FROM migration');
+  const { found } = newest.get() as { readonly found: unknown };
   const version = typeof found === 'number' ? found : 0;
   if (version > newestVersion) {
     throw new NewerVersionError({ file, found: version, known: newestVersion });
@@ -91,6 +92,6 @@ export function migrate(database: Database, file: string, nowMs: number): void {
     database.transaction(() => {
       database.exec(migration.sql);
       note.run(migration.version, migration.name, nowMs);
-    })();
+    });
   }
 }

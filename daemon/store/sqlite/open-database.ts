@@ -4,7 +4,7 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { renameWithRetry } from '../../../proto/replace-file.ts';
-import { openSqlite, pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
+import { openSqlite, sqliteCode, type Database } from '../../support/sqlite.ts';
 import { migrate } from './migrations.ts';
 import type { Store } from '../ports.ts';
 import { verifyRows } from './rows.ts';
@@ -72,15 +72,15 @@ export function openDatabase(settings: DatabaseSettings): OpenedDatabase {
 function open(settings: DatabaseSettings, file: 'new' | 'existing'): Database {
   const database = openSqlite(settings.file, { timeoutMs: 2000 });
   try {
-    pragma(database, 'journal_mode = WAL');
+    database.pragma('journal_mode = WAL');
     // A power failure may lose the last moments, but never damage the file (sqlite.org/pragma, synchronous).
-    pragma(database, 'synchronous = NORMAL');
-    pragma(database, `cache_size = -${cacheKb}`);
-    pragma(database, `wal_autocheckpoint = ${journalPages}`);
+    database.pragma('synchronous = NORMAL');
+    database.pragma(`cache_size = -${cacheKb}`);
+    database.pragma(`wal_autocheckpoint = ${journalPages}`);
     if (settings.maxPages !== undefined) {
-      pragma(database, `max_page_count = ${settings.maxPages}`);
+      database.pragma(`max_page_count = ${settings.maxPages}`);
     }
-    const check = pragma(database, 'quick_check(1)');
+    const check = database.pragma('quick_check(1)');
     if (check !== 'ok') throw new Damage(String(check));
     // SQLite takes a file that is shorter than a page for an empty database.
     if (file === 'existing' && !hasState(database)) throw new Damage('the file holds no state');

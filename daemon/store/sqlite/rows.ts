@@ -1,7 +1,7 @@
 // Reads and writes the rows of the state file, and checks the sum that protects each of them.
 
 import { hash52 } from '../../support/hash.ts';
-import { rowsOf, type Database } from '../../support/sqlite.ts';
+import type { Cell, Database } from '../../support/sqlite-database.ts';
 import { readReason, writeReason, type Reason } from '../../model/reason.ts';
 import { mappingOfRow, rowOfMapping, type MappingRow } from './mapping-row.ts';
 import type { Operation } from './operations.ts';
@@ -13,8 +13,6 @@ import type {
   Mapping,
   Tombstone,
 } from '../ports.ts';
-
-type Cell = string | number;
 
 /** Tables whose rows have a sum, with their other columns in order. */
 const summed = {
@@ -31,7 +29,7 @@ type Table = keyof typeof summed;
 /** Returns a description of the first damaged row, or `undefined` if all sums are right. */
 export function verifyRows(database: Database): string | undefined {
   for (const table of Object.keys(summed) as Table[]) {
-    for (const row of rowsOf<Cell[]>(database, `SELECT ${summed[table]}, sum FROM ${table}`)) {
+    for (const row of database.rows<Cell[]>(table, `${summed[table]}, sum`)) {
       const sum = row.pop();
       if (sum !== sumOf(row)) return `a row of ${table} is damaged`;
     }
@@ -155,7 +153,7 @@ export function* readMappings(database: Database): Generator<Mapping> {
 }
 
 export function readMappingRows(database: Database): IterableIterator<MappingRow> {
-  return rowsOf(database, `SELECT ${summed.mapping} FROM mapping`);
+  return database.rows('mapping', summed.mapping);
 }
 
 export interface ExportHead {
@@ -170,9 +168,9 @@ export function readExportHead(database: Database): ExportHead | undefined {
 }
 
 export function* readExportKeys(database: Database): Generator<ExportedKey | Tombstone> {
-  const rows = rowsOf<
+  const rows = database.rows<
     [ExportedKey['kind'], string, number, number, '' | Tombstone['proof'], number]
-  >(database, `SELECT ${summed.export_key} FROM export_key`);
+  >('export_key', summed.export_key);
   for (const row of rows) {
     const [kind, key, revision, hash, proof, originTimeMs] = row;
     if (proof === '') yield { kind, key, revision, hash, originTimeMs };
@@ -181,9 +179,9 @@ export function* readExportKeys(database: Database): Generator<ExportedKey | Tom
 }
 
 export function* readHeld(database: Database): Generator<HeldRemoval> {
-  const rows = rowsOf<[string, string, string, string, number, string, string]>(
-    database,
-    `SELECT ${summed.held} FROM held`,
+  const rows = database.rows<[string, string, string, string, number, string, string]>(
+    'held',
+    summed.held,
   );
   for (const row of rows) {
     const [id, cluster, originServiceId, originInstanceId, heldSinceMs, line, decision] = row;
@@ -203,7 +201,7 @@ function readDecision(cell: string): Pick<HeldRemoval, 'decision' | 'keepUntilMs
 }
 
 export function readState(database: Database): IterableIterator<readonly [string, string]> {
-  return rowsOf(database, 'SELECT key, value FROM state');
+  return database.rows('state', summed.state);
 }
 
 /** Yields the newest entries first. */
@@ -226,7 +224,7 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
     `SELECT time_ms AS timeMs, action, cluster, service, instance, reason FROM audit
      ${where} ORDER BY id DESC LIMIT ?`,
   );
-  const rows = statement.iterate(...cells, Math.max(0, limit));
+  const rows = statement.all(...cells, Math.max(0, limit));
   for (const row of rows as Iterable<Omit<AuditEntry, 'reason'> & { readonly reason: string }>) {
     const { by, ...reason } = readReason(row.reason) as AttributedReason;
     yield { ...row, reason, ...(by === undefined ? {} : { by }) };

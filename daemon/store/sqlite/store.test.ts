@@ -157,6 +157,14 @@ describe('a damaged file', () => {
     await store.close();
   });
 
+  it('with an integer that no number can hold is set aside', () => {
+    const where = copy();
+    const database = new DatabaseSync(fileOf(where));
+    database.exec('UPDATE export_key SET hash = 1 << 60');
+    database.close();
+    expect(expectWholeOrRebuilt(where)).toBe('rebuilt');
+  });
+
   it('is kept, but only the last three', () => {
     const where = copy();
     for (let round = 0; round < 5; round += 1) {

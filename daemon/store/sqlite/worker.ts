@@ -3,7 +3,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
+import { sqliteCode, type Database } from '../../support/sqlite.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
@@ -105,15 +105,16 @@ function write(
   const hasOverride = operations.some(isOverrideChange);
   // A person is told that a decision is stored, so it has to survive a power failure.
   const isDecided = hasOverride || operations.some(isHeldDecision);
-  pragma(database, `synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
+  database.pragma(`synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
   const rejected: string[] = [];
-  const all = database.transaction((take: (type: string, step: () => void) => void) => {
-    for (const row of puts) take('put-mapping', () => writer.putMapping(row));
-    for (const operation of operations) take(operation.type, () => writer.apply(operation));
-    writer.finish();
-    const appended = operations.filter(({ type }) => type === 'append-audit').length;
-    if (appended > 0) bound(appended);
-  });
+  const all = (take: (type: string, step: () => void) => void): void =>
+    database.transaction(() => {
+      for (const row of puts) take('put-mapping', () => writer.putMapping(row));
+      for (const operation of operations) take(operation.type, () => writer.apply(operation));
+      writer.finish();
+      const appended = operations.filter(({ type }) => type === 'append-audit').length;
+      if (appended > 0) bound(appended);
+    });
   try {
     all((_type, step) => step());
   } catch (thrown) {
@@ -121,7 +122,7 @@ function write(
     // One operation cannot be written, for example because a value is not a number. Write the others.
     all((type, step) => {
       try {
-        database.transaction(step)();
+        database.transaction(step);
       } catch (inner) {
         if (isTransient(inner)) throw inner;
         rejected.push(`${type}: ${asFailure(inner).message}`);

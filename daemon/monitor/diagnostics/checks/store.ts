@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { openSqlite, pragma, sqliteCode, type Database } from '../../../support/sqlite.ts';
+import { openSqlite, sqliteCode, type Database } from '../../../support/sqlite.ts';
 import { fail, ok, skipped, type Check, type CheckFinding } from '../check.ts';
 
 /**
@@ -47,7 +47,7 @@ function quickCheck(file: string): CheckFinding {
   let database: Database | undefined;
   try {
     database = openSqlite(file, { readOnly: true, timeoutMs: 1_000 });
-    const result = String(pragma(database, 'quick_check(1)'));
+    const result = String(database.pragma('quick_check(1)'));
     return result === 'ok' ? ok('doctor.text.store', { file }) : broken(result);
   } catch (error) {
     const detail = errorMessage(error);
