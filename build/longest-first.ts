@@ -9,6 +9,7 @@ const long = [
   'interop/serf/loss',
   'interop/cluster/etcd-faults',
   'interop/kinds/kinds',
+  'interop/install/runtimes',
   'interop/install/checkout',
   'interop/eureka/contract',
   'interop/nacos/contract',
@@ -58,6 +59,7 @@ const long = [
   'drivers/servicecenter/source',
   'gossip/worker/worker-pool',
   'cli/run-cli',
+  'interface/run',
   'gossip/simulation/simulation',
 ];
 

@@ -21,6 +21,8 @@ export interface Change {
   readonly about: Readonly<Record<Locale, string>>;
   /** The defaults below that level, by key. They need no code of their own. */
   readonly formerDefaults?: Readonly<Record<string, unknown>>;
+  /** The lines that `npm run interface` reports because of this change, and then accepts. */
+  readonly replaces?: readonly string[];
 }
 
 export const changes = {

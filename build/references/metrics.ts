@@ -69,7 +69,14 @@ const chinese: Readonly<Record<string, string>> = {
 /** prom-client's default metrics, which differ between operating systems. */
 const runtimeMetric = /^syncer_(?:process|nodejs)_/;
 
-export function metricReference(locale: Locale): string {
+interface MetricDescription {
+  readonly name: string;
+  readonly help: string;
+  readonly type: string;
+  readonly labelNames: readonly string[];
+}
+
+export function listMetrics(): readonly MetricDescription[] {
   const registry = createMetrics({
     version: '',
     status: () => {
@@ -78,15 +85,16 @@ export function metricReference(locale: Locale): string {
     members: () => [],
     conditions: () => [],
   });
-  const rows = registry
-    .getMetricsAsArray()
-    .filter(({ name }) => !runtimeMetric.test(name))
-    .map((metric) => {
-      const meaning = locale === 'en' ? metric.help : chinese[metric.name];
-      if (meaning === undefined) throw new Error(`${metric.name} has no Chinese description`);
-      // prom-client's types omit this property.
-      const { labelNames } = metric as typeof metric & { labelNames: readonly string[] };
-      return [code(metric.name), labelNames.map(code).join(', '), plain(meaning)];
-    });
+  // prom-client's types omit the labels.
+  const metrics = registry.getMetricsAsArray() as unknown as readonly MetricDescription[];
+  return metrics.filter(({ name }) => !runtimeMetric.test(name));
+}
+
+export function metricReference(locale: Locale): string {
+  const rows = listMetrics().map(({ name, help, labelNames }) => {
+    const meaning = locale === 'en' ? help : chinese[name];
+    if (meaning === undefined) throw new Error(`${name} has no Chinese description`);
+    return [code(name), labelNames.map(code).join(', '), plain(meaning)];
+  });
   return table(head[locale], rows);
 }

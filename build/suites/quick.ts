@@ -16,6 +16,7 @@ export const heavy = [
   'test/cluster/{bad-input,etcd-tls,rules-at-three}.test.ts',
   'test/driver-{kit/faults,zoo/zoo}.test.ts',
   'test/e2e/{capacity,clone,figures,impact,machine-faults,moved,notify}.test.ts',
+  'test/interface/breaks.test.ts',
   'test/network/{first-sites,laptop,two-adapters}.test.ts',
   'test/{package/sbom,pool/away,pool/secure,replication/quiet-sites}.test.ts',
 ];

@@ -85,7 +85,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   desktop: { tests: ['test/desktop/**'], paths: ['main', 'proto/ipc', 'build/{main.ts,package}'] },
   system: {
     tests: ['test/*/**'],
-    paths: ['daemon', 'proto', 'test/support', 'docs/monitoring'],
+    paths: ['daemon', 'proto', 'test/support', 'docs/monitoring', 'build/interface'],
   },
   unit: { tests: ['{daemon,proto,build,renderer,main}/**'], paths: [] },
 };

@@ -1,0 +1,130 @@
+// Describes the interface of the source, one fact per line. README.md lists the kinds of facts.
+
+import type { CommandSpec } from '../../daemon/cli/command.ts';
+import { loadCommands } from '../../daemon/cli/commands.ts';
+import { optionsOf } from '../../daemon/cli/program.ts';
+import { configKeys } from '../../daemon/config/keys.ts';
+import { kinds } from '../../daemon/registry/catalog/kinds.ts';
+import { defaultLevel, formerDefaults, levels } from '../../proto/compatibility.ts';
+import { requests, routes } from '../../proto/control/requests.ts';
+import { errorTable, exitCodes } from '../../proto/errors.ts';
+import { healthTable } from '../../proto/health.ts';
+import { listMetrics } from '../references/metrics.ts';
+import { commandCodeFacts, type RunnableCommand } from './command-code.ts';
+import { protobufFacts } from './protobuf.ts';
+import { schemaFacts } from './schema.ts';
+import { openSource } from './source.ts';
+import { kitFacts, pathFacts, variableFacts, webhookFacts } from './source-facts.ts';
+
+export async function describeInterface(): Promise<readonly string[]> {
+  const commands = (await loadCommands()).flatMap((spec) => withSubcommands(spec, ''));
+  const runnable = commands.flatMap(([name, spec]): RunnableCommand[] =>
+    spec.run === undefined
+      ? []
+      : [{ name, run: spec.run, flags: optionsOf(spec).map(({ flags }) => flags) }],
+  );
+  const source = openSource();
+  const facts = [
+    ...commands.flatMap(([name, spec]) => [...commandFacts(`command ${name}`, spec)]),
+    ...(await commandCodeFacts(source, runnable)),
+    ...configFacts(),
+    ...driverFacts(),
+    ...codeFacts(),
+    ...metricFacts(),
+    ...requestFacts(),
+    ...protobufFacts(),
+    ...pathFacts(source),
+    ...variableFacts(source),
+    ...webhookFacts(source),
+    ...kitFacts(source),
+  ];
+  return [...new Set(facts)].sort();
+}
+
+function withSubcommands(spec: CommandSpec, before: string): (readonly [string, CommandSpec])[] {
+  const name = before + spec.name;
+  return [
+    [name, spec],
+    ...(spec.subcommands ?? []).flatMap((sub) => withSubcommands(sub, `${name} `)),
+  ];
+}
+
+function* commandFacts(command: string, spec: CommandSpec): Generator<string> {
+  yield command;
+  if (spec.defaultSubcommand !== undefined) yield `${command} runs ${spec.defaultSubcommand}`;
+  for (const [at, word] of (spec.arguments?.split(' ') ?? []).entries()) {
+    yield `${command} takes argument ${at + 1}`;
+    if (word.startsWith('<')) yield `${command} requires argument ${at + 1}`;
+    if (word.includes('...')) yield `${command} takes more arguments`;
+  }
+  for (const choice of spec.argumentChoices ?? []) yield `${command} takes "${choice}"`;
+  if (spec.run === undefined) return;
+  for (const name of spec.exits ?? []) yield `${command} exits ${exitCodes[name]}`;
+  for (const { flags, choices = [] } of optionsOf(spec)) {
+    const [names = '', value] = flags.split(/ (?=[<[])/);
+    for (const name of names.split(', ')) {
+      yield `${command} ${name}${value === undefined ? '' : ` ${value[0]}value${value.at(-1)}`}`;
+      for (const choice of choices) yield `${command} ${name} takes "${choice}"`;
+    }
+  }
+}
+
+function* configFacts(): Generator<string> {
+  for (const { path, schema, flag, variable, defaultValue } of configKeys) {
+    yield* defaultFacts(`key ${path}`, path, defaultValue);
+    if (flag !== undefined) yield `key ${path} flag --${flag}`;
+    if (variable !== undefined) yield `key ${path} variable ${variable}`;
+    yield* schemaFacts(`key ${path}`, schema);
+  }
+}
+
+function* driverFacts(): Generator<string> {
+  for (const [kind, { options }] of Object.entries(kinds)) {
+    yield `driver ${kind}`;
+    for (const [name, option] of Object.entries(options)) {
+      const subject = `driver ${kind} ${name}`;
+      yield `${subject} takes ${option.type}`;
+      yield* defaultFacts(subject, `registry.options.${name}`, option.default);
+      if (option.required === true) yield `driver ${kind} requires ${name}`;
+      for (const word of option.words ?? []) yield `${subject} takes "${word}"`;
+      if (option.minimum !== undefined)
+        yield `${subject} requires a value at least ${option.minimum}`;
+      if (option.maximum !== undefined)
+        yield `${subject} requires a value at most ${option.maximum}`;
+    }
+  }
+}
+
+/** The default at each compatibility level. The line without a level is for a site that names none. */
+function* defaultFacts(subject: string, key: string, newest: unknown): Generator<string> {
+  for (const level of levels) {
+    const former = formerDefaults(level);
+    const value = former.has(key) ? former.get(key) : newest;
+    const at = level === defaultLevel ? '' : ` at ${level}`;
+    yield `${subject}${at} default ${value === undefined ? 'none' : JSON.stringify(value)}`;
+  }
+}
+
+function* codeFacts(): Generator<string> {
+  for (const code of Object.keys(healthTable)) yield `condition ${code}`;
+  for (const [name, code] of Object.entries(exitCodes)) yield `exit ${name} ${code}`;
+  for (const [code, { exit, grpc }] of Object.entries(errorTable)) {
+    yield `error ${code} exits ${exitCodes[exit]}`;
+    yield `error ${code} status ${grpc}`;
+  }
+}
+
+function* metricFacts(): Generator<string> {
+  for (const { name, type, labelNames } of listMetrics()) {
+    // One line has all labels, because a further one splits the series that queries expect.
+    yield `metric ${name} ${type} {${labelNames.toSorted().join()}}`;
+  }
+}
+
+function* requestFacts(): Generator<string> {
+  for (const [method, { role }] of Object.entries(requests)) yield `rpc ${method} role ${role}`;
+  for (const { name, method, route } of routes) {
+    yield `http /api/${name} calls ${method}`;
+    yield* schemaFacts(`http /api/${name} body`, route.schema);
+  }
+}
