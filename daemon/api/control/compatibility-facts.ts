@@ -3,6 +3,8 @@
 import { isIPv4 } from 'node:net';
 import { isLevel, levels, newestLevel } from '../../../proto/compatibility.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { isServiceDirectory } from '../../../proto/service/paths.ts';
+import { registeredService } from '../../../proto/service/service.ts';
 import type { Config } from '../../config/schema.ts';
 import { isWildcard } from '../../support/address.ts';
 import { hostAddresses } from '../../support/host-addresses.ts';
@@ -17,6 +19,7 @@ export async function levelFacts(backend: ControlBackend, wanted: string): Promi
   if (!isLevel(target)) throw wrongArgument('level', wanted, levels.join(', '));
   const after = config.atLevel(target);
   const addresses = after === undefined ? [] : await candidateAddresses(after);
+  const service = await registeredService(identity.version).catch(() => undefined);
   const inventory = engine.ruleInventory();
   const before = config.atLevel(inventory.rules.compatibility);
   if (before === undefined || after === undefined) {
@@ -33,6 +36,7 @@ export async function levelFacts(backend: ControlBackend, wanted: string): Promi
     members: backend.poolAdmin.view().sites.filter((site) => site !== own),
     goSites: peers.filter(({ replicates }) => !replicates).map(({ cluster }) => cluster),
     addresses,
+    otherService: isServiceDirectory(identity.dataDirectory) ? undefined : service?.dataDirectory,
   };
 }
 

@@ -28,7 +28,7 @@ function plan(
     }).config!;
   const [before, after] = [at(from), at(to)];
   const inventory = inventoryOf({ rules: rulesOf(before), subjects, sites: ['shanghai'] });
-  const none = { toolCopies: [], members: [], goSites: [], addresses: [] };
+  const none = { toolCopies: [], members: [], goSites: [], addresses: [], otherService: undefined };
   const { changes, effects } = finish(planLevel({ before, after, inventory, ...none, ...facts }));
   return {
     concerns: Object.fromEntries(
@@ -133,8 +133,18 @@ it('shows that Go syncers gain the export, and that theirs is not known', () => 
   });
 });
 
-it('names the members that this site would relay for, unless that is set', () => {
+it('names the members that relays would connect, unless this site relays already', () => {
   const members = ['partner-a', 'partner-b'];
   expect(plan('{}', raise, [], { members }).concerns).toEqual({ 'members-relay': members });
-  expect(plan('peers: { relay: false }', raise, [], { members }).concerns).toEqual({});
+  expect(plan('peers: { relay: true }', raise, [], { members }).concerns).toEqual({});
+});
+
+it('names the Dubbo services that would be read under another name, whose copies it cannot foresee', () => {
+  const provider = withFirst(dubbo('', 'com.acme.Api', 'com.acme.Api::'), {
+    properties: { 'default.group': 'internal' },
+  });
+  expect(plan('registry: { kind: zookeeper }', raise, [provider])).toMatchObject({
+    concerns: { 'dubbo-default-group': ['bank/com.acme.Api 1'] },
+    unknown: ['beijing'],
+  });
 });

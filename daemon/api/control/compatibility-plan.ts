@@ -12,6 +12,7 @@ import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/com
 import type { RuleEffects } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { rulesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
+import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo.ts';
@@ -32,6 +33,8 @@ export interface LevelFacts {
   readonly goSites: readonly string[];
   /** The addresses among which this syncer chooses the one that it advertises. */
   readonly addresses: readonly string[];
+  /** The data directory of an enabled system service, unless that is this daemon. */
+  readonly otherService: string | undefined;
 }
 
 /** The facts, with the services that are exported at only one of the levels among the subjects. */
@@ -59,19 +62,28 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
         (one ?? service).properties[dubboGroupKey] !== (other ?? service).properties[dubboGroupKey]
       );
     }),
-  'skip-tool-copies': ({ before, after, inventory, toolCopies }) => [
-    ...inventory.subjects.flatMap(({ service, only }) => (only ? [serviceTitle(service)] : [])),
-    ...(Boolean(before.registry.options.overlapTools) ===
-    Boolean(after.registry.options.overlapTools)
-      ? []
-      : toolCopies.map(({ key }) => serviceTitle(key))),
+  'skip-tool-copies': (site) => [
+    ...site.inventory.subjects.flatMap(({ service, only }) =>
+      only ? [serviceTitle(service)] : [],
+    ),
+    ...(differs(site, 'overlapTools', false)
+      ? site.toolCopies.map(({ key }) => serviceTitle(key))
+      : []),
   ],
-  'members-relay': ({ before, after, members }) =>
-    before.peers.relay !== after.peers.relay && members.length > 1 ? [...members] : [],
+  'dubbo-default-group': (site) =>
+    differs(site, 'dubboDefaults', true)
+      ? servicesWhere(site, ({ subject }) => subject.cluster === '' && hasDubboDefaults(subject))
+      : [],
+  'members-relay': ({ before, after, members }) => {
+    const isSame =
+      usesLinks(before) === usesLinks(after) && before.peers.relay === after.peers.relay;
+    return isSame || members.length < 2 ? [] : [...members];
+  },
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>
     ui.signIn.issuer === undefined ? [] : [ui.signIn.issuer],
   'advertise-routed-address': ({ addresses }) => (addresses.length > 1 ? [...addresses] : []),
+  'desktop-uses-service': ({ otherService }) => (otherService === undefined ? [] : [otherService]),
 };
 
 export function* planLevel(facts: LevelFacts): Steps<CompatibilityPlan> {
@@ -104,12 +116,17 @@ export function* planLevel(facts: LevelFacts): Steps<CompatibilityPlan> {
   }
   // Rules in the file that still wait for a person come into force with the level.
   const effects = yield* withGoSites(site, yield* reviewRules(inventory, rulesOf(facts.after)));
+  // The driver would read these services under other names, which only a restart shows.
+  const isRenaming = rows.some((row) => row.name === 'dubbo-default-group' && row.concernCount > 0);
+  const unknownSites = [
+    ...new Set([...effects.unknownSites, ...(isRenaming ? [inventory.cluster] : [])]),
+  ];
   return {
     level,
     target,
     levels: [...levels],
     changes: rows,
-    effects: { ...effects, warnings: [] },
+    effects: { ...effects, unknownSites, warnings: [] },
   };
 }
 
@@ -147,6 +164,18 @@ function* servicesWhere({ judged }: Comparison, test: (one: Judged) => boolean):
     if (test(one)) titles.push(serviceTitle(one.subject.service));
   }
   return titles;
+}
+
+/** Whether an option of the driver differs between the levels. */
+function differs({ before, after }: LevelFacts, name: string, byDefault: boolean): boolean {
+  const [one, other] = [before, after].map(({ registry }) => registry.options[name] ?? byDefault);
+  return one !== other;
+}
+
+function hasDubboDefaults(subject: RuleSubject): boolean {
+  return [...subject.instances()].some(
+    ({ properties }) => 'default.version' in properties || 'default.group' in properties,
+  );
 }
 
 function hasSameRules({ before, after }: Judged): boolean {
