@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { releaseNotes, withAbsoluteLinks } from './notes.ts';
 
@@ -42,4 +43,15 @@ it('makes only relative links absolute', () => {
   expect(
     withAbsoluteLinks('[a](docs/a.md#x) [b](https://b.example) [c](#c)', 'https://r.example'),
   ).toBe('[a](https://r.example/docs/a.md#x) [b](https://b.example) [c](#c)');
+});
+
+it('finds the three parts for this version and every earlier one in our changelog', () => {
+  const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+  const ours = read('CHANGELOG.md').replace(' (unreleased)', '');
+  const versions = ours.match(/(?<=^## )\S+/gm) ?? [];
+  expect(versions).toContain((JSON.parse(read('package.json')) as { version: string }).version);
+  for (const version of versions) {
+    const parts = releaseNotes(`v${version}`, version, ours).match(/(?<=^### ).*/gm);
+    expect(parts, version).toEqual(['Added', 'Changed', 'Action required']);
+  }
 });
