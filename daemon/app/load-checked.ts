@@ -75,7 +75,7 @@ function damageProblem(input: ConfigInput, { entries }: LoadedConfig): ConfigPro
   // Deleting the settings in a data directory is the way to start again. Their rules wait for a person.
   if (!areSettingsNamed(input) && !existsSync(file)) return undefined;
   try {
-    const damage = damageOf(input.readFile(file), before.outline);
+    const damage = damageOf(input.readFile(file), before);
     return damage && { code: 'config.damaged', parameters: { file, damage } };
   } catch {
     // Loading it has reported why it cannot be read.

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { damageOf, outlineOf } from './file-outline.ts';
 
 const afterCommentingOut = (text: string) =>
-  damageOf(text.replaceAll(/^/gm, '# '), outlineOf(text));
+  damageOf(text.replaceAll(/^/gm, '# '), { outline: outlineOf(text) });
 
 it.each([
   'log:\n  level: debug\n',
@@ -10,13 +10,14 @@ it.each([
   'notify:\n  urls:\n  - https://hooks.example.test\nregistry:\n  # slow\n  pollMinMs: 500\n',
   'objectives:\n  "*": 99% within 10s over 30d\n',
   'ui:\n  bind: 127.0.0.1:30180\nrules:\n',
+  'clusterName: beijing\n',
   '{}\n',
 ])('a file may lose all of %j', (text) => {
   expect(afterCommentingOut(text)).toBeUndefined();
 });
 
 it.each([
-  'log:\n  level: debug\nclusterName: beijing\n',
+  'log:\n  level: debug\nmode: cluster\n',
   'log:\n  level: debug\n"mode": cluster\n',
   'compatibility: 0.3.0\n',
   'rules:\n  export:\n  - match: {}\n    action: exclude\n',

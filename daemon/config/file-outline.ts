@@ -4,10 +4,18 @@
 /** For each line, its beginning up to the first colon, and its length. */
 export type Outline = readonly (readonly [head: string, length: number])[];
 
-/** Without these keys, a site shares the same instances with the same sites, and lets in nobody else. */
+/** What is remembered of a file. */
+export interface FileVersion {
+  readonly outline: Outline;
+  /** The keys that it set. Versions before 0.3.0 recorded only the outline. */
+  readonly keys?: readonly string[] | undefined;
+}
+
+/** Without these keys, a site keeps its registry, shares no more, and lets in nobody else. The data directory has its name. */
 const harmlessKeys = [
   ...['log', 'metrics', 'notify', 'objectives', 'canary', 'reach', 'ui.bind', 'ui.url'],
   ...['registry.pollMinMs', 'registry.maxReadShare', 'gossip.profile', 'gossip.rejoinAfterLeave'],
+  ...['clusterName', 'gossip.join', 'gossip.advertise', 'rpc.advertise'],
 ];
 
 /** Whether a text has nothing but comments. `{}` is not blank: it asks for all defaults. */
@@ -21,10 +29,13 @@ export function outlineOf(text: string): Outline {
   return linesOf(text).map((line) => [/^\s*(?:[\w.]+:|.?)/.exec(line)?.[0] ?? '', line.length]);
 }
 
-/** Returns what has happened to a file since it had this outline. A cut at the end of a line looks like an edit. */
-export function damageOf(text: string, before: Outline): 'emptied' | 'truncated' | undefined {
+/** Returns what has happened to a file since this version. A cut at the end of a line looks like an edit. */
+export function damageOf(
+  text: string,
+  { outline: before, keys }: FileVersion,
+): 'emptied' | 'truncated' | undefined {
   if (before.length === 0) return undefined;
-  if (isBlank(text)) return isHarmless(before) ? undefined : 'emptied';
+  if (isBlank(text)) return (keys ?? keysIn(before)).every(isHarmless) ? undefined : 'emptied';
   const lines = linesOf(text);
   const rest = lines.pop() ?? '';
   const [head = '', length = 0] = before[lines.length] ?? [];
@@ -38,26 +49,29 @@ export function damageOf(text: string, before: Outline): 'emptied' | 'truncated'
   return isCut ? 'truncated' : undefined;
 }
 
-/** Whether a file had only harmless keys. A line that its beginning does not explain, as in JSON, may have had any. */
-function isHarmless(outline: Outline): boolean {
+function isHarmless(key: string): boolean {
+  return harmlessKeys.some((harmless) => `${key}.`.startsWith(`${harmless}.`));
+}
+
+/** A line that its beginning does not explain, as in JSON, counts as its whole group, which is `''` at the top. */
+function keysIn(outline: Outline): readonly string[] {
   const lines = outline.filter(
     ([head, length]) => !/^\s*#?$/.test(head) && !(head === '-' && length === '---'.length),
   );
   const [first] = lines;
   // The record of 0.1.0 has such an outline for a file with rules.
-  if (first === undefined) return false;
-  if (lines.length === 1 && first[0] === '{' && first[1] === '{}'.length) return true;
+  if (first === undefined) return ['rules'];
+  if (lines.length === 1 && first[0] === '{' && first[1] === '{}'.length) return [];
   let parents: readonly { readonly indent: number; readonly name: string }[] = [];
-  return lines.every(([head, length]) => {
+  return lines.flatMap(([head, length]) => {
     const indent = head.search(/\S/);
     const name = /[\w.]+(?=:)/.exec(head)?.[0];
     // The items of a list need not be indented more than its key.
     const depth = head.endsWith('-') ? indent + 1 : indent;
     parents = parents.filter((parent) => parent.indent < depth);
     if (name !== undefined) parents = [...parents, { indent, name }];
-    const path = `${parents.map((parent) => parent.name).join('.')}.`;
     const hasNoValue = name !== undefined && length === head.length;
-    return hasNoValue || harmlessKeys.some((key) => path.startsWith(`${key}.`));
+    return hasNoValue ? [] : parents.map((parent) => parent.name).join('.');
   });
 }
 

@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { levelKey } from '../../proto/compatibility.ts';
+import { changesBetween, isLevel, levelKey } from '../../proto/compatibility.ts';
 import type { Rules } from '../model/rules.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigEntry } from './load.ts';
@@ -75,6 +75,8 @@ export function pickValues(values: RuleValues, keys: readonly string[]): RuleVal
 
 /** Whether the change of a key may share or accept more. It cannot if it only adds rules that exclude. */
 export function mayWiden(before: unknown, after: unknown): boolean {
+  // The same rules select other instances at another level, whether it is higher or lower.
+  if (isLevel(before) && isLevel(after)) return changesBetween(before, after).length > 0;
   if (!Array.isArray(before) || !Array.isArray(after)) return false;
   const known = setOf(before);
   const rest = after.filter((rule) => known.has(textOf(rule)) || !excludes(rule));

@@ -37,6 +37,7 @@ const settingsSchema = z.object({
   file: z.string(),
   modifiedMs: z.number(),
   outline: z.array(z.tuple([z.string(), z.number()]).readonly()).readonly(),
+  keys: z.array(z.string()).readonly().optional(),
   /** Otherwise their level is only that of the data directory. */
   namesLevel: z.boolean().optional(),
 });

@@ -1,6 +1,6 @@
 // The replicas of a site have one compatibility level, whatever their files and data directories say.
 
-import { writeFileSync } from 'node:fs';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
 import { fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
@@ -70,4 +70,18 @@ it('a file that names another level than the site has is reported', async () => 
   );
   expect(late!.running.rules.config.compatibility).toBe('0.1.0');
   expect(late!.conditions).toEqual(['config-differs']);
+});
+
+it('a file that is restored from before a raise does not take it back without a person', async () => {
+  const one = await upgraded('a').start('single');
+  await one.set('compatibility', '0.3.0');
+  one.kill();
+  one.write(fileHiding());
+  utimesSync(one.file, 1, 1);
+  await one.start('single');
+  await site.settle();
+  expect(one.running.rules.config.compatibility).toBe('0.3.0');
+  expect(one.conditions).toEqual(['config-doubted']);
+  await one.set();
+  await expectLevel([one], '0.1.0');
 });

@@ -231,25 +231,27 @@ describe('rules', () => {
     expect((await one.start('single')).hidden).toEqual([]);
   });
 
-  it('are not at stake if the last harmless setting is commented out', async () => {
-    const text = 'log:\n  level: debug\n';
-    const commented = '# log:\n#   level: debug\n';
-    const one = await single(text);
-    one.kill();
-    one.write(commented);
-    await one.start('single');
-    one.write(text);
-    await site.settle();
-    one.write(commented);
-    await site.settle();
-    expect(one.running.access.status().problems).toEqual([]);
+  it.each(['log:\n  level: debug\n', 'gossip: { profile: wan }\n', '{"clusterName":"beijing"}\n'])(
+    'are not at stake if only %j is commented out',
+    async (text) => {
+      const commented = text.replaceAll(/^/gm, '# ');
+      const one = await single(text);
+      one.kill();
+      one.write(commented);
+      await one.start('single');
+      one.write(text);
+      await site.settle();
+      one.write(commented);
+      await site.settle();
+      expect(one.running.access.status().problems).toEqual([]);
 
-    // What counts is the version that was read last.
-    one.write('pool:\n  closed: true\n');
-    await site.settle();
-    one.write(commented);
-    await expect(one.start('single')).rejects.toThrow('config.damaged');
-  });
+      // What counts is the version that was read last.
+      one.write('pool:\n  closed: true\n');
+      await site.settle();
+      one.write(commented);
+      await expect(one.start('single')).rejects.toThrow('config.damaged');
+    },
+  );
 
   it('are not needed: a syncer starts with an empty file, and can go back to it', async () => {
     const one = await single('');

@@ -10,6 +10,7 @@ import { outlineOf } from '../file-outline.ts';
 import type { ConfigEntry, ConfigInput, LoadedConfig } from '../load.ts';
 import {
   defaultRuleConfig,
+  defaultRuleValues,
   differingKeys,
   exportKey,
   mayWiden,
@@ -178,7 +179,7 @@ export class ActiveRules {
       const found =
         merged === undefined
           ? 'conflict'
-          : mayWiden(this.values[key], merged)
+          : mayWiden(this.values[key] ?? defaultRuleValues[key], merged)
             ? this.#doubtOf(settings, key)
             : undefined;
       if (found === undefined) values[key] = merged;
@@ -336,6 +337,7 @@ export function ruleSettingsOf(
     file,
     modifiedMs: text === '' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0),
     outline: outlineOf(text),
+    keys: entries.flatMap(({ key, source }) => (source.kind === 'file' ? key : [])),
   };
 }
 
