@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { levelKey, newestLevel } from '../../../proto/compatibility.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -49,6 +50,8 @@ export async function planFirstDaemon(
   const { config, text } = checkedSettings(
     input,
     file.edited(before, [
+      // Settings that somebody has prepared keep their meaning.
+      ...(isUsed || before !== '' ? [] : [{ key: levelKey, value: newestLevel }]),
       { key: 'registry.kind', value: kind },
       ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
       ...(isUsed

@@ -1,0 +1,31 @@
+// The compatibility level of the two sites that one `syncer move start` sets up.
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { secondDirectory } from '../../daemon/app/move/record.ts';
+import { isHeld } from '../../daemon/config/data-dir-lock.ts';
+import { newestLevel } from '../../proto/compatibility.ts';
+import { poll } from '../support/poll.ts';
+import { startRegistry } from '../support/registry.ts';
+import { askSyncer, runSyncer } from '../support/run-syncer.ts';
+
+it('is the newest where no syncer has run', async () => {
+  const [old, next] = await Promise.all([startRegistry('lab'), startRegistry('lab')]);
+  const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
+  const both = [dataDir, secondDirectory(dataDir)];
+  onTestFinished(async () => {
+    await askSyncer(dataDir, ['leave']);
+    await poll(() => !both.some((one) => isHeld(one)) || undefined, 60_000);
+    await Promise.all([old.close(), next.close()]);
+    await rm(dataDir, { recursive: true, force: true, maxRetries: 5 });
+  });
+  const ports = ['from.gossip.bind=127.0.0.1:0', 'from.rpc.bind=127.0.0.1:0'];
+  const words = ['move', 'start', '--from', old.url, '--to', next.url, ...ports];
+  expect(await runSyncer(dataDir, words)).toMatchObject({ code: 0, error: '' });
+  for (const one of both) {
+    const { out } = await askSyncer(one, ['compatibility', '--json']);
+    expect(JSON.parse(out)).toMatchObject({ level: newestLevel });
+  }
+});
