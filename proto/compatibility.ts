@@ -72,9 +72,9 @@ export const changes = {
   'members-relay': {
     since: '0.2.0',
     about: {
-      en: 'In a closed pool, this site uses relays and is one, so a firewall between two members no longer keeps their instances apart.',
+      en: 'In a closed pool, this site is a relay, and uses relays and HTTP proxies, so a firewall between two members no longer keeps their instances apart.',
       'zh-CN':
-        '在封闭的池中，本站点会使用中继并充当中继，因此两个成员之间的防火墙不再能隔开各自的实例。',
+        '在封闭的池中，本站点会充当中继，并使用中继和 HTTP 代理，因此两个成员之间的防火墙不再能隔开各自的实例。',
     },
     formerDefaults: { 'peers.relay': false },
   },
@@ -113,7 +113,7 @@ export const changes = {
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;
-export const changeNames = Object.keys(changes) as readonly ChangeName[];
+const changeNames = Object.keys(changes) as readonly ChangeName[];
 
 export function isLevel(value: unknown): value is Level {
   return levels.includes(value as Level);

@@ -28,12 +28,14 @@ export async function levelFacts(backend: ControlBackend, wanted: string): Promi
   }
   const own = identity.poolSite ?? identity.cluster;
   const peers = backend.poolView()?.peers ?? [];
+  const routes = backend.sites.routes();
   return {
     before,
     after,
     inventory,
     toolCopies: [...engine.toolCopies()],
     members: backend.poolAdmin.view().sites.filter((site) => site !== own),
+    hasEdge: [routes, ...routes.sites.values()].some(({ dialsOut }) => dialsOut === true),
     goSites: peers.filter(({ replicates }) => !replicates).map(({ cluster }) => cluster),
     addresses,
     otherService: isServiceDirectory(identity.dataDirectory) ? undefined : service?.dataDirectory,

@@ -28,7 +28,14 @@ function plan(
     }).config!;
   const [before, after] = [at(from), at(to)];
   const inventory = inventoryOf({ rules: rulesOf(before), subjects, sites: ['shanghai'] });
-  const none = { toolCopies: [], members: [], goSites: [], addresses: [], otherService: undefined };
+  const none = {
+    toolCopies: [],
+    members: [],
+    hasEdge: false,
+    goSites: [],
+    addresses: [],
+    otherService: undefined,
+  };
   const { changes, effects } = finish(planLevel({ before, after, inventory, ...none, ...facts }));
   return {
     concerns: Object.fromEntries(
@@ -135,8 +142,21 @@ it('shows that Go syncers gain the export, and that theirs is not known', () => 
 
 it('names the members that relays would connect, unless this site relays already', () => {
   const members = ['partner-a', 'partner-b'];
-  expect(plan('{}', raise, [], { members }).concerns).toEqual({ 'members-relay': members });
+  expect(plan('{}', raise, [], { members })).toEqual({
+    concerns: { 'members-relay': members },
+    effects: [],
+    unknown: members,
+  });
   expect(plan('peers: { relay: true }', raise, [], { members }).concerns).toEqual({});
+});
+
+it('names the only other member if one of the two depends on dialling out', () => {
+  const members = ['hub'];
+  expect(plan('{}', lower, [], { members }).concerns).toEqual({});
+  expect(plan('{}', lower, [], { members, hasEdge: true })).toMatchObject({
+    concerns: { 'members-relay': members },
+    unknown: members,
+  });
 });
 
 it('names the Dubbo services that would be read under another name, whose copies it cannot foresee', () => {

@@ -30,6 +30,8 @@ export interface LevelFacts {
   readonly toolCopies: readonly ToolCopy[];
   /** The other members, if the pool is closed. */
   readonly members: readonly string[];
+  /** Whether this site or one of those only dials out, perhaps through a proxy. */
+  readonly hasEdge: boolean;
   readonly goSites: readonly string[];
   /** The addresses among which this syncer chooses the one that it advertises. */
   readonly addresses: readonly string[];
@@ -74,11 +76,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
     differs(site, 'dubboDefaults', true)
       ? servicesWhere(site, ({ subject }) => subject.cluster === '' && hasDubboDefaults(subject))
       : [],
-  'members-relay': ({ before, after, members }) => {
-    const isSame =
-      usesLinks(before) === usesLinks(after) && before.peers.relay === after.peers.relay;
-    return isSame || members.length < 2 ? [] : [...members];
-  },
+  'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>
     ui.signIn.issuer === undefined ? [] : [ui.signIn.issuer],
@@ -118,16 +116,23 @@ export function* planLevel(facts: LevelFacts): Steps<CompatibilityPlan> {
   const effects = yield* withGoSites(site, yield* reviewRules(inventory, rulesOf(facts.after)));
   // The driver would read these services under other names, which only a restart shows.
   const isRenaming = rows.some((row) => row.name === 'dubbo-default-group' && row.concernCount > 0);
-  const unknownSites = [
-    ...new Set([...effects.unknownSites, ...(isRenaming ? [inventory.cluster] : [])]),
-  ];
+  // Only trying shows which members reach each other, and no relay can read what they offer each other.
+  const unforeseen = [...(isRenaming ? [inventory.cluster] : []), ...reroutedMembers(facts)];
+  const unknownSites = [...new Set([...effects.unknownSites, ...unforeseen])];
+  const unchangedSites = effects.unchangedSites.filter((name) => !unforeseen.includes(name));
   return {
     level,
     target,
     levels: [...levels],
     changes: rows,
-    effects: { ...effects, unknownSites, warnings: [] },
+    effects: { ...effects, unknownSites, unchangedSites, warnings: [] },
   };
+}
+
+/** Returns the members that may get or lose a route, to this site or through it. */
+function reroutedMembers({ before, after, members, hasEdge }: LevelFacts): string[] {
+  const isSame = usesLinks(before) === usesLinks(after) && before.peers.relay === after.peers.relay;
+  return isSame || (members.length < 2 && !hasEdge) ? [] : [...members];
 }
 
 /** Go syncers get the whole export, or nothing. What they would send is not known. */
