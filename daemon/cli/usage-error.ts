@@ -57,7 +57,7 @@ export function usageError(
           });
     }
     default: {
-      const expected = /choices are ([^.]*)/.exec(error.message)?.[1] ?? '';
+      const expected = /choices are (.*)\./.exec(error.message)?.[1] ?? '';
       const other = /argument '([^']*)'/.exec(error.message)?.[1] ?? '';
       // `command-argument value 'x' is invalid for argument 'shell'. Allowed choices are bash, zsh.`
       if (error.message.startsWith('error: command-argument')) {
