@@ -86,15 +86,7 @@ async function expectToSync(node: readonly string[], program: string): Promise<T
   onTestFinished(async () => expect(await site.stop()).toBe(0));
   await expect.poll(() => copiesIn(registry.url), { timeout: limitMs }).toBe(1);
   await poll(() => readMappingFile(dataDir)?.find(({ cluster }) => cluster === 'origin'), limitMs);
-  const [file = '', ...words] = [
-    ...node,
-    program,
-    'doctor',
-    'store',
-    '--json',
-    '--data-dir',
-    dataDir,
-  ];
+  const [file, ...words] = [...node, program, 'doctor', 'store', '--json', '--data-dir', dataDir];
   const { stdout, stderr } = await run(file, words, { env: cleanEnvironment() });
   expect(JSON.parse(stdout)).toMatchObject({ results: [{ id: 'store', status: 'ok' }] });
   expect(stderr).toBe('');
