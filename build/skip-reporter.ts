@@ -3,7 +3,7 @@
 // missing program, unless TEST_MAY_LACK names that program.
 
 import type { SerializedError } from 'vitest';
-import type { Reporter, TestCase, TestModule } from 'vitest/node';
+import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
 import { missingPrograms } from '../test/support/missing.ts';
 import { skipReasonOf } from './test-tags.ts';
 
@@ -12,7 +12,7 @@ export class SkipReporter implements Reporter {
     modules: readonly TestModule[],
     unhandled: readonly { readonly message: string }[] = [],
   ): void {
-    const counts = { passed: 0, failed: 0, skipped: 0 };
+    const counts = { passed: 0, skipped: 0 };
     const skipped = new Map<string, string[]>();
     const silent: string[] = [];
     const secondTry: string[] = [];
@@ -22,6 +22,10 @@ export class SkipReporter implements Reporter {
       failed.push(
         ...module.errors().map((error) => `${module.relativeModuleId}: ${error.message}`),
       );
+      for (const group of module.children.allSuites()) {
+        const name = `${module.relativeModuleId}: ${group.fullName}`;
+        failed.push(...group.errors().map((error) => `${name}\n      ${described(error)}`));
+      }
       for (const test of module.children.allTests()) {
         const result = test.result();
         const withError = (): string =>
@@ -31,14 +35,14 @@ export class SkipReporter implements Reporter {
           if (test.diagnostic()?.flaky === true) secondTry.push(withError());
           else if (isNearLimit(test)) slow.push(`${module.relativeModuleId}: ${test.fullName}`);
         } else if (result.state === 'failed') {
-          counts.failed += 1;
           failed.push(withError());
         } else {
           counts.skipped += 1;
           const reason =
             (result.state === 'skipped' ? result.note : undefined) ??
             skipReasonOf(test.tags) ??
-            reasonIn(test.fullName);
+            reasonIn(test.fullName) ??
+            (hasFailedHook(test.parent) ? 'a hook has failed' : undefined);
           if (reason === undefined) silent.push(`${module.relativeModuleId}: ${test.fullName}`);
           else skipped.set(reason, [...(skipped.get(reason) ?? []), test.fullName]);
         }
@@ -55,7 +59,7 @@ export class SkipReporter implements Reporter {
     printList('took over half of the time limit (a slower machine may fail them)', slow);
     printList('passed at the second try only (each of them is a bug to be found)', secondTry);
     printList('failed', failed);
-    console.log(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
+    console.log(`\n${counts.passed} passed, ${failed.length} failed, ${counts.skipped} skipped`);
   }
 }
 
@@ -71,6 +75,10 @@ export function requiredButMissing(
 
 function printList(title: string, names: readonly string[]): void {
   if (names.length > 0) console.log([`\n${title}:`, ...names].join('\n  - '));
+}
+
+function hasFailedHook(group: TestSuite | TestModule): boolean {
+  return group.errors().length > 0 || (group.type === 'suite' && hasFailedHook(group.parent));
 }
 
 function isNearLimit(test: TestCase): boolean {
