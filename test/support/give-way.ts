@@ -6,10 +6,18 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 
+/** On a machine that stays busy, a server with a low priority would need more than ten minutes to start. */
+const atMostMs = 60_000;
+
 /** Lowers the priority of the process group that `pid` leads. Returns the function that restores it, which needs root. */
 export function giveWay(pid: number | undefined): () => void {
   setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
-  return () => setPriority(pid, constants.priority.PRIORITY_NORMAL);
+  const restore = (): void => {
+    clearTimeout(timer);
+    setPriority(pid, constants.priority.PRIORITY_NORMAL);
+  };
+  const timer = setTimeout(restore, atMostMs).unref();
+  return restore;
 }
 
 function setPriority(pid: number | undefined, priority: number): void {
