@@ -143,6 +143,10 @@ export async function openStreamMessage(
     body = new StreamReader(undefined, maxBytes, plain);
     type = await body.byte();
   } else if (envelope.keys.length > 0 && envelope.verifyIncoming) {
+    // No key is wrong if this is another protocol, as from a member that checks whether this is an RPC port.
+    if (!Object.values<number>(messageType).includes(type)) {
+      throw new WireError(`unknown message type ${type}`);
+    }
     throw new DecryptError('the message is not encrypted and we have a key');
   }
   if (type === messageType.compress) {
