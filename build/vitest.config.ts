@@ -1,6 +1,6 @@
 // The projects: `unit` beside the source, with the simulations; `node-sqlite`, the store's tests with its other library;
-// `journey` and `system` with built daemons; `browser` with Chromium; `interop` with real peers; `desktop` with a real
-// Electron; `alone`, whose tests need the machine for themselves.
+// `journey`, `system` and `pool` with built daemons; `browser` with Chromium; `interop` with real peers; `desktop` with a
+// real Electron; `alone`, whose tests need the machine for themselves.
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
@@ -32,6 +32,7 @@ const { TEST_NIGHTLY: nightly, TEST_SUITE: suite } = process.env;
 const limitMs = (byDayMs: number): number => (nightly === '1' ? 1_800_000 : byDayMs);
 
 const journey = 'test/e2e/journey.test.ts';
+const histories = 'test/random-pool/histories.test.ts';
 const usingSqlite = [
   'daemon/support/sqlite.test.ts',
   'daemon/store/{sqlite,go-syncer}/*.test.ts',
@@ -83,8 +84,11 @@ export default defineConfig({
     projects: [
       project(
         'unit',
-        ['{daemon,proto,build,renderer,main}/**/*.test.ts', 'test/simulation/**/*.test.ts'],
-        { testTimeout: limitMs(120_000) },
+        [
+          '{daemon,proto,build,renderer,main}/**/*.test.ts',
+          'test/{simulation,random-pool}/**/*.test.ts',
+        ],
+        { exclude: [histories], testTimeout: limitMs(120_000) },
       ),
       project('node-sqlite', usingSqlite, {
         testTimeout: limitMs(120_000),
@@ -95,7 +99,7 @@ export default defineConfig({
       project('journey', [journey], { globalSetup: buildProgram }),
       project('system', ['test/**/*.test.ts'], {
         globalSetup: buildProgram,
-        exclude: ['test/{simulation,ui,interop,desktop}/**', journey, ...alone],
+        exclude: ['test/{simulation,random-pool,ui,interop,desktop}/**', journey, ...alone],
         // More workers than cores, because these tests spend much of their time waiting.
         maxWorkers: 8,
         sequence: { groupOrder: 1 },
@@ -123,10 +127,17 @@ export default defineConfig({
         maxWorkers: 2,
         sequence: { groupOrder: 4 },
       }),
+      project('pool', [histories], {
+        globalSetup: buildProgram,
+        testTimeout: limitMs(900_000),
+        // A history mostly waits.
+        maxConcurrency: 6,
+        sequence: { groupOrder: 5 },
+      }),
       project('alone', alone, {
         globalSetup: buildProgram,
         maxWorkers: 1,
-        sequence: { groupOrder: 5 },
+        sequence: { groupOrder: 6 },
       }),
     ],
     sequence: { sequencer: LongestFirst },

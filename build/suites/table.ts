@@ -81,6 +81,10 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/simulation/**'],
     paths: ['daemon/{sync,model}', 'daemon/registry/{*.ts,informer,writer}'],
   },
+  pool: {
+    tests: ['test/random-pool/**'],
+    paths: ['daemon/{app,ha,mesh,sync}', 'daemon/monitor/health', 'daemon/api/control'],
+  },
   browser: { tests: ['test/ui/**'], paths: ['renderer', 'proto', 'daemon/{api,monitor}'] },
   desktop: { tests: ['test/desktop/**'], paths: ['main', 'proto/ipc', 'build/{main.ts,package}'] },
   system: {

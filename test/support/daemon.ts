@@ -47,6 +47,8 @@ export interface TestDaemon {
   readonly rpc: string;
   readonly dataDir: string;
   readonly log: readonly LogLine[];
+  /** Resolves with its exit code, or null if a signal ended it. */
+  readonly exited: Promise<number | null>;
   signal(name: NodeJS.Signals): void;
   /** Stops it like a service manager. Returns its exit code, or null if a signal ended it. */
   stop(signal?: NodeJS.Signals): Promise<number | null>;
@@ -116,6 +118,7 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     rpc: String(ready.rpc),
     dataDir,
     log,
+    exited,
     signal(name) {
       child.kill(name);
       if (name === 'SIGSTOP' || name === 'SIGCONT')

@@ -1,0 +1,91 @@
+// The operator of check 6, who does what the remedy of a condition says, and nothing else. The table is matched against
+// the text of the remedy, so a command that the product does not name is never run.
+
+import { changeIdentity, hasReplicas, isEdge, isMember, registriesOf } from '../model/model.ts';
+import type { Pool } from '../pool/pool.ts';
+import { admit } from '../pool/set-up.ts';
+import type { ShownCondition, View } from './view.ts';
+
+interface Case extends View {
+  readonly pool: Pool;
+  readonly condition: ShownCondition;
+}
+
+interface Advice {
+  readonly remedy: RegExp;
+  /** The "if" of the remedy. By default, only warnings and errors are acted on. */
+  applies?(given: Case): boolean;
+  /** By default, the first group of `remedy` is run as a command. */
+  follow?(given: Case): Promise<unknown>;
+}
+
+/** Whether the condition is about a name that a move has ended. */
+const isDecommissioned = ({ pool, condition }: Case): boolean =>
+  !pool.model.sites.flatMap(registriesOf).includes(condition.subject);
+
+const table: readonly Advice[] = [
+  { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
+  { remedy: /“syncer (stop-waiting|config apply)”/ },
+  {
+    remedy: /“syncer (accept)”/,
+    applies: ({ state }) => state?.identity?.node.includes('-duplicate') === true,
+  },
+  {
+    remedy: /“syncer (retire|expel) [\w-]+”/,
+    applies: isDecommissioned,
+    follow: ({ syncer, condition: { remedy, subject } }) =>
+      syncer.run(`${remedy.includes('syncer retire') ? 'retire' : 'expel'} ${subject} --yes`),
+  },
+  { remedy: /This warning ends .* with a restart/, follow: restart },
+  {
+    // The operator finds that the syncer there has another address.
+    remedy: /^Check (that a syncer is running there|the network and the firewalls in between)/,
+    async follow(given) {
+      const { pool, site, syncer } = given;
+      await syncer.run(`config set --yes gossip.join=${JSON.stringify(pool.joinAddresses(site))}`);
+      site.undo = undefined;
+      await restart(given);
+    },
+  },
+  { remedy: /“syncer join CODE” here/, follow: joinAgain },
+];
+
+/** Returns what an operator would do about a condition, if anything. */
+export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
+  const { condition, syncer } = given;
+  for (const advice of table) {
+    const match = advice.remedy.exec(condition.remedy);
+    if (match === null || !(advice.applies?.(given) ?? condition.severity !== 'info')) continue;
+    return () => advice.follow?.(given) ?? syncer.run(match[1]!);
+  }
+  return undefined;
+}
+
+async function restart({ site, syncer }: Case): Promise<void> {
+  site.recent.outage = true;
+  await syncer.restart();
+}
+
+async function joinAgain({
+  pool,
+  site,
+  registry,
+  machine,
+  syncer,
+  condition,
+}: Case): Promise<void> {
+  const own = site.machines.find(({ name }) => name === machine.name)!;
+  const members = pool.model.sites.filter((other) => other !== site && isMember(other));
+  // Only a replica can admit another one under the name of its site.
+  const inviting = hasReplicas(site)
+    ? site
+    : (members.find((other) => !isEdge(other)) ?? members[0]);
+  const inviter = inviting?.machines.find((one) => one !== own && !one.hasLostKey);
+  if (inviter === undefined) return;
+  const there = pool.machine(inviter).syncer;
+  changeIdentity(site);
+  if (inviting !== site && condition.remedy.includes('expel this site')) {
+    await there.run(`expel ${registry} --yes`);
+  }
+  if (await admit(there, syncer)) own.hasLostKey = false;
+}

@@ -1,0 +1,69 @@
+// Check 4: a daemon still shows what commands have reported as done. `writes.ts` checks that it also acts on it.
+
+import { isDeepStrictEqual } from 'node:util';
+import { parse } from 'yaml';
+import type { Finding } from '../history.ts';
+import {
+  allSites,
+  hasReplicas,
+  isHealthy,
+  isMember,
+  relaysBetween,
+  type Decisions,
+  type Model,
+  type Site,
+} from '../model/model.ts';
+import { findingAt, type View } from './view.ts';
+
+export async function lostDecisions(model: Model, view: View): Promise<readonly Finding[]> {
+  const { site, registry, state, syncer } = view;
+  // A replica learns from the others, and commands only go to the first daemon of a move.
+  const isInformed = hasReplicas(site) ? isHealthy(site) && isMember(site) : registry === site.name;
+  if (state === undefined || !isInformed) return [];
+  const [rules, tokens] = await Promise.all([
+    syncer.read('getRules', {}),
+    syncer.read('listTokens', {}),
+  ]);
+  if (rules === undefined || tokens === undefined) return [];
+
+  const findings: Finding[] = [];
+  const expect = (topic: string, shown: unknown, decided: (one: Decisions) => unknown): void => {
+    const possible = site.decisions.map(decided);
+    if (possible.some((one) => isDeepStrictEqual(one, shown))) return;
+    const wanted = possible.map((one) => JSON.stringify(one)).join(' or ');
+    findings.push(
+      findingAt(view, `undone:${topic}`, `${topic}: ${JSON.stringify(shown)}, not ${wanted}`),
+    );
+  };
+  const lists = parse(rules.rules)?.rules;
+  expect('rules', lists?.export ?? [], ({ exports }) => exports);
+  expect('rules', lists?.import ?? [], ({ imports }) => imports);
+  expect('tokens', tokens.tokens.map(({ name }) => name).sort(), (one) => one.tokens.toSorted());
+  expect('withdrawal', state.figures?.withdrawn, ({ isWithdrawn }) => isWithdrawn);
+  expect('pause', state.figures?.pausedAll, ({ paused }) => paused.includes(allSites));
+
+  for (const other of model.sites) {
+    const { name } = other;
+    const peer = state.peers?.peers.find(({ cluster }) => cluster === name);
+    const undone = (topic: string): void =>
+      void findings.push(
+        findingAt(view, `undone:${topic}`, `the ${topic} of ${name} is not shown`, other),
+      );
+    const isPaused = site.decisions.every(({ paused }) => paused.includes(name));
+    if (isPaused && peer?.paused === false && peer.unheard !== true) undone('pause');
+    const isExpelled = isMember(site) && other.expulsion?.knownAt.includes(site.id) === true;
+    if (isExpelled && state.pool?.expelled.includes(name) !== true) undone('expulsion');
+    if (hasHeardAbsence(model, site, other) && peer?.awayUntilMs === undefined) undone('absence');
+  }
+  return findings;
+}
+
+function hasHeardAbsence(model: Model, site: Site, other: Site): boolean {
+  const listeners = [site, ...relaysBetween(model, site, other)];
+  return (
+    other.machines.every(({ state }) => state === 'away') &&
+    isMember(other) &&
+    other.recent.outage !== true &&
+    listeners.every((one) => isMember(one) && Object.keys(one.recent).length === 0)
+  );
+}

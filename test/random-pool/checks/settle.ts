@@ -1,0 +1,163 @@
+// Lets the pool settle, and runs checks 4 to 6. What is wrong only counts if it stays wrong.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Finding } from '../history.ts';
+import { hasReplicas, isMember, type Model } from '../model/model.ts';
+import type { Pool } from '../pool/pool.ts';
+import { adviceFor } from './advice.ts';
+import { lostDecisions } from './decisions.ts';
+import { falseGreens } from './green.ts';
+import { disagreements } from './replicas.ts';
+import { findingAt, viewOf, type View } from './view.ts';
+
+/** The slowest case in the manual is an edge that is noticed after 40 s, and gossip tries a failed member every 30 s. */
+const networkPatienceMs = 75_000;
+/** For what only the daemons of one site have to agree on. */
+const sitePatienceMs = 15_000;
+/** An operator does not act on a condition at first sight. */
+const adviceAfterMs = 5_000;
+const attemptsPerAdvice = 2;
+
+export class Settler {
+  readonly #pool: Pool;
+  /** The kinds that have been reported, and are not waited for again. */
+  readonly #reported = new Set<string>();
+
+  constructor(pool: Pool) {
+    this.#pool = pool;
+  }
+
+  /** Checks what the daemons say while faults last. */
+  async checkAnswers(): Promise<void> {
+    await this.#until(networkPatienceMs, (views) =>
+      each(views, (view) => falseGreens(this.#pool, view)),
+    );
+  }
+
+  async checkDecisions(): Promise<void> {
+    const { model } = this.#pool;
+    await this.#until(sitePatienceMs, (views) => each(views, (view) => lostDecisions(model, view)));
+  }
+
+  async checkReplicas(): Promise<void> {
+    const sites = this.#pool.model.sites.filter((site) => hasReplicas(site) && isMember(site));
+    await this.#until(sitePatienceMs, (views) =>
+      each(sites, (site) => disagreements(views.filter((view) => view.site === site))),
+    );
+  }
+
+  /** Follows the product's advice. Returns whether all registries then hold what they must, and all members are green. */
+  async recover(): Promise<boolean> {
+    const pool = this.#pool;
+    const conditions = new Map<string, { dueMs: number; attempts: number }>();
+    const advise = async (views: readonly View[]): Promise<boolean> => {
+      for (const view of views.filter(({ site }) => site.standing === 'member')) {
+        for (const condition of view.conditions) {
+          const follow = adviceFor({ ...view, pool, condition });
+          const key = `${view.syncer.name} ${condition.code} ${condition.subject}`;
+          const seen = conditions.get(key) ?? {
+            dueMs: performance.now() + adviceAfterMs,
+            attempts: 0,
+          };
+          conditions.set(key, seen);
+          if (!follow || seen.dueMs > performance.now() || seen.attempts >= attemptsPerAdvice)
+            continue;
+          pool.recorder.say(`${view.syncer.name} says: ${condition.text} ${condition.remedy}`);
+          await follow();
+          conditions.set(key, {
+            dueMs: performance.now() + sitePatienceMs,
+            attempts: seen.attempts + 1,
+          });
+          // The other views are outdated now.
+          return true;
+        }
+      }
+      return false;
+    };
+    const look = (views: readonly View[]): Finding[] =>
+      views.flatMap((view) => unrecovered(pool.model, view));
+    const isRecovered = await this.#until(networkPatienceMs, look, advise);
+    // Either way, the pool has had its time.
+    await this.#until(isRecovered ? sitePatienceMs : 0, (views) =>
+      each(views, (view) => falseGreens(pool, view)),
+    );
+    return isRecovered;
+  }
+
+  /** Looks until nothing is found. Otherwise reports the last findings, and returns false. Patience restarts if `act` acts. */
+  async #until(
+    patienceMs: number,
+    look: (views: readonly View[]) => Finding[] | Promise<Finding[]>,
+    act?: (views: readonly View[]) => Promise<boolean>,
+  ): Promise<boolean> {
+    const pool = this.#pool;
+    // The time of asking does not count, so a busy machine gets more time.
+    let waitedMs = 0;
+    let firstSeenMs = new Map<string, number>();
+    for (;;) {
+      const views = await Promise.all(pool.daemons().map((daemon) => viewOf(pool, daemon)));
+      const findings = (await look(views)).filter(({ kind }) => !this.#reported.has(kind));
+      if (findings.length === 0) return true;
+      if ((await act?.(views)) === true) {
+        waitedMs = 0;
+        firstSeenMs.clear();
+      }
+      firstSeenMs = new Map(findings.map(({ kind }) => [kind, firstSeenMs.get(kind) ?? waitedMs]));
+      // What has only just appeared may pass by itself, but a pool that never comes to rest has failed, too.
+      const lasting = findings.filter(
+        ({ kind }) =>
+          waitedMs - firstSeenMs.get(kind)! >= patienceMs / 3 || waitedMs >= 2 * patienceMs,
+      );
+      if (waitedMs >= patienceMs && lasting.length > 0) {
+        this.#report(lasting, views);
+        return false;
+      }
+      // Asking costs more than the daemons' own work, so it becomes rarer.
+      const pauseMs = Math.min(1_000 + waitedMs / 4, 5_000);
+      await wait(pauseMs);
+      waitedMs += pauseMs;
+    }
+  }
+
+  #report(findings: readonly Finding[], views: readonly View[]): void {
+    const { recorder } = this.#pool;
+    for (const { syncer, conditions } of views) {
+      for (const { code, text } of conditions)
+        recorder.say(`${syncer.name} shows ${code}: ${text}`);
+    }
+    for (const finding of findings) {
+      this.#reported.add(finding.kind);
+      recorder.fail(finding);
+    }
+  }
+}
+
+function unrecovered({ sites }: Model, view: View): readonly Finding[] {
+  const { site, state, isGreen, conditions, differences } = view;
+  if (site.standing !== 'member') return [];
+  const findings = differences.map(({ kind, barrier, detail, origin }) =>
+    findingAt(view, barrier === undefined ? `stuck:${kind}` : `leak:${barrier}`, detail, origin),
+  );
+  const warnings = conditions.filter(({ severity }) => severity !== 'info');
+  if (!isGreen && warnings.length === 0) {
+    const detail =
+      state === undefined ? 'the daemon does not answer' : 'the daemon is still starting';
+    findings.push(findingAt(view, 'stuck:start', detail));
+  }
+  for (const { code, subject, text } of warnings) {
+    const other = sites.find(({ names }) => names.includes(subject));
+    // It is right to warn of a site that is outside, and keeps trying.
+    const isAboutOutsider = other
+      ? other.standing !== 'member'
+      : code === 'pool-key-mismatch' && !sites.every(isMember);
+    if (!isAboutOutsider) findings.push(findingAt(view, `stuck:${code}`, text, other));
+  }
+  return findings;
+}
+
+async function each<Item>(
+  items: readonly Item[],
+  check: (item: Item) => Promise<readonly Finding[]>,
+): Promise<Finding[]> {
+  return (await Promise.all(items.map(check))).flat();
+}

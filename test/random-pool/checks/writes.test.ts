@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest';
+import { applicationAgent } from '../../support/application.ts';
+import type { PastChange } from '../../support/checker/history.ts';
+import type { Step } from '../history.ts';
+import { payOfOslo, threeSites } from '../model/model.fixture.ts';
+import { play } from '../operations/index.ts';
+import { WriteChecker } from './writes.ts';
+
+function startChecker(isUninvited = false) {
+  const model = threeSites({ isUninvited });
+  const checker = new WriteChecker(model);
+  checker.allow();
+  return {
+    checker,
+    step(step: Step) {
+      play(model, step);
+      checker.allow();
+    },
+    write(registry: string, kind: string, rest: Partial<PastChange> = {}) {
+      const instance = { instanceId: 'i', endpoints: [payOfOslo(model).endpoint] };
+      const change = { seq: 1, atMs: 0, kind, cause: 'call', who: 'syncer', what: '', instance };
+      return checker.judge(registry, { ...change, ...rest })?.kind;
+    },
+  };
+}
+
+it('reports a write to what an application has registered', () => {
+  const pool = startChecker();
+  expect(pool.write('oslo', 'instance-updated', { who: applicationAgent })).toBeUndefined();
+  expect(pool.write('oslo', 'instance-updated')).toBe('touched:instance');
+  pool.write('oslo', 'service-created', { who: applicationAgent, serviceId: 's' });
+  expect(pool.write('oslo', 'service-removed', { serviceId: 's' })).toBe('touched:service');
+});
+
+it('reports a copy of a running instance that is removed or expires', () => {
+  const pool = startChecker();
+  expect(pool.write('lima', 'instance-registered')).toBeUndefined();
+  expect(pool.write('lima', 'instance-removed')).toBe('false-removal:deleted');
+  expect(pool.write('lima', 'instance-removed', { cause: 'lease-ended' })).toBe(
+    'false-removal:expired',
+  );
+});
+
+it('accepts a removal by a rule that has ended, until the pool has recovered', () => {
+  const pool = startChecker();
+  pool.step({ do: 'export-rule', at: 'oslo', value: 'exclude' });
+  pool.step({ do: 'config-back', at: 'oslo' });
+  expect(pool.write('lima', 'instance-removed')).toBeUndefined();
+  pool.checker.recovered();
+  expect(pool.write('lima', 'instance-removed')).toBe('false-removal:deleted');
+});
+
+it('accepts a copy that was on its way when a rule came, but none of a later instance', () => {
+  const pool = startChecker();
+  pool.step({ do: 'export-rule', at: 'oslo', value: 'to', other: 'rome' });
+  expect(pool.write('lima', 'instance-registered')).toBeUndefined();
+  pool.step({ do: 'register', at: 'oslo', value: 'pay' });
+  expect(pool.write('lima', 'instance-registered')).toBe('leak:export-rule');
+  expect(pool.write('rome', 'instance-registered')).toBeUndefined();
+});
+
+it('reports any copy at a site that was not invited', () => {
+  expect(startChecker(true).write('lima', 'instance-registered')).toBe('leak:membership');
+});

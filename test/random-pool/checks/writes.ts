@@ -1,0 +1,111 @@
+// Checks 1 to 3, on every write in the registries' own histories. A write arrives some time after its cause, so it is
+// right if the model has allowed it at any moment since the pool last recovered.
+
+import { applicationAgent } from '../../support/application.ts';
+import type { PastChange } from '../../support/checker/history.ts';
+import type { Finding } from '../history.ts';
+import { expectationOf, type Expectation } from '../model/expectation.ts';
+import type { Instance, Model } from '../model/model.ts';
+
+type Allowance = Pick<Expectation, 'barriers' | 'isRemovable'>;
+
+export class WriteChecker {
+  readonly #model: Model;
+  /** By registry and endpoint. */
+  readonly #allowed = new Map<string, Allowance>();
+  /** The services that applications have created, by registry and id. */
+  readonly #nativeServices = new Set<string>();
+
+  constructor(model: Model) {
+    this.#model = model;
+  }
+
+  /** Also allows what a state allows: the present one, or one that a running step may lead to. */
+  allow(state: Model = this.#model): void {
+    for (const [key, now] of expectations(state)) {
+      const before = this.#allowed.get(key) ?? now;
+      this.#allowed.set(key, {
+        barriers: before.barriers.filter((barrier) => now.barriers.includes(barrier)),
+        isRemovable: before.isRemovable || now.isRemovable,
+      });
+    }
+  }
+
+  /** Forgets earlier states, except for copies that may not have caught up with them, as during a pause. */
+  recovered(): void {
+    for (const [key, now] of expectations(this.#model)) {
+      if (now.settled !== 'either') this.#allowed.set(key, now);
+    }
+  }
+
+  /** Takes the changes of a registry in their order, each with those of the next moments. */
+  judge(
+    registry: string,
+    change: PastChange,
+    later: readonly PastChange[] = [],
+  ): Finding | undefined {
+    const { kind, cause, who, what, serviceId } = change;
+    const site = this.#model.sites.find(({ names }) => names.includes(registry))?.id;
+    const finding = (name: string, subject: string, origin = site): Finding => ({
+      kind: name,
+      sites: [site, origin].filter((id) => id !== undefined),
+      detail: `${subject} in the registry ${registry}: ${kind} (${cause}, ${what})`,
+    });
+    const service = `${registry} ${serviceId}`;
+    if (kind === 'service-created') {
+      if (who === applicationAgent) this.#nativeServices.add(service);
+      else this.#nativeServices.delete(service);
+    }
+    if (who === applicationAgent || cause === 'fault') return undefined;
+    if (kind.startsWith('service-') && this.#nativeServices.has(service)) {
+      return finding('touched:service', `the service ${serviceId}`);
+    }
+    const instance = this.#instanceOf(change);
+    if (instance === undefined) return undefined;
+    const isBack = later.some((one) => this.#instanceOf(one) === instance);
+    const broken = this.#brokenBy(change, instance, registry, isBack);
+    return broken === undefined ? undefined : finding(broken, describe(instance), instance.site);
+  }
+
+  /** Whether an application of the test has lost its lease, although it runs. */
+  hasStarved(registry: string, change: PastChange): boolean {
+    const instance = this.#instanceOf(change);
+    return (
+      change.cause === 'lease-ended' &&
+      instance?.registry === registry &&
+      instance.state === 'running'
+    );
+  }
+
+  #instanceOf({ instance }: PastChange): Instance | undefined {
+    return this.#model.instances.find(({ endpoint }) => instance?.endpoints?.includes(endpoint));
+  }
+
+  #brokenBy(
+    { kind, cause }: PastChange,
+    instance: Instance,
+    registry: string,
+    isBack: boolean,
+  ): string | undefined {
+    if (instance.registry === registry)
+      return cause === 'lease-ended' ? undefined : 'touched:instance';
+    const { barriers, isRemovable } = this.#allowed.get(`${registry} ${instance.endpoint}`)!;
+    if (kind !== 'instance-removed') return barriers[0] && `leak:${barriers[0]}`;
+    // A copy that has leaked is reported once.
+    if (isRemovable || barriers.length > 0) return undefined;
+    if (cause === 'lease-ended') return 'false-removal:expired';
+    return isBack ? 'false-removal:rewritten' : 'false-removal:deleted';
+  }
+}
+
+export function describe({ service, endpoint, registry }: Instance): string {
+  return `${service} at ${endpoint} of ${registry}`;
+}
+
+function* expectations(model: Model): Iterable<readonly [string, Expectation]> {
+  for (const registry of model.sites.flatMap(({ names }) => names)) {
+    for (const instance of model.instances) {
+      yield [`${registry} ${instance.endpoint}`, expectationOf(model, instance, registry)];
+    }
+  }
+}

@@ -1,0 +1,194 @@
+// Runs one history against real daemons, and keeps the model in step with it.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import { Settler } from './checks/settle.ts';
+import { WriteChecker } from './checks/writes.ts';
+import { pairsOf, situationsAt } from './coverage.ts';
+import type { Step } from './history.ts';
+import {
+  addInstance,
+  hasFault,
+  hasReplicas,
+  recover,
+  runningAt,
+  servicesOf,
+  siteOf,
+  type Site,
+} from './model/model.ts';
+import { operations, recovery, targetOf } from './operations/index.ts';
+import type { Operation, Target } from './operations/operation.ts';
+import type { Pool } from './pool/pool.ts';
+import { Inconclusive, setUp } from './pool/set-up.ts';
+
+interface Running {
+  readonly operation: Operation;
+  readonly target: Target;
+}
+
+const watchEveryMs = 500;
+/** A copy that is back within this time was rewritten, which is told apart from a removal. */
+const rewriteMs = 2_000;
+/** If this process gets no processor for so long, daemons may not have either, and have rightly been taken for silent. */
+const stallMs = 2_500;
+/** The manual gives the other daemons of a site "seconds" to follow a command. */
+const followMs = 1_500;
+/** Long enough for a site to become silent, so that the answers are about the faults. */
+const noticeMs = 6_000;
+
+export class Execution {
+  /** How many steps have begun. */
+  steps = 0;
+  readonly pairs: (readonly string[])[] = [];
+  readonly #pool: Pool;
+  readonly #writes: WriteChecker;
+  readonly #settler: Settler;
+  readonly #running = new Map<Running, Promise<void>>();
+  /** How far the history of each registry has been checked. */
+  readonly #checked = new Map<string, number>();
+  #watchedMs = performance.now();
+
+  constructor(pool: Pool) {
+    this.#pool = pool;
+    this.#writes = new WriteChecker(pool.model);
+    this.#settler = new Settler(pool);
+  }
+
+  /** Goes on after a failed check, unless the pool does not recover. */
+  async run(steps: readonly Step[]): Promise<void> {
+    const pool = this.#pool;
+    // Joining restarts the daemons.
+    for (const site of pool.model.sites) site.recent.outage = true;
+    setInterval(() => this.#checkWrites(Date.now() - rewriteMs), watchEveryMs);
+    await setUp(pool);
+    if (!(await this.#settler.recover())) return;
+    this.#recovered();
+    for (const machine of pool.machines.values()) machine.backUp();
+    for (const step of steps) {
+      if (step.do !== recovery) await this.#begin(step);
+      else if (!(await this.#recover())) return;
+      this.steps += 1;
+    }
+    await this.#recover();
+  }
+
+  async #begin(step: Step): Promise<void> {
+    const { model } = this.#pool;
+    const operation = operations[step.do]!;
+    await this.#waitFor(
+      (running) =>
+        step.afterMs !== undefined ||
+        [operation, running.operation].some(({ isExclusive }) => isExclusive) ||
+        [running.target.site, running.target.other].some(
+          ({ id }) => id === step.at || id === step.other,
+        ),
+    );
+    await wait(step.afterMs ?? 0);
+    await this.#findLeader(siteOf(model, step.at));
+    const target = targetOf(model, step);
+    if (target === undefined) return;
+    this.pairs.push(pairsOf(step.do, situationsAt(target)));
+    const running = { operation, target };
+    this.#running.set(running, this.#perform(running));
+  }
+
+  async #perform(running: Running): Promise<void> {
+    const pool = this.#pool;
+    const { operation, target } = running;
+    const real = pool.machine(target.machine);
+    const outcome = await operation.run?.({ ...target, pool, real, syncer: real.syncer });
+    if (outcome === 'done' && pool.daemons([target.site]).length > 1) await wait(followMs);
+    this.#watch();
+    this.#running.delete(running);
+    if (outcome !== 'refused') operation.apply?.(target, outcome !== 'unknown');
+    this.#watch();
+    await pool.deploy();
+  }
+
+  async #waitFor(isInTheWay: (running: Running) => boolean): Promise<void> {
+    await Promise.all(
+      [...this.#running].filter(([one]) => isInTheWay(one)).map(([, ended]) => ended),
+    );
+    await this.#pool.deploy();
+  }
+
+  async #findLeader(site: Site): Promise<void> {
+    if (!hasReplicas(site)) return;
+    for (const { machine, syncer } of this.#pool.daemons([site])) {
+      if ((await syncer.read('getState', {}))?.identity?.role === 'leader')
+        site.leader = machine.name;
+    }
+  }
+
+  async #recover(): Promise<boolean> {
+    const pool = this.#pool;
+    const settler = this.#settler;
+    const { sites } = pool.model;
+    await this.#waitFor(() => true);
+    if (sites.some(hasFault)) {
+      await this.#replaceInstances();
+      await wait(noticeMs);
+      await settler.checkAnswers();
+      await settler.checkDecisions();
+      await Promise.all(sites.map((site) => pool.repair(site)));
+    }
+    await this.#replaceInstances();
+    const isRecovered = await settler.recover();
+    if (isRecovered) this.#recovered();
+    await settler.checkDecisions();
+    if (isRecovered) await settler.checkReplicas();
+    this.#checkWrites();
+    return isRecovered;
+  }
+
+  /** A path that is broken, or a rule that is lost, only shows when something changes. The oldest instances stay. */
+  async #replaceInstances(): Promise<void> {
+    const { model } = this.#pool;
+    for (const site of model.sites.filter(({ isRegistryDown }) => !isRegistryDown)) {
+      for (const name of servicesOf(site)) {
+        const [, second] = runningAt(model, site).filter(({ service }) => service === name);
+        if (second !== undefined) second.state = 'deregistered';
+        addInstance(model, site, name);
+      }
+    }
+    await this.#pool.deploy();
+  }
+
+  #recovered(): void {
+    this.#checkWrites();
+    recover(this.#pool.model);
+    this.#writes.recovered();
+    this.#pool.recorder.say('the pool is in sync');
+  }
+
+  /** Tells the checker what is allowed now. */
+  #watch(): void {
+    const { model } = this.#pool;
+    if (performance.now() - this.#watchedMs > stallMs) {
+      for (const site of model.sites) site.recent.outage = true;
+    }
+    this.#watchedMs = performance.now();
+    this.#writes.allow();
+    for (const { operation, target } of this.#running.keys()) {
+      // Applications only act once the model has changed.
+      if (operation.run === undefined) continue;
+      const future = structuredClone(target);
+      operation.apply?.(future, true);
+      this.#writes.allow(future.model);
+    }
+  }
+
+  #checkWrites(untilMs = Infinity): void {
+    const { registries, recorder } = this.#pool;
+    this.#watch();
+    for (const { name, lab } of registries.values()) {
+      const { entries } = lab.history(this.#checked.get(name));
+      for (const [index, entry] of entries.filter(({ atMs }) => atMs <= untilMs).entries()) {
+        this.#checked.set(name, entry.seq);
+        if (this.#writes.hasStarved(name, entry))
+          throw new Inconclusive('the machine is too busy to renew the leases of applications');
+        const finding = this.#writes.judge(name, entry, entries.slice(index + 1));
+        if (finding !== undefined) recorder.fail(finding);
+      }
+    }
+  }
+}

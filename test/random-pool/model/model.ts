@@ -1,0 +1,193 @@
+// What has been done to a pool. Plain data, and nothing of the product: the manual is its specification.
+
+import type { Layout, Rule, SiteLayout } from '../history.ts';
+
+export interface Model {
+  isClosed: boolean;
+  readonly sites: Site[];
+  readonly instances: Instance[];
+}
+
+export interface Instance {
+  /** Unique, and the same in all its copies. */
+  readonly endpoint: string;
+  readonly service: string;
+  readonly site: string;
+  readonly registry: string;
+  state: 'running' | 'deregistered' | 'crashed';
+  status: 'UP' | 'DOWN';
+}
+
+export interface Decisions {
+  exports: readonly Rule[];
+  imports: readonly Rule[];
+  /** Names of sites, or `allSites`. */
+  paused: readonly string[];
+  isWithdrawn: boolean;
+  tokens: readonly string[];
+}
+
+export interface Machine {
+  readonly name: string;
+  /** `away` is an announced absence. */
+  state: 'running' | 'stopped' | 'away' | 'frozen';
+  faults: ('cut' | 'full-disk' | 'wrong-clock')[];
+  backup: readonly Decisions[] | undefined;
+  /** It has lost the key with which a closed pool admitted it. */
+  hasLostKey: boolean;
+}
+
+export interface Site {
+  readonly id: string;
+  readonly network: NonNullable<SiteLayout['network']>;
+  readonly absence: NonNullable<SiteLayout['absence']>;
+  /** A registry is called like the site that serves it. */
+  name: string;
+  /** The name of the new site during a move. */
+  movingTo: string | undefined;
+  /** All names that it has had. */
+  readonly names: string[];
+  /** For each service, the registry at which its new instances register. */
+  readonly homes: Record<string, string>;
+  readonly machines: Machine[];
+  /** The name of a machine, as last seen. */
+  leader: string;
+  isReleased: boolean;
+  /** `unknown`: it was expelled, but the pool may have forgotten that. */
+  standing: 'member' | 'uninvited' | 'expelled' | 'unknown';
+  expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
+  /** One of these is in force. There are several after a command that failed, because it may have taken effect. */
+  decisions: readonly Decisions[];
+  /** The rules before the last change of a machine's file. */
+  undo: { readonly machine: string; readonly rules: Partial<Decisions> } | undefined;
+  isRegistryDown: boolean;
+  /** The sites that it has no route to. */
+  splitFrom: string[];
+  wasRestored: boolean;
+  /** What has happened since the pool last recovered. */
+  recent: { outage?: boolean; absence?: boolean; clockJump?: boolean; retired?: string[] };
+}
+
+export const allSites = '*';
+export const commonService = 'pay';
+
+export function createModel({ isClosed, sites }: Layout): Model {
+  const model: Model = { isClosed, sites: sites.map(createSite), instances: [] };
+  for (const site of model.sites) {
+    for (const service of [...servicesOf(site), ...servicesOf(site)])
+      addInstance(model, site, service);
+  }
+  return model;
+}
+
+function createSite(layout: SiteLayout): Site {
+  const { id, network = 'direct', absence = 'keep', exports = [] } = layout;
+  const services = layout.hasNoOwnService === true ? [commonService] : [commonService, `${id}-api`];
+  const decisions = [{ exports, imports: [], paused: [], isWithdrawn: false, tokens: [] }];
+  const machines = [id, ...(layout.hasReplicas === true ? replicaNames(id) : [])];
+  return {
+    id,
+    network,
+    absence,
+    name: id,
+    movingTo: undefined,
+    names: [id],
+    homes: Object.fromEntries(services.map((service) => [service, id])),
+    machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
+    leader: id,
+    isReleased: layout.isReleased === true,
+    standing: layout.isUninvited === true ? 'uninvited' : 'member',
+    expulsion: undefined,
+    decisions,
+    undo: undefined,
+    isRegistryDown: false,
+    splitFrom: [],
+    wasRestored: false,
+    recent: {},
+  };
+}
+
+export function createMachine(name: string): Machine {
+  return { name, state: 'running', faults: [], backup: undefined, hasLostKey: false };
+}
+
+export function addInstance({ instances }: Model, site: Site, service: string): void {
+  instances.push({
+    endpoint: `rest://203.0.113.1:${8000 + instances.length}`,
+    service,
+    site: site.id,
+    registry: site.homes[service]!,
+    state: 'running',
+    status: 'UP',
+  });
+}
+
+/** Changes the decisions of a site. Unless that is certain, the former ones stay possible. */
+export function decide(
+  site: Site,
+  isCertain: boolean,
+  change: (before: Decisions) => Partial<Decisions>,
+): void {
+  const changed = site.decisions.map((before) => ({ ...before, ...change(before) }));
+  const all = isCertain ? changed : [...site.decisions, ...changed];
+  site.decisions = [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** After a change of its identity, an operator would neither restore an older backup nor roll the settings back. */
+export function changeIdentity(site: Site): void {
+  for (const machine of site.machines) machine.backup = undefined;
+  site.undo = undefined;
+  site.recent.outage = true;
+}
+
+export function endFaults(site: Site): void {
+  for (const machine of site.machines) Object.assign(machine, { state: 'running', faults: [] });
+  site.isRegistryDown = false;
+  site.splitFrom = [];
+}
+
+export const replicaNames = (id: string): readonly string[] => [`${id}-b`, `${id}-c`];
+export const siteOf = ({ sites }: Model, id: string): Site => sites.find((one) => one.id === id)!;
+export const servicesOf = ({ homes }: Site): readonly string[] => Object.keys(homes);
+export const hasReplicas = ({ machines }: Site): boolean => machines.length > 1;
+export const isRunning = ({ state }: Machine): boolean => state === 'running';
+export const isEdge = ({ network }: Site): boolean => network !== 'direct';
+export const removesSoon = ({ absence }: Site): boolean => ['drop', 'grace 15s'].includes(absence);
+
+export const registriesOf = ({ name, movingTo }: Site): readonly string[] =>
+  movingTo === undefined ? [name] : [name, movingTo];
+
+export const isMember = ({ standing, machines }: Site): boolean =>
+  standing === 'member' && machines.some(({ hasLostKey }) => !hasLostKey);
+
+export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean =>
+  isRegistryDown ||
+  splitFrom.length > 0 ||
+  machines.some((machine) => !isRunning(machine) || machine.faults.length > 0);
+
+export const isHealthy = (site: Site): boolean =>
+  !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
+
+/** Oldest first. */
+export const runningAt = ({ instances }: Model, { id }: Site): readonly Instance[] =>
+  instances.filter(({ site, state }) => site === id && state === 'running');
+
+/** Returns the sites through which the traffic between two others may pass. */
+export function relaysBetween({ isClosed, sites }: Model, one: Site, other: Site): readonly Site[] {
+  // Any member may have been chosen while a direct connection failed.
+  return isClosed ? sites.filter((site) => site !== one && site !== other && !isEdge(site)) : [];
+}
+
+/** All faults have ended, and every member has heard of everything. */
+export function recover({ sites }: Model): void {
+  for (const site of sites) {
+    endFaults(site);
+    site.recent = {};
+    for (const machine of site.machines.filter(({ hasLostKey }) => hasLostKey)) {
+      Object.assign(machine, createMachine(machine.name));
+    }
+  }
+  for (const { standing, expulsion } of sites) {
+    if (standing === 'expelled') expulsion!.knownAt = sites.filter(isMember).map(({ id }) => id);
+  }
+}

@@ -1,0 +1,31 @@
+// Applications come, go, crash and change.
+
+import { addInstance, runningAt, servicesOf, type Instance } from '../model/model.ts';
+import { values, when, type Operation, type Operations } from './operation.ts';
+
+/** Returns an operation on the oldest instance of a service. */
+function onInstance(change: (instance: Instance) => Partial<Instance>): Operation {
+  return {
+    needsNoDaemon: true,
+    choices({ model, site }) {
+      const services = new Set(runningAt(model, site).map(({ service }) => service));
+      return when(!site.isRegistryDown, values([...services]));
+    },
+    apply({ model, site, value }) {
+      const instance = runningAt(model, site).find(({ service }) => service === value)!;
+      Object.assign(instance, change(instance));
+    },
+  };
+}
+
+export const applications: Operations = {
+  register: {
+    weight: 3,
+    needsNoDaemon: true,
+    choices: ({ site }) => when(!site.isRegistryDown, values(servicesOf(site))),
+    apply: ({ model, site, value }) => addInstance(model, site, value),
+  },
+  deregister: onInstance(() => ({ state: 'deregistered' })),
+  crash: onInstance(() => ({ state: 'crashed' })),
+  'change-status': onInstance(({ status }) => ({ status: status === 'UP' ? 'DOWN' : 'UP' })),
+};

@@ -1,0 +1,68 @@
+// An operator stops, restarts, upgrades and backs up a syncer.
+
+import { syncerProgram } from '../../support/syncer-program.ts';
+import { hasReplicas, isHealthy, isRunning } from '../model/model.ts';
+import {
+  outage,
+  when,
+  type Operations,
+  type Outcome,
+  type RealTarget,
+  type Target,
+} from './operation.ts';
+
+export function stopped(target: Target): void {
+  target.machine.state = 'stopped';
+  outage(target);
+}
+
+async function leave({ real, syncer }: RealTarget, words: string): Promise<Outcome> {
+  if (await real.endBy(async () => (await syncer.run(words)).isOk)) return 'done';
+  // It may still be leaving.
+  await real.stop();
+  return 'unknown';
+}
+
+export const maintenance: Operations = {
+  stop: { requests: ['shutdown'], weight: 0.5, run: ({ real }) => real.stop(), apply: stopped },
+  leave: {
+    requests: ['leave'],
+    weight: 0.5,
+    run: (target) => leave(target, 'leave'),
+    apply: stopped,
+  },
+  'leave-for': {
+    run: (target) => leave(target, 'leave --for 2h'),
+    apply(target, isCertain) {
+      const { site, machine } = target;
+      site.recent.absence = true;
+      // A replica does not speak for its site, and one that is cut off tells nobody.
+      if (!isCertain || hasReplicas(site) || !isHealthy(site)) stopped(target);
+      else machine.state = 'away';
+    },
+  },
+  restart: {
+    requests: ['restart'],
+    run: async ({ syncer }) => ((await syncer.restart()) ? 'done' : 'unknown'),
+    apply: outage,
+  },
+  upgrade: {
+    choices: ({ site }) => when(site.isReleased && site.machines.every(isRunning)),
+    async run({ pool, site }) {
+      for (const machine of site.machines.map((one) => pool.machine(one))) {
+        await machine.stop();
+        machine.program = syncerProgram;
+        await machine.start();
+      }
+    },
+    apply(target) {
+      outage(target);
+      target.site.isReleased = false;
+    },
+  },
+  'back-up': {
+    choices: ({ machine }) => when(!machine.hasLostKey),
+    run: ({ real }) => real.backUp(),
+    apply: ({ site, machine }) => void (machine.backup = site.decisions),
+  },
+};

@@ -1,0 +1,103 @@
+// An operator changes who belongs to the pool.
+
+import {
+  changeIdentity,
+  hasReplicas,
+  isEdge,
+  isHealthy,
+  isMember,
+  isRunning,
+  type Site,
+} from '../model/model.ts';
+import { within } from '../pool/console.ts';
+import { admit, gossipKey, Inconclusive, required } from '../pool/set-up.ts';
+import { command, others, outcomeOf, values, when, type Operations } from './operation.ts';
+
+const isOutside = ({ standing }: Site): boolean => ['uninvited', 'expelled'].includes(standing);
+
+export const membership: Operations = {
+  admit: {
+    requests: ['invite', 'joinPool'],
+    weight: 3,
+    choices: (place) =>
+      when(
+        isMember(place.site) && !isEdge(place.site) && !place.machine.hasLostKey,
+        others(place, (other) => isOutside(other) && isHealthy(other) && !hasReplicas(other)),
+      ),
+    async run({ pool, syncer, other }) {
+      return (await admit(syncer, pool.machine(other.machines[0]!).syncer)) ? 'done' : 'refused';
+    },
+    apply({ model, other }) {
+      // A site that has missed the expulsion may still remove the copies when it learns of it.
+      if (other.expulsion?.removesCopies === true) {
+        for (const { recent } of model.sites) (recent.retired ??= []).push(other.id);
+      }
+      Object.assign(other, { standing: 'member', expulsion: undefined });
+      changeIdentity(other);
+    },
+  },
+  expel: {
+    requests: ['expel'],
+    weight: 0.5,
+    choices(place) {
+      const { model, site, machine } = place;
+      // A site that is moving has two names, and the manual does not say what expelling one of them means.
+      const fits = (other: Site): boolean =>
+        isMember(other) && other !== model.sites[0] && other.movingTo === undefined;
+      const choices = others(place, fits, [{}, ...values(['--remove-copies'])]);
+      // In a pool of one, there would be nothing left to check.
+      const leavesTwo = model.sites.filter(isMember).length > 2;
+      return when(model.isClosed && isMember(site) && !machine.hasLostKey && leavesTwo, choices);
+    },
+    run: ({ syncer, other, value }) =>
+      outcomeOf(syncer.run(`expel ${other.name} --yes ${value}`.trim())),
+    apply({ site, other, value }, isCertain) {
+      other.standing = isCertain ? 'expelled' : 'unknown';
+      // The other daemons of the site learn of it like any member.
+      const isKnown = isCertain && (!hasReplicas(site) || isHealthy(site));
+      other.expulsion = { knownAt: isKnown ? [site.id] : [], removesCopies: value !== '' };
+      other.recent.outage = true;
+    },
+  },
+  secure: {
+    requests: ['secure'],
+    isExclusive: true,
+    choices: ({ model }) => when(!model.isClosed && model.sites.every(isHealthy)),
+    async run({ pool, syncer }) {
+      const daemons = pool.daemons();
+      // Only the members that it sees get an invitation.
+      const seesAll = async (): Promise<boolean> =>
+        (await syncer.ask('members --status alive')).json.members.length === daemons.length;
+      if (!(await within(30_000, seesAll))) return 'refused';
+      const { isOk, json, error } = await syncer.run('secure');
+      if (!isOk) throw new Inconclusive(`secure has failed: ${error}`);
+      for (const { site, node, code } of json.invitations) {
+        const ofSite = daemons.filter(({ registry }) => registry === site);
+        const guest = ofSite.find(({ machine }) => machine.name === node) ?? ofSite[0]!;
+        await required(guest.syncer.run(`join ${code}`));
+      }
+      return 'done';
+    },
+    apply({ model }) {
+      model.isClosed = true;
+      model.sites.forEach(changeIdentity);
+    },
+  },
+  'force-leave': {
+    requests: ['forceLeave'],
+    choices: (place) =>
+      others(place, ({ machines }) => !machines.every(isRunning), [{}, ...values(['--prune'])]),
+    run({ syncer, other, value }) {
+      const { name } = other.machines.find((machine) => !isRunning(machine))!;
+      return outcomeOf(syncer.run(`force-leave ${name} ${value}`.trim()));
+    },
+  },
+  // Never `use`: by design, a member that misses a new primary key is locked out.
+  keys: {
+    requests: ['keys'],
+    weight: 0.5,
+    choices: () => values(['install', 'remove']),
+    run: ({ syncer, value }) => outcomeOf(syncer.run(`keys ${value} ${gossipKey(1)}`)),
+  },
+  accept: { requests: ['accept'], weight: 0.5, run: command('accept') },
+};

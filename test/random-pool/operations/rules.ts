@@ -1,0 +1,97 @@
+// An operator changes the rules: by a command, on the page, and back.
+
+import { parse } from 'yaml';
+import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Rule } from '../history.ts';
+import { commonService, decide } from '../model/model.ts';
+import {
+  others,
+  outage,
+  outcomeOf,
+  values,
+  when,
+  type Operations,
+  type Outcome,
+  type Target,
+} from './operation.ts';
+
+export function exportRules(form: string, site: string): readonly Rule[] {
+  const match = { service: commonService };
+  if (form === 'none') return [];
+  return [
+    form === 'exclude' ? { match, action: form } : { match, action: 'include', [form]: [site] },
+  ];
+}
+
+function importRules({ other, value }: Target): readonly Rule[] {
+  const match = { service: commonService, cluster: other.name };
+  return value === 'none' ? [] : [{ match, action: 'exclude' }];
+}
+
+function setRules(
+  { site, machine }: Target,
+  isCertain: boolean,
+  list: 'exports' | 'imports',
+  rules: readonly Rule[],
+): void {
+  const before = site.decisions[0]![list];
+  const isChange = JSON.stringify(before) !== JSON.stringify(rules);
+  const canUndo = isCertain && isChange && site.decisions.length === 1;
+  site.undo = canUndo ? { machine: machine.name, rules: { [list]: before } } : undefined;
+  decide(site, isCertain, () => ({ [list]: rules }));
+}
+
+const applied = (answer: ApplyConfigResponse | undefined): Outcome =>
+  answer?.problems.length === 0 ? 'done' : 'unknown';
+
+export const rules: Operations = {
+  'export-rule': {
+    requests: ['applyConfig'],
+    weight: 2,
+    choices: (place) => [
+      ...values(['exclude', 'none']),
+      ...others(place, undefined, values(['to', 'except'])),
+    ],
+    run({ syncer, other, value }) {
+      const list = JSON.stringify(exportRules(value, other.name));
+      return outcomeOf(syncer.run(`config set --yes rules.export=${list}`));
+    },
+    apply: (target, isCertain) =>
+      setRules(target, isCertain, 'exports', exportRules(target.value, target.other.name)),
+  },
+  'import-rule': {
+    requests: ['applyRules'],
+    choices: (place) => [...values(['none']), ...others(place)],
+    async run(target) {
+      const { syncer } = target;
+      const shown = await syncer.read('getRules', {});
+      if (shown === undefined) return 'refused';
+      const draft = { rules: { ...parse(shown.rules)?.rules, import: importRules(target) } };
+      const request = { expectedVersion: shown.version, rules: JSON.stringify(draft) };
+      return applied(await syncer.request('applyRules', request));
+    },
+    apply: (target, isCertain) => setRules(target, isCertain, 'imports', importRules(target)),
+  },
+  'config-back': {
+    requests: ['rollBackConfig'],
+    weight: 2,
+    choices: ({ site, machine }) => when(site.undo?.machine === machine.name),
+    async run({ syncer }) {
+      const shown = await syncer.read('getConfig', {});
+      if (shown === undefined) return 'refused';
+      return applied(await syncer.request('rollBackConfig', { expectedVersion: shown.version }));
+    },
+    apply({ site }, isCertain) {
+      decide(site, isCertain, () => site.undo?.rules ?? {});
+      site.undo = undefined;
+    },
+  },
+  compatibility: {
+    choices: ({ site }) => when(!site.isReleased, values(['0.2.0', '0.3.0'])),
+    run: ({ syncer, value }) => outcomeOf(syncer.run(`compatibility ${value} --yes`)),
+    apply(target) {
+      outage(target);
+      target.site.undo = undefined;
+    },
+  },
+};

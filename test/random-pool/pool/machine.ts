@@ -1,0 +1,162 @@
+// A machine with its own network namespace, host name and disk, on which the built program runs.
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { stringify } from 'yaml';
+import { startDaemon, type LogLine, type TestDaemon } from '../../support/daemon.ts';
+import type { Host } from '../../support/netns.ts';
+import { syncerProgram } from '../../support/syncer-program.ts';
+import { Console, type Recorder } from './console.ts';
+
+/** etcd reserves 128 MB. */
+const diskSize = '512m';
+
+export class RealMachine {
+  readonly name: string;
+  readonly syncer: Console;
+  /** The daemon of the new site during a move. */
+  readonly second: Console;
+  host: Host;
+  program = syncerProgram;
+  env: Readonly<Record<string, string>> = {};
+  /** For the next start, as faketime takes it. */
+  clockOffset: string | undefined;
+  /** Called if the daemon does not start, or ends although nobody has asked for that. */
+  onCrash: (reason: string) => void = () => undefined;
+  readonly #disk: string;
+  readonly #recorder: Recorder;
+  readonly #logs: (readonly LogLine[])[] = [];
+  #daemon: TestDaemon | undefined;
+  #mayEnd = false;
+
+  constructor(name: string, host: Host, recorder: Recorder) {
+    this.name = name;
+    this.host = host;
+    this.#recorder = recorder;
+    this.#disk = path.join(tmpdir(), name);
+    mkdirSync(this.#disk);
+    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${diskSize}`, 'tmpfs', this.#disk]);
+    this.syncer = new Console(name, path.join(this.#disk, 'data'), recorder);
+    this.second = new Console(`${name}/new-site`, path.join(this.#disk, 'data/new-site'), recorder);
+  }
+
+  get log(): readonly LogLine[] {
+    return this.#logs.flat();
+  }
+
+  get isStarted(): boolean {
+    return this.#daemon !== undefined;
+  }
+
+  configure(settings: object): void {
+    this.#say(`echo '${JSON.stringify(settings)}' >syncer.yaml`);
+    writeFileSync(path.join(this.#disk, 'syncer.yaml'), stringify(settings));
+  }
+
+  async start(): Promise<void> {
+    if (this.isStarted) return;
+    const { name, program, clockOffset, syncer } = this;
+    const faked = clockOffset === undefined ? [] : ['faketime', '-m', '-f', clockOffset];
+    const shown = [...Object.entries(this.env).map((entry) => entry.join('=')), ...faked, 'syncer'];
+    const version = program === syncerProgram ? '' : '  # the last release';
+    this.#say(`${shown.join(' ')} daemon --config syncer.yaml --data-dir data &${version}`);
+    const command = [
+      ...['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...faked],
+      ...[process.execPath, program, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
+      ...['--data-dir', syncer.dataDir, '--log-format', 'json'],
+    ];
+    try {
+      const daemon = await startDaemon({
+        cluster: name,
+        registries: [],
+        dataDir: syncer.dataDir,
+        env: { XDG_STATE_HOME: this.#disk, FAKETIME_DONT_FAKE_MONOTONIC: '1', ...this.env },
+        wrap: () => this.host.wrap(command),
+      });
+      this.#daemon = daemon;
+      this.#logs.push(daemon.log);
+      void daemon.exited.then((code) => {
+        this.#daemon = undefined;
+        if (!this.#mayEnd)
+          this.onCrash(`it ended with ${code}: ${JSON.stringify(daemon.log.at(-1))}`);
+      });
+    } catch (error) {
+      this.onCrash(String(error));
+    }
+  }
+
+  /** Runs something that is meant to end the daemon. If it says that it has, waits for that. */
+  async endBy(end: () => boolean | Promise<boolean>): Promise<boolean> {
+    const exited = this.#daemon?.exited;
+    this.#mayEnd = true;
+    if (await end()) await exited;
+    this.#mayEnd = false;
+    return !this.isStarted;
+  }
+
+  /** Stops it gracefully, or else like a service manager whose patience has ended. */
+  async stop(): Promise<void> {
+    if (!this.isStarted) return;
+    const shutDown = async (): Promise<boolean> =>
+      (await this.syncer.request('shutdown', { reason: 'test' })) !== undefined;
+    if (!(await this.endBy(shutDown))) await this.kill();
+  }
+
+  async kill(): Promise<void> {
+    await this.endBy(() => {
+      this.signal('KILL');
+      return true;
+    });
+  }
+
+  /** Signals all its processes, including etcd and the second daemon of a move. */
+  signal(name: 'KILL' | 'STOP' | 'CONT'): void {
+    this.#say(`kill -${name} ALL_ITS_PROCESSES`);
+    this.#run(this.#signalling(name));
+  }
+
+  /** Takes a snapshot of the disk. As the manual says, it leaves out etcd. */
+  backUp(): void {
+    const pack = `tar cf ../${this.name}.tar --exclude=etcd --exclude=filler .`;
+    this.#say(pack);
+    this.#run(`${this.#signalling('STOP')}; sleep 0.05; ${pack}; ${this.#signalling('CONT')}`);
+  }
+
+  restore(): void {
+    this.shell(`rm -rf data && tar xf ../${this.name}.tar`);
+  }
+
+  fillDisk(): void {
+    const { blocks, bfree, bsize } = statfsSync(this.#disk);
+    // A smaller disk takes less memory to fill.
+    this.#run(`mount -o remount,size=${(blocks - bfree) * bsize + 2 ** 22} .`);
+    this.shell('! cat /dev/zero >filler');
+  }
+
+  freeDisk(): void {
+    this.shell('rm filler');
+    this.#run(`mount -o remount,size=${diskSize} .`);
+  }
+
+  /** Runs a command on this machine, in the folder of its files. */
+  shell(command: string): void {
+    this.#say(command);
+    const [file = '', ...args] = this.host.wrap(['sh', '-ec', command]);
+    execFileSync(file, args, { cwd: this.#disk, stdio: 'pipe' });
+  }
+
+  /** A process may end between the list and the signal. */
+  #signalling(name: string): string {
+    return `kill -${name} $(ip netns pids ${this.host.name}) || true`;
+  }
+
+  #run(command: string): void {
+    execFileSync('sh', ['-ec', command], { cwd: this.#disk, stdio: 'pipe' });
+  }
+
+  #say(command: string): void {
+    this.#recorder.say(`${this.name}$ ${command}`);
+  }
+}

@@ -1,0 +1,78 @@
+// Sets a pool up as the manual says.
+
+import { hasReplicas, isEdge, isMember, replicaNames, type Site } from '../model/model.ts';
+import type { Console, Reply } from './console.ts';
+import type { Pool } from './pool.ts';
+
+/** Thrown if the model cannot know what state the pool is in. */
+export class Inconclusive extends Error {}
+
+export const gossipKey = (filling: number): string => Buffer.alloc(32, filling).toString('base64');
+
+export async function setUp(pool: Pool): Promise<void> {
+  const { sites, isClosed } = pool.model;
+  for (const site of sites) {
+    await pool.addRegistry(site.name);
+    if (isEdge(site)) await pool.addRouter(site);
+    for (const { name } of site.machines) pool.addMachine(site, name);
+  }
+  await pool.deploy();
+  const start = async (site: Site): Promise<void> => {
+    const machines = (isClosed ? [site] : site.machines).map((one) => pool.machine(one));
+    for (const machine of machines) machine.configure(settingsOf(pool, site));
+    await Promise.all(machines.map((machine) => machine.start()));
+  };
+  const members = sites.filter(isMember);
+  await Promise.all(members.map(start));
+  if (!isClosed) return;
+  const [hub, ...guests] = members.map((site) => pool.machine(site).syncer);
+  for (const guest of guests) {
+    if (!(await admit(hub!, guest))) throw new Inconclusive(`${guest.name} could not join`);
+  }
+  for (const site of sites.filter(hasReplicas)) {
+    if (!(await addReplicas(pool, site))) throw new Inconclusive(`${site.id} invited no replicas`);
+  }
+  await Promise.all(sites.filter((site) => !isMember(site)).map(start));
+}
+
+function settingsOf(pool: Pool, site: Site): object {
+  const { isClosed } = pool.model;
+  const join = pool.joinAddresses(site);
+  return {
+    clusterName: site.name,
+    // Fewer polls leave the processor to more pools.
+    registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
+    rules: { absence: site.absence, export: site.decisions[0]!.exports },
+    ...(!isClosed && { gossip: { join, keys: [gossipKey(0)] } }),
+    ...(!isClosed && hasReplicas(site) && { mode: 'cluster' }),
+    ...(!isMember(site) && { gossip: { join } }),
+  };
+}
+
+/** Returns whether the guest was admitted. It may not be connected yet. */
+export async function admit(inviter: Console, guest: Console): Promise<boolean> {
+  const { isOk, json } = await inviter.run('invite');
+  return isOk && (await guest.run(`join ${json.code}`)).json?.site !== undefined;
+}
+
+/** Goes from one syncer to three. Returns false if the site refuses to begin with that. */
+export async function addReplicas(pool: Pool, site: Site): Promise<boolean> {
+  const { syncer } = pool.machine({ name: site.id });
+  const { isOk, json } = await syncer.run('cluster invite');
+  if (!isOk) return false;
+  const joins = replicaNames(site.id).map(async (name, index) => {
+    const machine = pool.machines.get(name) ?? pool.addMachine(site, name);
+    machine.configure({});
+    await machine.start();
+    await required(machine.syncer.run(`join ${json.codes[index]}`));
+  });
+  await Promise.all(joins);
+  await required(syncer.run('cluster switch --wait 90s'));
+  return true;
+}
+
+/** For a command in the middle of a procedure. */
+export async function required(command: Promise<Reply>): Promise<void> {
+  const { isOk, code, error } = await command;
+  if (!isOk) throw new Inconclusive(`a procedure stopped halfway: exit code ${code} ${error}`);
+}

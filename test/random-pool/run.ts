@@ -1,0 +1,137 @@
+// `npm run test:pool`: runs random histories or replays given ones, then shrinks and saves what fails unexpectedly.
+
+import { globSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { InvalidArgumentError, program } from 'commander';
+import { errorMessage } from '../../proto/error-message.ts';
+import { setup as buildProgram } from '../support/build-program.ts';
+import { generate, possiblePairs, type Plan } from './generate.ts';
+import type { History, Result } from './history.ts';
+import { outcomeText, reportOf, reportText, type Report } from './report.ts';
+import { outputFolder, runHistory, sandboxUnavailable } from './sandbox.ts';
+import { readSaved, save, savedHistories } from './saved.ts';
+import { shrink } from './shrink.ts';
+
+const between =
+  (least: number, most = 1e9) =>
+  (text: string) => {
+    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+    throw new InvalidArgumentError(`Give a whole number from ${least} to ${most}.`);
+  };
+
+const options = program
+  .name('npm run test:pool --')
+  .description(
+    'Runs random histories against real daemons. Ends with 1 after an unexpected failure.',
+  )
+  .argument('[files...]', 'replay these histories instead, and print their commands')
+  .option('--minutes <number>', 'start new histories for this long', between(0), 10)
+  .option('--seed <number>', 'of the first history', between(0), Date.now() % 1_000_000_000)
+  .option('--steps <number>', 'of each history', between(1), 24)
+  .option('--sites <number>', 'of each pool; by default the seed chooses', between(2, 6))
+  .option('--jobs <number>', 'histories at once', between(1), 2 * availableParallelism())
+  .option(
+    '--shrink <runs>',
+    'the most runs for shrinking a failure; 0 also saves nothing',
+    between(0),
+    40,
+  )
+  .option('--released', 'let some sites run the last release')
+  .option('--resume', 'go on with the coverage and the results of earlier runs')
+  .option('--json', 'print the report as JSON')
+  .addHelpText('after', '\nExample:\n  npm run test:pool -- --minutes 60 --released')
+  .parse()
+  .opts<
+    Record<'minutes' | 'seed' | 'steps' | 'jobs' | 'shrink', number> &
+      Partial<Record<'released' | 'resume' | 'json', true> & { sites: number }>
+  >();
+
+const results = new Map<string, Result>();
+const progress = (line: string): void => console.error(line);
+
+async function inParallel(work: () => Promise<void>): Promise<void> {
+  await Promise.all(Array.from({ length: options.jobs }, work));
+}
+
+async function run(history: History, name: string): Promise<Result> {
+  const result = await runHistory(history, name);
+  results.set(name, result);
+  progress(`${name}: ${history.sites.length} sites, ${outcomeText(result)}`);
+  return result;
+}
+
+async function replay(files: readonly string[]): Promise<Report> {
+  const waiting = files.map(readSaved).entries();
+  await inParallel(async () => {
+    for (const [index, { name, ...history }] of waiting) {
+      progress((await run(history, `replay-${index + 1}-${name}`)).transcript.join('\n'));
+    }
+  });
+  return reportOf(results, new Set(), savedHistories());
+}
+
+async function explore(): Promise<Report> {
+  const { steps, sites, released: withReleased = false } = options;
+  for (const file of options.resume ? globSync('seed-*/result.json', { cwd: outputFolder }) : []) {
+    results.set(
+      path.dirname(file),
+      JSON.parse(readFileSync(path.join(outputFolder, file), 'utf8')),
+    );
+  }
+  const possible = possiblePairs(withReleased);
+  const avoided = savedHistories().flatMap(({ expected }) => expected?.after ?? []);
+  const running = new Set<Plan>();
+  const endMs = performance.now() + options.minutes * 60_000;
+  let nextSeed = options.seed;
+  await inParallel(async () => {
+    while (performance.now() < endMs) {
+      const seed = nextSeed++;
+      const { uncovered } = reportOf(results, possible, []);
+      const wanted = new Set(
+        uncovered.filter((pair) => ![...running].some(({ pairs }) => pairs.has(pair))),
+      );
+      const plan = generate(seed, { steps, sites, withReleased, wanted, avoided });
+      running.add(plan);
+      await run(plan.history, `seed-${seed}`);
+      running.delete(plan);
+    }
+  });
+  return reportOf(results, possible, savedHistories());
+}
+
+async function shrinkAndSave(failure: Report['unexpected'][number]): Promise<void> {
+  const { run: name, kind, detail } = failure;
+  const failing = readSaved(path.join(outputFolder, name, 'history.json'));
+  const attempts = new Map<string, Result>();
+  let count = 0;
+  const stillFails = async (candidate: History): Promise<boolean> => {
+    const result = await runHistory(candidate, `shrink-${name}-${++count}`, kind);
+    progress(`shrinking ${name}: ${candidate.sites.length} sites, ${outcomeText(result)}`);
+    attempts.set(JSON.stringify(candidate), result);
+    return result.failures.some((one) => one.kind === kind);
+  };
+  const shortest = await shrink(failing, failure, {
+    stillFails,
+    jobs: options.jobs,
+    maxRuns: options.shrink,
+  });
+  const { transcript } = attempts.get(JSON.stringify(shortest)) ?? results.get(name)!;
+  progress(`\n${transcript.join('\n')}\nSaved as ${save(name, `${kind}: ${detail}`, shortest)}\n`);
+}
+
+try {
+  const reason = sandboxUnavailable();
+  if (reason !== undefined) throw new Error(`The pool test cannot run here: ${reason}`);
+  buildProgram();
+  progress(`Transcripts and logs are in ${outputFolder}`);
+  const report = await (program.args.length > 0 ? replay(program.args) : explore());
+  if (options.shrink > 0) {
+    for (const [first] of Map.groupBy(report.unexpected, ({ kind }) => kind).values())
+      await shrinkAndSave(first!);
+  }
+  console.log(options.json ? JSON.stringify(report) : reportText(report));
+  if (report.unexpected.length > 0) process.exitCode = 1;
+} catch (error) {
+  program.error(errorMessage(error), { exitCode: 2 });
+}
