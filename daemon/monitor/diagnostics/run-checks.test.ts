@@ -228,7 +228,7 @@ describe('the self-checks', () => {
   it('do not call a store damaged that they could not open', async () => {
     const storeFile = join(directory, 'locked.db');
     const holder = openSqlite(storeFile, { timeoutMs: 0 });
-    onTestFinished(() => void holder.close());
+    onTestFinished(() => holder.close());
     holder.exec('create table t (x); begin exclusive');
     const { status, text } = await check('store', { storeFile });
     expect([status, text.key]).toEqual(['skipped', 'doctor.text.store-unreadable']);

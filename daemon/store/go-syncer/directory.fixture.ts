@@ -32,5 +32,5 @@ export function pretendRunning(directory: string): void {
   const name = `${'1'.padStart(16, '0')}-${'ff'.padStart(16, '0')}.wal`;
   const lock = openSqlite(path.join(directory, 'member', 'wal', name), { timeoutMs: 0 });
   lock.exec('BEGIN EXCLUSIVE');
-  onTestFinished(() => void lock.close());
+  onTestFinished(() => lock.close());
 }
