@@ -34,7 +34,7 @@ const limitMs = (byDayMs: number): number => (nightly === '1' ? 1_800_000 : byDa
 const journey = 'test/e2e/journey.test.ts';
 const histories = 'test/random-pool/histories.test.ts';
 const usingSqlite = [
-  'daemon/support/sqlite.test.ts',
+  'daemon/support/sqlite/open.test.ts',
   'daemon/store/{sqlite,go-syncer}/*.test.ts',
   'daemon/config/data-dir.test.ts',
 ];

@@ -67,7 +67,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     paths: [
       'package{,-lock}.json',
       'daemon/{*.mjs,store}',
-      'daemon/support/{*sqlite*,runtime.ts,system-ca.ts}',
+      'daemon/support/{sqlite,runtime.ts,system-ca.ts}',
       'build/{daemon.ts,prepare.mjs,etcd,package,release}',
       'proto/service',
     ],

@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { openSqlite, sqliteCode, type Database } from '../support/sqlite.ts';
+import { openSqlite, sqliteCode, type Database } from '../support/sqlite/open.ts';
 
 /** Who holds a data directory. */
 export interface DataDirHolder {

@@ -7,7 +7,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import { replaceFile } from '../../proto/replace-file.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
 import { makeDirectory } from '../support/make-directory.ts';
-import { isLoadFailure, type Database } from '../support/sqlite.ts';
+import { isLoadFailure, type Database } from '../support/sqlite/open.ts';
 import { readHolder, takeLock } from './data-dir-lock.ts';
 
 export interface HeldDataDir {

@@ -13,7 +13,7 @@ import { createTranslator } from '../../../proto/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import { systemClock } from '../../support/clock.ts';
-import { openSqlite } from '../../support/sqlite.ts';
+import { openSqlite } from '../../support/sqlite/open.ts';
 import type { CheckContext, CheckResult } from './check.ts';
 import { checks, runChecks } from './run-checks.ts';
 

@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorCode } from '../../../proto/error-message.ts';
-import { openSqlite, sqliteCode } from '../../support/sqlite.ts';
+import { openSqlite, sqliteCode } from '../../support/sqlite/open.ts';
 import { BoltFile } from './bolt-file.ts';
 import { memberIdOf, walFiles } from './wal.ts';
 

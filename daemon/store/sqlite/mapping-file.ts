@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { openSqlite, type Database } from '../../support/sqlite.ts';
+import { openSqlite, type Database } from '../../support/sqlite/open.ts';
 import type { HeldRemoval, Mapping } from '../ports.ts';
 import { readHeld, readMappings } from './rows.ts';
 

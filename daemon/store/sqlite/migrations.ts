@@ -3,7 +3,7 @@
 // Every row has `sum`, a hash of its other columns. SQLite's own check finds broken pages, but not a flipped bit
 // inside a value.
 
-import type { Database } from '../../support/sqlite.ts';
+import type { Database } from '../../support/sqlite/open.ts';
 
 interface Migration {
   readonly version: number;

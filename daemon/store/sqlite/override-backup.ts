@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Database } from '../../support/sqlite.ts';
+import type { Database } from '../../support/sqlite/open.ts';
 import { StoredFile } from '../../support/stored-file.ts';
 import type { Operation } from './operations.ts';
 import { isOverride } from '../overrides.ts';

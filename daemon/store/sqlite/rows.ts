@@ -1,7 +1,7 @@
 // Reads and writes the rows of the state file, and checks the sum that protects each of them.
 
 import { hash52 } from '../../support/hash.ts';
-import type { Cell, Database } from '../../support/sqlite-database.ts';
+import type { Cell, Database } from '../../support/sqlite/database.ts';
 import { readReason, writeReason, type Reason } from '../../model/reason.ts';
 import { mappingOfRow, rowOfMapping, type MappingRow } from './mapping-row.ts';
 import type { Operation } from './operations.ts';

@@ -3,7 +3,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { sqliteCode, type Database } from '../../support/sqlite.ts';
+import { sqliteCode, type Database } from '../../support/sqlite/open.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';

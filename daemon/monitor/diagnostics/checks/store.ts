@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { openSqlite, sqliteCode, type Database } from '../../../support/sqlite.ts';
+import { openSqlite, sqliteCode, type Database } from '../../../support/sqlite/open.ts';
 import { fail, ok, skipped, type Check, type CheckFinding } from '../check.ts';
 
 /**

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openSqlite, sqliteCode, sqliteLibrary, type Database } from './sqlite.ts';
+import { openSqlite, sqliteCode, sqliteLibrary, type Database } from './open.ts';
 
 function open(file: string, timeoutMs = 0): Database {
   const database = openSqlite(file, { timeoutMs });

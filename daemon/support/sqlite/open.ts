@@ -3,7 +3,7 @@
 
 import Sqlite from 'better-sqlite3';
 import { hasNodeSqlite, nodeSqliteCode, openNodeSqlite } from './node-sqlite.ts';
-import type { Database, OpenSettings } from './sqlite-database.ts';
+import type { Database, OpenSettings } from './database.ts';
 
 export type { Database };
 

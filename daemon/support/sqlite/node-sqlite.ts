@@ -2,7 +2,7 @@
 // `isTransaction` and `setReturnArrays` are missing in Node 23 and before 22.16.
 
 import type * as NodeSqlite from 'node:sqlite';
-import type { Database, OpenSettings } from './sqlite-database.ts';
+import type { Database, OpenSettings } from './database.ts';
 
 /** Hides the warning of some Nodes that this module is experimental. */
 function load(): typeof NodeSqlite | undefined {
