@@ -9,7 +9,6 @@ const long = [
   'interop/serf/loss',
   'interop/cluster/etcd-faults',
   'interop/kinds/kinds',
-  'interop/install/runtimes',
   'interop/install/checkout',
   'interop/eureka/contract',
   'interop/nacos/contract',

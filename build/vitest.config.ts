@@ -131,7 +131,7 @@ export default defineConfig({
         globalSetup: buildProgram,
         testTimeout: limitMs(900_000),
         // A history mostly waits.
-        maxConcurrency: 6,
+        maxConcurrency: 8,
         sequence: { groupOrder: 5 },
       }),
       project('alone', alone, {

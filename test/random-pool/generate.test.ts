@@ -10,7 +10,7 @@ it('makes the same history of the same seed', () => {
 
 it('uses every operation and every size of pool, and only steps that are possible', () => {
   const histories = Array.from(
-    { length: 60 },
+    { length: 200 },
     (_, seed) => generate(seed, { steps: 30, withReleased: true }).history,
   );
   const used = histories.flatMap(({ steps }) => steps.map((step) => step.do));

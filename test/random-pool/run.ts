@@ -23,7 +23,7 @@ const between =
 const options = program
   .name('npm run test:pool --')
   .description(
-    'Runs random histories against real daemons. Ends with 1 after an unexpected failure.',
+    'Runs random histories against real daemons. Ends with 1 after an unexpected failure, and with 75 if a history has no verdict.',
   )
   .argument('[files...]', 'replay these histories instead, and print their commands')
   .option('--minutes <number>', 'start new histories for this long', between(0), 10)
@@ -132,6 +132,7 @@ try {
   }
   console.log(options.json ? JSON.stringify(report) : reportText(report));
   if (report.unexpected.length > 0) process.exitCode = 1;
+  else if (report.inconclusive.length > 0) process.exitCode = 75;
 } catch (error) {
   program.error(errorMessage(error), { exitCode: 2 });
 }

@@ -1,4 +1,4 @@
-// What the product needs from an SQLite library. `sqlite.ts` chooses between two.
+// What the product needs from an SQLite library. `open.ts` chooses between two.
 
 export type Cell = string | number;
 
