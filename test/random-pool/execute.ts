@@ -26,8 +26,6 @@ interface Running {
 }
 
 const watchEveryMs = 500;
-/** A copy that is back within this time was rewritten, which is told apart from a removal. */
-const rewriteMs = 2_000;
 /** If this process gets no processor for so long, daemons may not have either, and have rightly been taken for silent. */
 const stallMs = 2_500;
 /** The manual gives the other daemons of a site "seconds" to follow a command. */
@@ -58,7 +56,7 @@ export class Execution {
     const pool = this.#pool;
     // Joining restarts the daemons.
     for (const site of pool.model.sites) site.recent.outage = true;
-    setInterval(() => this.#checkWrites(Date.now() - rewriteMs), watchEveryMs);
+    setInterval(() => this.#checkWrites(), watchEveryMs);
     await setUp(pool);
     if (!(await this.#settler.recover())) return;
     this.#recovered();
@@ -177,16 +175,16 @@ export class Execution {
     }
   }
 
-  #checkWrites(untilMs = Infinity): void {
+  #checkWrites(): void {
     const { registries, recorder } = this.#pool;
     this.#watch();
     for (const { name, lab } of registries.values()) {
       const { entries } = lab.history(this.#checked.get(name));
-      for (const [index, entry] of entries.filter(({ atMs }) => atMs <= untilMs).entries()) {
+      for (const entry of entries) {
         this.#checked.set(name, entry.seq);
         if (this.#writes.hasStarved(name, entry))
           throw new Inconclusive('the machine is too busy to renew the leases of applications');
-        const finding = this.#writes.judge(name, entry, entries.slice(index + 1));
+        const finding = this.#writes.judge(name, entry);
         if (finding !== undefined) recorder.fail(finding);
       }
     }

@@ -16,8 +16,8 @@ function startChecker(isUninvited = false) {
       play(model, step);
       checker.allow();
     },
-    write(registry: string, kind: string, rest: Partial<PastChange> = {}) {
-      const instance = { instanceId: 'i', endpoints: [payOfOslo(model).endpoint] };
+    write(registry: string, kind: string, rest: Partial<PastChange> = {}, instanceId = 'i') {
+      const instance = { instanceId, endpoints: [payOfOslo(model).endpoint] };
       const change = { seq: 1, atMs: 0, kind, cause: 'call', who: 'syncer', what: '', instance };
       return checker.judge(registry, { ...change, ...rest })?.kind;
     },
@@ -39,6 +39,14 @@ it('reports a copy of a running instance that is removed or expires', () => {
   expect(pool.write('lima', 'instance-removed', { cause: 'lease-ended' })).toBe(
     'false-removal:expired',
   );
+});
+
+it('accepts a removal as long as consumers find the instance under another id', () => {
+  const pool = startChecker();
+  pool.write('lima', 'instance-registered');
+  pool.write('lima', 'instance-registered', {}, 'next-i');
+  expect(pool.write('lima', 'instance-removed')).toBeUndefined();
+  expect(pool.write('lima', 'instance-removed', {}, 'next-i')).toBe('false-removal:deleted');
 });
 
 it('accepts a removal by a rule that has ended, until the pool has recovered', () => {

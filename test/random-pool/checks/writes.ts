@@ -15,6 +15,8 @@ export class WriteChecker {
   readonly #allowed = new Map<string, Allowance>();
   /** The services that applications have created, by registry and id. */
   readonly #nativeServices = new Set<string>();
+  /** What each registry lists, by id. */
+  readonly #listed = new Map<string, Map<string, Instance | undefined>>();
 
   constructor(model: Model) {
     this.#model = model;
@@ -38,12 +40,8 @@ export class WriteChecker {
     }
   }
 
-  /** Takes the changes of a registry in their order, each with those of the next moments. */
-  judge(
-    registry: string,
-    change: PastChange,
-    later: readonly PastChange[] = [],
-  ): Finding | undefined {
+  /** Takes the changes of a registry in their order. */
+  judge(registry: string, change: PastChange): Finding | undefined {
     const { kind, cause, who, what, serviceId } = change;
     const site = this.#model.sites.find(({ names }) => names.includes(registry))?.id;
     const finding = (name: string, subject: string, origin = site): Finding => ({
@@ -51,6 +49,7 @@ export class WriteChecker {
       sites: [site, origin].filter((id) => id !== undefined),
       detail: `${subject} in the registry ${registry}: ${kind} (${cause}, ${what})`,
     });
+    this.#follow(registry, change);
     const service = `${registry} ${serviceId}`;
     if (kind === 'service-created') {
       if (who === applicationAgent) this.#nativeServices.add(service);
@@ -62,8 +61,7 @@ export class WriteChecker {
     }
     const instance = this.#instanceOf(change);
     if (instance === undefined) return undefined;
-    const isBack = later.some((one) => this.#instanceOf(one) === instance);
-    const broken = this.#brokenBy(change, instance, registry, isBack);
+    const broken = this.#brokenBy(change, instance, registry);
     return broken === undefined ? undefined : finding(broken, describe(instance), instance.site);
   }
 
@@ -77,24 +75,29 @@ export class WriteChecker {
     );
   }
 
+  #follow(registry: string, change: PastChange): void {
+    const { kind, what, serviceId, instance } = change;
+    const isWiped = kind === 'server' && what.includes('data: lose');
+    if (isWiped || !this.#listed.has(registry)) this.#listed.set(registry, new Map());
+    const [listed, id] = [this.#listed.get(registry)!, `${serviceId}/${instance?.instanceId}`];
+    if (kind === 'instance-registered') listed.set(id, this.#instanceOf(change));
+    if (kind === 'instance-removed') listed.delete(id);
+  }
+
   #instanceOf({ instance }: PastChange): Instance | undefined {
     return this.#model.instances.find(({ endpoint }) => instance?.endpoints?.includes(endpoint));
   }
 
-  #brokenBy(
-    { kind, cause }: PastChange,
-    instance: Instance,
-    registry: string,
-    isBack: boolean,
-  ): string | undefined {
+  #brokenBy({ kind, cause }: PastChange, instance: Instance, registry: string): string | undefined {
     if (instance.registry === registry)
       return cause === 'lease-ended' ? undefined : 'touched:instance';
     const { barriers, isRemovable } = this.#allowed.get(`${registry} ${instance.endpoint}`)!;
     if (kind !== 'instance-removed') return barriers[0] && `leak:${barriers[0]}`;
     // A copy that has leaked is reported once.
     if (isRemovable || barriers.length > 0) return undefined;
-    if (cause === 'lease-ended') return 'false-removal:expired';
-    return isBack ? 'false-removal:rewritten' : 'false-removal:deleted';
+    // While a copy is rewritten, consumers find the instance under another id.
+    if ([...this.#listed.get(registry)!.values()].includes(instance)) return undefined;
+    return `false-removal:${cause === 'lease-ended' ? 'expired' : 'deleted'}`;
   }
 }
 
