@@ -13,6 +13,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { goesOn } from '../support/cluster-checks.ts';
+import { daemonState } from '../support/daemon-state.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../support/daemon.ts';
 import { etcdPid } from '../support/etcd-process.ts';
 import { freePort } from '../support/free-port.ts';
@@ -103,6 +104,16 @@ describe('a site of three', () => {
         clusters.map(({ name, replicas }) => [name, replicas.length]),
       );
       expect(sizes).toEqual({ beijing: 3, shanghai: 1 });
+
+      // A follower that has just started may not have the leader's log yet, and would rightly send a snapshot.
+      const positions = async (): Promise<number> => {
+        const replicas = [...site.replicas.values()];
+        const states = await Promise.all(replicas.map(({ dataDir }) => daemonState(dataDir)));
+        return new Set(
+          states.map(({ figures }) => `${figures!.exportEpoch} ${figures!.exportRevision}`),
+        ).size;
+      };
+      await expect.poll(positions, { interval: 250, timeout: 60_000 }).toBe(1);
 
       const came = (words: string): readonly LogLine[] =>
         far.log.filter(({ msg }) => msg === words);
