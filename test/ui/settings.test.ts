@@ -149,7 +149,11 @@ it('shows the plan for another compatibility level, and changes to it', async ({
   await dialog.getByText(/not concern this site now$/).click();
   await dialog.getByText('Rules also match a Dubbo service by its interface').waitFor();
   expect(await axeFindings(page)).toEqual([]);
-  await dialog.getByRole('button', { name: 'Change to 0.1.0' }).click();
+  // Without relays, members may lose their route, so the plan cannot rule out removals.
+  const change = dialog.getByRole('button', { name: 'Change to 0.1.0' });
+  expect(await change.isDisabled()).toBe(true);
+  await dialog.getByRole('textbox').fill('beijing');
+  await change.click();
   await eventually(() => level.textContent()).toBe('0.1.0');
   await page.getByRole('button', { name: 'Undo', exact: true }).click();
   await eventually(() => level.textContent()).toBe('0.2.0');
