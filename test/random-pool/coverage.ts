@@ -17,6 +17,7 @@ const situations: Readonly<Record<string, (place: Place) => boolean>> = {
   'during a move': ({ site }) => site.movingTo !== undefined,
   'after a move': ({ site }) => site.name !== site.id,
   'after a restore': ({ site }) => site.wasRestored,
+  'after a change of rules': ({ site }) => site.undo !== undefined,
   'during a pause': ({ site }) => site.decisions.some(({ paused }) => paused.length > 0),
   'on a full disk': ({ machine }) => machine.faults.includes('full-disk'),
   'while a site is away': (place) => another(place, ({ machines }) => !machines.some(isRunning)),
