@@ -1,6 +1,6 @@
 // Gives the control API access to the parts of this daemon.
 
-import { exportLinks } from '../api/control/export-links.ts';
+import { exportStatuses } from '../api/control/export-statuses.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
@@ -51,7 +51,7 @@ function siteViews({ config, clock }: StartContext, parts: ControlParts): SiteVi
     routeFacts: () => ({
       cluster: site.cluster,
       links: parts.links?.status(),
-      imports: replication.links().filter(({ direction }) => direction === 'import'),
+      imports: replication.streams().filter(({ direction }) => direction === 'import'),
     }),
     mayProbe: (peer, host) => mayProbe(host, config.reach.try, hostsOf(peer)),
   });
@@ -96,8 +96,8 @@ export function controlBackend(
     troubles: () => membership.problems(),
     certificates: certificateValidities(config, clock),
 
-    exportLinks: () => exportLinks(cluster, replication.links(), engine.exportSource),
-    importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
+    exportStatuses: () => exportStatuses(cluster, replication.streams(), engine.exportSource),
+    importStatuses: () => replication.streams().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.consumersOf,
     moves: startMoves(context, parts, () => sites.status().peers.map((peer) => peer.cluster)),
     moveFacts: (name, request, timeoutMs) =>

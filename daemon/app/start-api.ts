@@ -27,7 +27,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     failingWebhooks: () => started.notifier?.failures() ?? [],
   });
   const observe = (withFigures: boolean) =>
-    observeSites(parts.engine.status(), withFigures ? backend.exportLinks() : [], clock.nowMs());
+    observeSites(parts.engine.status(), withFigures ? backend.exportStatuses() : [], clock.nowMs());
   onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());

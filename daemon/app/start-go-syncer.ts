@@ -26,7 +26,7 @@ export function createGoAdapter(
     const askedMs = clock.nowMs();
     for (let waitedMs = 0; waitedMs < proofTimeoutMs; waitedMs += 100) {
       const link = replication
-        .links()
+        .streams()
         .find((one) => one.direction === 'import' && one.cluster === cluster);
       if ((link?.provenEqualMs ?? 0) >= askedMs) return true;
       await sleep(clock, 100);
@@ -52,11 +52,11 @@ export function createGoAdapter(
   });
 }
 
-/** Returns replication with the links of Go sites among its own, so that every view shows them as ordinary peers. */
+/** Returns replication with the streams of Go sites among its own, so that every view shows them as ordinary peers. */
 export function withGoSites(replication: Replication, goSites: GoAdapter): Replication {
   return {
     ...replication,
-    links: () => [...replication.links(), ...goSites.links()],
+    streams: () => [...replication.streams(), ...goSites.streams()],
     onChange(listener) {
       const stops = [replication.onChange(listener), goSites.onChange(listener)];
       return () => stops.forEach((stop) => stop());

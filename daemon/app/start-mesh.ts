@@ -16,7 +16,7 @@ import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
 import { Links } from '../mesh/links/links.ts';
 import { Claim } from '../mesh/membership/claim.ts';
 import { createMembership } from '../mesh/membership/membership.ts';
-import { writeTags, type SyncerTags } from '../mesh/membership/tags.ts';
+import { writeTags, type SyncerTags } from '../mesh/directory/tags.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { guardConnector } from '../mesh/pool-guard.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
@@ -26,12 +26,12 @@ import type { ImportSink } from '../model/records.ts';
 import { watchOtherSites } from '../monitor/diagnostics/other-sites.ts';
 import { hostPort } from '../support/address.ts';
 import { addressOrderAt } from '../support/host-addresses.ts';
-import { RelayedExports } from '../sync/export/relayed-exports.ts';
+import { MirroredExports } from '../sync/export/mirrored-exports.ts';
 import type { StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
 
-/** The `syncer.replication` version that we announce in the pool (mesh/membership/tags.ts). */
+/** The `syncer.replication` version that we announce in the pool (mesh/directory/tags.ts). */
 const replicationApi = 1;
 
 /** What has been started before the mesh. */
@@ -57,11 +57,11 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     clock,
     logger: loggerOf('membership'),
   });
-  const relayed = site.isRelay ? new RelayedExports(clock) : undefined;
+  const mirrored = site.isMirror ? new MirroredExports(clock) : undefined;
   const sinkFor = (peer: string): ImportSink => {
     if (peer === cluster) return engine.followerLog;
     const sink = engine.peer(peer);
-    return relayed?.keep(sink) ?? sink;
+    return mirrored?.keep(sink) ?? sink;
   };
   const gossipAddress = Promise.withResolvers<GossipAddress>();
   const moveFacts = createMoveFacts({
@@ -78,8 +78,8 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     registryKind: parts.registryKind,
     source: engine.exportSource,
     sinkFor,
-    relayed: relayed?.of,
-    through: site.isRelay ? [] : config.peers.through,
+    mirrored: mirrored?.of,
+    through: site.isMirror ? [] : config.peers.through,
     lookup: lookupSource(engine, cluster),
     moveFacts: (request) => moveFacts(request, 'peer'),
     gossipAddress: gossipAddress.promise,

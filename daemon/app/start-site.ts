@@ -14,7 +14,7 @@ import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
 import { awaitingReplicas } from '../ha/standalone-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
-import { registryIdentity } from '../mesh/membership/tags.ts';
+import { registryIdentity } from '../mesh/directory/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
@@ -55,9 +55,9 @@ export async function openSite(context: StartContext) {
   rememberName(dataDir, cluster);
   const { addresses } = config.registry;
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
-  const isRelay = config.peers.through.includes(cluster);
+  const isMirror = config.peers.through.includes(cluster);
   const node = claimStore.nodeName;
-  return { cluster, node, registry, isRelay, auth, security, claimStore, goSyncer };
+  return { cluster, node, registry, isMirror, auth, security, claimStore, goSyncer };
 }
 
 /** The name of this machine, for a registry that is addressed by loopback. */
@@ -128,7 +128,7 @@ async function createCoordinator(
 /** Returns the driver and the engine, not started. `syncerHostsOf` returns the addresses of a peer's syncers. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, isRelay, goSyncer }: Site,
+  { cluster, isMirror, goSyncer }: Site,
   coordinator: Coordinator,
   syncerHostsOf: (peer: string) => readonly string[],
 ) {
@@ -148,7 +148,7 @@ export function createSync(
     coordinator,
     rules: rulesOf(config),
     limits: config.guard,
-    capacity: capacityOf(heapLimitBytes(), isRelay),
+    capacity: capacityOf(heapLimitBytes(), isMirror),
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
     connect: tcpProbe,

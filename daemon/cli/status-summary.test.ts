@@ -26,7 +26,7 @@ function printed(
   );
   backend.engine.status = () => syncStatus({ peers });
   if (relay !== undefined) {
-    backend.importLinks = () =>
+    backend.importStatuses = () =>
       peers.map(({ cluster }) => ({ cluster, relay, registryKind: '', via: 'pull' }));
   }
   const state = viewState(backend);

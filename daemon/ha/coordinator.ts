@@ -4,7 +4,7 @@
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
 import type { Membership } from '../mesh/membership/membership.ts';
-import type { SyncerTags } from '../mesh/membership/tags.ts';
+import type { SyncerTags } from '../mesh/directory/tags.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { HeldRemoval } from '../store/ports.ts';

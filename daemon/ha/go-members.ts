@@ -3,7 +3,7 @@
 // that the others registered afterwards, so its successor would export them as native instances.
 
 import type { GossipPool } from '../mesh/gossip/pool.ts';
-import { readTags } from '../mesh/membership/tags.ts';
+import { readTags } from '../mesh/directory/tags.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
-import { writeTags } from '../mesh/membership/tags.ts';
+import { writeTags } from '../mesh/directory/tags.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import type { LeaderEntry } from './election/election.ts';

@@ -5,7 +5,7 @@ import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
 import { hostPort } from '../support/address.ts';
-import { readTags } from '../mesh/membership/tags.ts';
+import { readTags } from '../mesh/directory/tags.ts';
 import type { MappingState } from '../store/etcd/store.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';

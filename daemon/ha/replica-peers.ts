@@ -2,7 +2,7 @@
 // receives from one of them.
 
 import type { PoolMember } from '../mesh/gossip/pool.ts';
-import { readTags } from '../mesh/membership/tags.ts';
+import { readTags } from '../mesh/directory/tags.ts';
 import { hostPort } from '../support/address.ts';
 import type { CoordinatorContext } from './coordinator.ts';
 import { probeTcp, type Liveness } from './failure-detector/tcp-probe.ts';
@@ -43,7 +43,7 @@ export class ReplicaPeers {
     return (
       this.all.some(({ name, status }) => name === leader && status === 'failed') ||
       this.#mesh.replication
-        .links()
+        .streams()
         .some(
           ({ direction, cluster, state, node }) =>
             direction === 'import' &&

@@ -17,7 +17,7 @@ import type { GossipPool, PoolMember } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import type { Links } from './links/links.ts';
 import { directPaths, type Paths } from './replication/paths.ts';
-import { readTags, rpcAddressOf } from './membership/tags.ts';
+import { readTags, rpcAddressOf } from './directory/tags.ts';
 import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type ExchangePeer, type Exchange } from './trust/exchange.ts';

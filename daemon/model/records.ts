@@ -62,7 +62,7 @@ export interface ExportHealth {
   /** Missing if there are none, or if the site does not report them. */
   readonly unexported?: UnexportedList | undefined;
   /** The links of its syncer to other sites, if known. */
-  readonly links?: readonly SiteLink[] | undefined;
+  readonly links?: readonly ReportedImport[] | undefined;
   /** Sites without recent changes, which are asked to change their canary. */
   readonly unmeasured?: readonly string[];
   /** Missing if there was none. */
@@ -88,9 +88,9 @@ export interface CanaryChange {
 }
 
 /** A link to a site, as seen by the importing end. */
-export interface SiteLink {
+export interface ReportedImport {
   readonly cluster: string;
-  readonly state: LinkState;
+  readonly state: StreamState;
   readonly sinceMs: number;
 }
 
@@ -158,7 +158,7 @@ export interface ImportSink {
   /** Each heartbeat: the origin's health, and the estimated offset of its clock (origin − ours). */
   heartbeat(beat: PeerHeartbeat): void;
   /** The link's state changed. `left` means that it was announced, `silent` that there is no heartbeat. */
-  link(state: LinkState, reason: string): void;
+  link(state: StreamState, reason: string): void;
   /** The peer is leaving for this long, as a person there has announced. */
   away?(forMs: number): void;
   digests(): readonly number[];
@@ -188,7 +188,7 @@ export interface PeerHeartbeat {
 /** Longest absence that a site may announce: a year. */
 export const longestAbsenceMs = 365 * 86_400_000;
 
-export type LinkState = 'connecting' | 'connected' | 'silent' | 'left';
+export type StreamState = 'connecting' | 'connected' | 'silent' | 'left';
 
 export function serviceRecordKey(service: Pick<Service, 'serviceId'>): string {
   return `s/${service.serviceId}`;

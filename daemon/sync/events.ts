@@ -1,7 +1,7 @@
 // Everything that happens arrives here, whether in the local registry, at other sites or to our own writes. Each event
 // updates the state (plan/state.ts) and marks the affected services as dirty. reconciler.ts then decides what to do.
 
-import type { SiteLink } from '../model/records.ts';
+import type { ReportedImport } from '../model/records.ts';
 import { leaseSecondsOf, type Instance, type Service, type ServiceKey } from '../model/service.ts';
 import { stampKeys } from '../model/stamp.ts';
 import type {
@@ -180,9 +180,9 @@ export class Events implements RegistryObserver {
     decisions.peer(peer);
     const { all } = state.peers;
     const reported = [...all.values()]
-      .filter(({ linkState }) => all.size <= maxReportedLinks || linkState === 'silent')
+      .filter(({ streamState }) => all.size <= maxReportedLinks || streamState === 'silent')
       .slice(0, maxReportedLinks);
-    const links = reported.map(({ cluster, linkState: state, sinceMs }): SiteLink => {
+    const links = reported.map(({ cluster, streamState: state, sinceMs }): ReportedImport => {
       return { cluster, state, sinceMs };
     });
     log.updateHealth({ links });

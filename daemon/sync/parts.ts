@@ -115,9 +115,9 @@ function heldSourcesOf({ state, held, decisions }: Writing, { refused }: Reconci
       new Map(
         [...peers.all.values()]
           .filter(({ closed }) => closed !== 'retired')
-          .map(({ cluster, linkState, health }) => [
+          .map(({ cluster, streamState, health }) => [
             cluster,
-            linkState === 'connected' ? health.held : undefined,
+            streamState === 'connected' ? health.held : undefined,
           ]),
       ),
   };

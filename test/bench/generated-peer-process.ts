@@ -5,7 +5,7 @@ import { sampleOf } from '../../daemon/model/registry-sample.ts';
 import type { PoolEvent, PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
 import { createGossipPool } from '../../daemon/mesh/gossip/worker/worker-pool.ts';
 import { hostPort } from '../../daemon/support/address.ts';
-import { readTags, writeTags } from '../../daemon/mesh/membership/tags.ts';
+import { readTags, writeTags } from '../../daemon/mesh/directory/tags.ts';
 import { defaultLimits } from '../../daemon/mesh/replication/limits.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';

@@ -14,7 +14,7 @@ import { peerUrlOf } from '../../daemon/ha/etcd-member/peers.ts';
 import { findEtcd } from '../../daemon/ha/etcd-member/binary.ts';
 import { createBootstrap, type Bootstrap } from '../../daemon/ha/etcd-member/bootstrap.ts';
 import type { GossipPool, PoolMember } from '../../daemon/mesh/gossip/pool.ts';
-import { writeTags } from '../../daemon/mesh/membership/tags.ts';
+import { writeTags } from '../../daemon/mesh/directory/tags.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

@@ -5,9 +5,9 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { roomFor } from '../../daemon/sync/peers/capacity.ts';
 import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
-import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
+import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import { MemoryExport } from './models/memory-export.ts';
-import { MemoryLink } from './models/memory-link.ts';
+import { MemoryStream } from './models/memory-stream.ts';
 import { payload } from './models/site.ts';
 
 const capacity = 100;
@@ -17,7 +17,7 @@ const laterMs = 35_000;
 function importer({ relays = false } = {}) {
   const clock = new VirtualClock();
   const peers = new Map<string, PeerState>();
-  const relayed = new RelayedExports(clock);
+  const relayed = new MirroredExports(clock);
   const follow = (cluster: string, records: number) => {
     const source = new MemoryExport(cluster);
     let size = 0;
@@ -37,7 +37,7 @@ function importer({ relays = false } = {}) {
     const limits = { frameRecords: 3, frameBytes: 600, windowBytes: 1_500 };
     const warn = vi.fn();
     const importerLogger = { ...silentLogger, warn };
-    const link = new MemoryLink({ clock, source, sink, delayMs: 5, limits, importerLogger });
+    const link = new MemoryStream({ clock, source, sink, delayMs: 5, limits, importerLogger });
     return { peer, resize, link, warn };
   };
   return { clock, follow, relayed };
@@ -50,7 +50,7 @@ describe('an export that does not fit into memory', () => {
     const states = new Set<string>();
     for (let count = 0; count < 1_000; count++) {
       clock.advance(100);
-      states.add(peer.linkState);
+      states.add(peer.streamState);
       expect(peer.excess).toEqual({ records: 101, room: 100 });
     }
     expect(peer.size).toBe(0);

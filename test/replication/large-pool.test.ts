@@ -7,7 +7,7 @@ import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
 import { absencePhase } from '../../daemon/sync/rules/absence.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';
-import { MemoryLink } from './models/memory-link.ts';
+import { MemoryStream } from './models/memory-stream.ts';
 import { payload } from './models/site.ts';
 
 /** Returns a stream that has just had a heartbeat, some minutes after its beginning. */
@@ -17,7 +17,7 @@ function settled(streams = 200) {
   const sink = new MemoryImport('exporter');
   const gossip = { isAlive: true };
   const isWatched = (): boolean => gossip.isAlive;
-  const link = new MemoryLink({ clock, source, sink, delayMs: 5, streams, isWatched });
+  const link = new MemoryStream({ clock, source, sink, delayMs: 5, streams, isWatched });
   clock.advance(120_000);
   const { length } = sink.beats;
   while (sink.beats.length === length) clock.advance(100);
@@ -42,7 +42,7 @@ function withPeerState() {
   });
   const gossip = { isAlive: true };
   const isWatched = (): boolean => gossip.isAlive;
-  const link = new MemoryLink({ clock, source, sink: peer, delayMs: 5, streams: 200, isWatched });
+  const link = new MemoryStream({ clock, source, sink: peer, delayMs: 5, streams: 200, isWatched });
   clock.advance(120_000);
   while (peer.silentForMs < 25_000) clock.advance(500);
   return { clock, source, peer, gossip, link, canaries };
@@ -76,9 +76,9 @@ describe('a direct stream whose exporter gossip watches', () => {
     link.stall(true);
     clock.advance(10_000);
     gossip.isAlive = false;
-    link.importEdge.review();
+    link.importStream.review();
     clock.advance(4_500);
-    link.importEdge.review();
+    link.importStream.review();
     expect(sink.state).toBe('connected');
     clock.advance(501);
     expect(sink.state).toBe('silent');
@@ -88,7 +88,7 @@ describe('a direct stream whose exporter gossip watches', () => {
     const { clock, gossip, link, beatsIn } = settled();
     clock.advance(20_000);
     gossip.isAlive = false;
-    link.importEdge.review();
+    link.importStream.review();
     clock.advance(1_000);
     expect(beatsIn(60_000)).toBe(30);
     gossip.isAlive = true;
@@ -111,20 +111,20 @@ describe('a direct stream whose exporter gossip watches', () => {
     clock.advance(2_010);
     expect(sink.provenRevision).toBe(source.revision);
     source.health = { ...source.health, held: { other: 3 } };
-    link.exportEdges.review();
+    link.exportStreams.review();
     clock.advance(10);
     expect(sink.beats.at(-1)?.health.held).toEqual({ other: 3 });
     sink.pausedSinceMs = clock.nowMs();
-    link.importEdge.review();
+    link.importStream.review();
     clock.advance(10);
-    expect(link.exportEdges.statuses[0]?.report?.paused).toBe(true);
+    expect(link.exportStreams.statuses[0]?.report?.paused).toBe(true);
   });
 
   it('is not replaced by the stream of another replica between two heartbeats', () => {
     const { clock, link } = settled();
     clock.advance(25_000);
     const port = { send: () => undefined, end: () => undefined };
-    expect(link.importEdge.open('push', 'other', port)).toMatchObject({ code: 'duplicate' });
+    expect(link.importStream.open('push', 'other', port)).toMatchObject({ code: 'duplicate' });
   });
 
   it('counts an absence from the end of the stream, not from its last heartbeat', () => {
@@ -143,7 +143,7 @@ describe('a direct stream whose exporter gossip watches', () => {
       clock.advance(60_000);
     }
     gossip.isAlive = false;
-    link.importEdge.review();
+    link.importStream.review();
     clock.advance(10_000);
     expect(canaries).toEqual([5]);
   });

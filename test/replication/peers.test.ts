@@ -29,7 +29,7 @@ describe('a site that cannot be dialled', () => {
     await poll(() => truly(isEqual(outer.source, a.sink('outer'))), limitMs);
     inner.source.put('instance', 'i/a/late', payload('late'));
     await poll(() => truly(isEqual(inner.source, b.sink('inner'))), limitMs);
-    const link = b.replication.links().find(({ direction }) => direction === 'import');
+    const link = b.replication.streams().find(({ direction }) => direction === 'import');
     expect(link).toMatchObject({
       cluster: 'inner',
       node: 'inner-1',
@@ -48,7 +48,7 @@ describe('a site that cannot be dialled', () => {
     a.replication.connect({ cluster: 'right', addresses: [b.address], tls: false });
     await poll(() => truly(a.sink('right').state === 'connected'), limitMs);
     await new Promise((resolve) => setTimeout(resolve, 1_000));
-    const imports = b.replication.links().filter(({ direction }) => direction === 'import');
+    const imports = b.replication.streams().filter(({ direction }) => direction === 'import');
     expect(imports).toMatchObject([{ via: 'pull', state: 'connected' }]);
     expect(b.sink('left').snapshotsBegun).toBe(1);
   });
@@ -61,7 +61,7 @@ describe('a site that cannot be dialled', () => {
     siteA.replication.connect({ cluster: 'there', addresses: [siteB.address], tls: false });
     await poll(() => truly(siteA.sink('there').state === 'connected'), limitMs);
     await new Promise((resolve) => setTimeout(resolve, 500));
-    expect(siteB.replication.links().filter(({ direction }) => direction === 'import')).toEqual([]);
+    expect(siteB.replication.streams().filter(({ direction }) => direction === 'import')).toEqual([]);
   });
 });
 
@@ -318,7 +318,7 @@ describe('a connection that stalls', () => {
     proxy.stall();
     const sentTo = (cluster: string): number =>
       siteB.replication
-        .links()
+        .streams()
         .find((link) => link.direction === 'export' && link.cluster === cluster)!.bytesOut;
     const before = sentTo('slow');
     fill(b.source, 20_000, 'flood');

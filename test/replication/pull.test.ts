@@ -35,11 +35,11 @@ describe('pull', () => {
     expect(sink.state).toBe('connected');
     expect(sink.snapshotsBegun).toBe(1);
     // The origin is told what became of it.
-    const told = (): number | undefined => b.replication.links()[0]?.report?.copies;
+    const told = (): number | undefined => b.replication.streams()[0]?.report?.copies;
     await poll(() => truly(told() === sink.held.size), limitMs);
     // A pause may be older than this connection.
     sink.pausedSinceMs = Date.now() - 60_000;
-    const pausedSince = (): number => b.replication.links()[0]?.pausedSinceMs ?? 0;
+    const pausedSince = (): number => b.replication.streams()[0]?.pausedSinceMs ?? 0;
     const { pausedSinceMs } = sink;
     await poll(() => truly(Math.abs(pausedSince() - pausedSinceMs) < 1_000), limitMs);
   });
@@ -75,7 +75,7 @@ describe('pull', () => {
     await using a = await startSite(here, { clock: new VirtualClock() });
     a.replication.connect({ cluster: 'there', addresses: [away.address], tls: false });
     await poll(
-      () => truly(a.replication.links()[0]?.reason.includes('ECONNREFUSED') === true),
+      () => truly(a.replication.streams()[0]?.reason.includes('ECONNREFUSED') === true),
       limitMs,
     );
 

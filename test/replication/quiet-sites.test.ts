@@ -14,7 +14,7 @@ import { MemoryDisk, MemoryStore } from '../simulation/memory-store.ts';
 import { driverOver } from '../simulation/assembled-driver.ts';
 import { ModelRegistry } from '../simulation/model-registry.ts';
 import { service } from '../simulation/one-engine.ts';
-import { MemoryLink } from './models/memory-link.ts';
+import { MemoryStream } from './models/memory-stream.ts';
 
 const minuteMs = 60_000;
 /** gRPC, two layers of TLS, the link's framing, TCP and IP, and the acknowledgement. */
@@ -50,7 +50,7 @@ it('keeps idle sites current and measured for 0.6 MB a day on the 38 streams of 
   const names = ['factory-01', 'factory-02'] as const;
   const engines = [await startSite(clock, names[0], 1), await startSite(clock, names[1], 2)];
   const links = [0, 1].map((from) => {
-    return new MemoryLink({
+    return new MemoryStream({
       clock,
       source: engines[from]!.exportSource,
       sink: engines[1 - from]!.peer(names[from]!),
@@ -75,7 +75,7 @@ it('keeps idle sites current and measured for 0.6 MB a day on the 38 streams of 
       expect(clock.nowMs() - peer!.lastHeardMs!).toBeLessThan(staleAfterMs);
       expect(clock.nowMs() - peer!.provenEqualMs!).toBeLessThan(76 * minuteMs);
     }
-    const reported = links.map(({ exportEdges }) => exportEdges.statuses[0]!.report!.lag);
+    const reported = links.map(({ exportStreams }) => exportStreams.statuses[0]!.report!.lag);
     for (const lag of [...engines.map((engine) => engine.status().peers[0]!.lag), ...reported]) {
       expect(lag.p50Ms).toBeGreaterThan(150);
       expect(lag.p50Ms).toBeLessThan(1_500);

@@ -7,7 +7,7 @@ import type { Clock } from '../../daemon/support/clock.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';
-import { MemoryLink } from './models/memory-link.ts';
+import { MemoryStream } from './models/memory-stream.ts';
 import { fill, isEqual, payload } from './models/site.ts';
 
 const minuteMs = 60_000;
@@ -42,7 +42,7 @@ function settled(delayMs = 20) {
   const source = new MemoryExport('exporter');
   fill(source, 30);
   const sink = new Import('exporter');
-  const link = new MemoryLink({ clock, importerClock, source, sink, delayMs, limits });
+  const link = new MemoryStream({ clock, importerClock, source, sink, delayMs, limits });
   clock.advance(2 * minuteMs);
   return {
     clock,
@@ -50,7 +50,7 @@ function settled(delayMs = 20) {
     source,
     sink,
     link,
-    exported: () => link.exportEdges.statuses[0],
+    exported: () => link.exportStreams.statuses[0],
     /** Lets time pass, and returns what was sent meanwhile. */
     sentIn(durationMs: number) {
       const { frames, bytes } = link.sent;
@@ -67,7 +67,7 @@ describe('an idle quiet stream', () => {
     expect(sink.beats.at(-1)).toMatchObject({ roundTripMs: 40, provenEqual: false });
     expect(clock.nowMs() - sink.beats.at(-1)!.receivedAtMs).toBeLessThanOrEqual(1_000);
     expect(sentIn(20 * minuteMs).frames).toBe(2);
-    for (const status of [link.importEdge.status, exported()]) {
+    for (const status of [link.importStream.status, exported()]) {
       expect(clock.nowMs() - status!.provenEqualMs!).toBeLessThan(10 * minuteMs);
     }
     expect(link.ends).toEqual([]);

@@ -8,8 +8,8 @@ import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts'
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';
-import { MemoryLink } from './models/memory-link.ts';
-import type { MemoryLinkOptions } from './models/memory-link.ts';
+import { MemoryStream } from './models/memory-stream.ts';
+import type { MemoryStreamOptions } from './models/memory-stream.ts';
 import { fill, isEqual, payload } from './models/site.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
@@ -57,21 +57,21 @@ interface World {
   readonly clock: VirtualClock;
   readonly source: MemoryExport;
   readonly sink: MemoryImport;
-  readonly link: MemoryLink;
+  readonly link: MemoryStream;
 }
 
-function world(records: number, options: Partial<MemoryLinkOptions> = {}): World {
+function world(records: number, options: Partial<MemoryStreamOptions> = {}): World {
   const clock = new VirtualClock();
   const source = new MemoryExport('exporter');
   fill(source, records);
   const sink = new MemoryImport('exporter');
-  const link = new MemoryLink({ clock, source, sink, delayMs: 5, limits: tight, ...options });
+  const link = new MemoryStream({ clock, source, sink, delayMs: 5, limits: tight, ...options });
   return { clock, source, sink, link };
 }
 
 /** What the exporter says that its peer holds. */
-function acknowledged(link: MemoryLink): number | undefined {
-  return link.exportEdges.statuses[0]?.acknowledgedRevision;
+function acknowledged(link: MemoryStream): number | undefined {
+  return link.exportStreams.statuses[0]?.acknowledgedRevision;
 }
 
 describe.each(kinds)('a $kind stream between two clusters', ({ limits, driftMs }) => {
@@ -221,7 +221,7 @@ describe('a stream between two clusters', () => {
     clock.advance(12_000);
     expect(isEqual(source, sink)).toBe(true);
     expect(sink.snapshotsBegun).toBe(1);
-    expect(link.importEdge.status.repaired).toBe(3);
+    expect(link.importStream.status.repaired).toBe(3);
     expect(sink.removed).toMatchObject([{ key: 'i/a/3-invented', proof: 'absence' }]);
   });
 
@@ -306,7 +306,7 @@ describe('a stream between two clusters', () => {
     expect(beats.at(-1)?.health.state).toBe('unknown');
     sink.pausedSinceMs = clock.nowMs();
     clock.advance(2_100);
-    expect(link.exportEdges.statuses[0]?.report?.paused).toBe(true);
+    expect(link.exportStreams.statuses[0]?.report?.paused).toBe(true);
   });
 
   it('sends the heartbeats of a large pool together, whenever their streams began', () => {
@@ -314,7 +314,7 @@ describe('a stream between two clusters', () => {
     const sinks = [7, 31, 113].map((afterMs) => {
       clock.advance(afterMs);
       const sink = new MemoryImport('exporter');
-      new MemoryLink({ clock, source, sink, delayMs: 5, streams: 200 });
+      new MemoryStream({ clock, source, sink, delayMs: 5, streams: 200 });
       return sink;
     });
     clock.advance(9_000);

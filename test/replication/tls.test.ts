@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CertificateError, watchCertificates } from '../../daemon/mesh/replication/certificates.ts';
+import { CertificateError, watchCertificates } from '../../daemon/mesh/transport/certificates.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { testAuthority } from '../support/certificates.ts';

@@ -19,7 +19,7 @@ import { canaryOf, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
-import { MemoryLink } from './memory-link.ts';
+import { MemoryStream } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
@@ -29,7 +29,7 @@ const quietMs = 45_000;
 let clock: VirtualClock;
 let registries: Record<string, ModelRegistry>;
 let engines: Record<string, ReplicaEngine>;
-let links: MemoryLink[];
+let links: MemoryStream[];
 beforeEach(() => {
   [clock, registries, engines, links] = [new VirtualClock(), {}, {}, []];
 });
@@ -74,7 +74,7 @@ async function startSites(
     ['beijing', 'shanghai'],
     ['shanghai', 'beijing'],
   ] as const) {
-    const link = new MemoryLink({
+    const link = new MemoryStream({
       clock,
       random: seededRandom(2),
       clockOffsetMs: () => 0,

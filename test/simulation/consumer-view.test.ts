@@ -19,7 +19,7 @@ import type {
   WriteResult,
 } from '../../daemon/registry/driver.ts';
 import { randomInt, seededRandom } from '../../daemon/support/random.ts';
-import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
+import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { renderText } from '../../proto/health.ts';
 import { siteStates } from '../../proto/site-state.ts';
@@ -57,7 +57,7 @@ async function site(count: number, extras: Partial<RegistryDriver> = {}, connect
     ...fixtureBackend('/tmp', { engine }),
     clock,
     audit: { read: async () => [] },
-    exportLinks: () => [],
+    exportStatuses: () => [],
   } as unknown as ReturnType<typeof fixtureBackend>;
   const shown = async (subject = 'orders') => {
     const diff = compareSites(backend, { cluster: '', except: [], limit: 0 });
@@ -230,7 +230,7 @@ it('tells other sites, also through a relay, only the names that are meant for t
   ] as const;
   engine.setRules({ ...defaultRules, export: rules }, defaultGuardLimits);
   await pass(6_000);
-  const relayed = new RelayedExports(clock);
+  const relayed = new MirroredExports(clock);
   const sink = relayed.keep(engine.peer('b'));
   const passedOn = (health: ExportHealth) => {
     const measured = { clockOffsetMs: 0, roundTripMs: 1, receivedAtMs: clock.nowMs() };

@@ -16,7 +16,7 @@ const beatMs = 1000;
 const silentAfterMs = 5000;
 const retryMs = 500;
 
-export interface MemoryLinkOptions {
+export interface MemoryStreamOptions {
   /** That of the importer. */
   readonly clock: Clock;
   /** Missing if it is the same. */
@@ -33,8 +33,8 @@ export interface MemoryLinkOptions {
 }
 
 /** One directed edge between two clusters. */
-export class MemoryLink {
-  readonly #options: MemoryLinkOptions;
+export class MemoryStream {
+  readonly #options: MemoryStreamOptions;
   cut = false;
   delayMs = 2;
   #stopped = false;
@@ -42,7 +42,7 @@ export class MemoryLink {
   #lastBeatMs = 0;
   #timer: Timer | undefined;
 
-  constructor(options: MemoryLinkOptions) {
+  constructor(options: MemoryStreamOptions) {
     this.#options = options;
     this.#lastBeatMs = options.clock.monotonicMs();
     this.#watch();
@@ -99,7 +99,7 @@ class Stream {
   readonly source: ExportSource;
   readonly sink: ImportSink;
   heardMs: number;
-  readonly #options: MemoryLinkOptions;
+  readonly #options: MemoryStreamOptions;
   readonly #passes: () => boolean;
   readonly #delayMs: number;
   readonly #stopListening: () => void;
@@ -110,7 +110,7 @@ class Stream {
   #beats = 0;
 
   constructor(
-    options: MemoryLinkOptions,
+    options: MemoryStreamOptions,
     source: ExportSource,
     sink: ImportSink,
     passes: () => boolean,

@@ -15,7 +15,7 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
-import { MemoryLink } from './memory-link.ts';
+import { MemoryStream } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
@@ -23,7 +23,7 @@ import { service } from './one-engine.ts';
 const names = ['a', 'b', 'c'] as const;
 type Site = (typeof names)[number];
 
-const links = new Map<string, MemoryLink>();
+const links = new Map<string, MemoryStream>();
 afterEach(() => links.forEach((link) => link.stop()));
 
 async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
@@ -47,7 +47,7 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
   for (const from of names) {
     for (const to of names.filter((name) => name !== from)) {
       const { exportSource } = engines[from];
-      const link = new MemoryLink({
+      const link = new MemoryStream({
         clock,
         random: seededRandom(2),
         clockOffsetMs: () => 0,

@@ -13,7 +13,7 @@ import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { differencesIn, originOf, removalViolation } from './invariants.ts';
-import { MemoryLink } from './memory-link.ts';
+import { MemoryStream } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { SiteClock } from './site-clock.ts';
@@ -46,7 +46,7 @@ export class World {
   readonly sites: readonly Site[];
   readonly apps: Application[] = [];
   readonly violations: string[] = [];
-  readonly links = new Map<string, MemoryLink>();
+  readonly links = new Map<string, MemoryStream>();
   readonly #random: Random;
   readonly #rules: Rules;
 
@@ -235,7 +235,7 @@ export class World {
   }
 
   #connect(from: Site, to: Site): void {
-    const link = new MemoryLink({
+    const link = new MemoryStream({
       clock: to.clock,
       exporterClock: from.clock,
       isAnswering: () => !from.clock.isFrozen,

@@ -2,7 +2,7 @@
 // order is recorded.
 
 import { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { noRoutes } from '../../monitor/health/routes.ts';
+import { noRoutes } from '../../mesh/directory/routes.ts';
 import { originCounts } from '../../model/service-presence.fixture.ts';
 import { because } from '../../model/reason.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
@@ -176,14 +176,14 @@ export function fixtureBackend(
       site === 'beijing'
         ? Promise.resolve(MoveFacts.create({ answering: true, callers: 'told' }))
         : Promise.reject(new Error('an earlier version')),
-    importLinks: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
+    importStatuses: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
     history: {
       read: () => ({ spans: [], samples: [], stepMs: 300_000 }),
       copiesDayAgo: () => undefined,
     },
     certificates: () => [],
     failingWebhooks: () => [],
-    exportLinks: () => [
+    exportStatuses: () => [
       {
         cluster: 'shanghai',
         state: 'connected',

@@ -176,18 +176,18 @@ describe('requests', () => {
   });
 
   it('reports since when the other side has paused, not since when it is connected', async () => {
-    const [link] = backend.exportLinks();
+    const [link] = backend.exportStatuses();
     const report = { ...link!.report!, paused: true };
-    backend.exportLinks = () => [{ ...link!, report, pausedSinceMs: 5 }];
+    backend.exportStatuses = () => [{ ...link!, report, pausedSinceMs: 5 }];
     const { links } = await client.call('getTopology', {});
     expect(links.at(-1)).toMatchObject({ to: 'shanghai', state: 'paused', sinceMs: 5 });
   });
 
   it('says that the other side has no memory for our export, for as long as it says so', async () => {
-    const [link] = backend.exportLinks();
+    const [link] = backend.exportStatuses();
     const report = { ...link!.report!, refused: true };
     const shown = async (state: 'connected' | 'silent') => {
-      backend.exportLinks = () => [{ ...link!, state, report }];
+      backend.exportStatuses = () => [{ ...link!, state, report }];
       const { links, summary } = await client.call('getState', {});
       return [links?.links.at(-1)?.state, summary?.conditions.map(({ code }) => code)];
     };

@@ -29,7 +29,7 @@ function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): I
       instances: () => rows.map(row),
       services: () => [],
     },
-    importLinks: () => [{ cluster: 'edge', relay: 'shanghai' }],
+    importStatuses: () => [{ cluster: 'edge', relay: 'shanghai' }],
     consumersOf: undefined,
   };
 }

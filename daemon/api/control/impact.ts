@@ -8,7 +8,7 @@ import type {
   ImpactRequest,
 } from '../../../proto/gen/syncer/control/v1/impact.ts';
 import { textArgument } from '../../../proto/health.ts';
-import type { LinkStatus } from '../../mesh/replication/link-status.ts';
+import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
@@ -17,7 +17,7 @@ import { askCallers, type CallerSources } from './callers.ts';
 
 export interface ImpactSources extends CallerSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
-  importLinks(): readonly Pick<LinkStatus, 'cluster' | 'relay'>[];
+  importStatuses(): readonly Pick<StreamStatus, 'cluster' | 'relay'>[];
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
@@ -82,7 +82,7 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
       ...status.peers.filter(
         (peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused,
       ),
-      ...sources.importLinks().filter(({ relay }) => relay === failing),
+      ...sources.importStatuses().filter(({ relay }) => relay === failing),
     ].map(({ cluster }) => cluster),
   );
   const supplies = new Map<string, Supply>();

@@ -12,7 +12,7 @@ import type { CertificateValidity } from '../../monitor/health/certificate-condi
 import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
-import type { LinkStatus } from '../../mesh/replication/link-status.ts';
+import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
@@ -46,7 +46,7 @@ export interface DaemonIdentity {
 }
 
 /** A link on which a peer reads our export. */
-export interface ExportLink {
+export interface ExportStatus {
   readonly cluster: string;
   /** The syncer at the other end. It is the leader there if it sends a report. */
   readonly node?: string;
@@ -125,9 +125,9 @@ export interface ControlBackend {
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateValidity[];
   failingWebhooks(): readonly FailingWebhook[];
-  exportLinks(): readonly ExportLink[];
+  exportStatuses(): readonly ExportStatus[];
   /** How the export of each peer comes here, and the kind of its registry. */
-  importLinks(): readonly Pick<LinkStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
+  importStatuses(): readonly Pick<StreamStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
   readonly consumersOf: RegistryDriver['consumersOf'];
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */

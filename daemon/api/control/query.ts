@@ -1,7 +1,7 @@
 // Asks every cluster of the pool for its instances, and lists the answers. Clusters that did not
 // answer are listed too, because they may have some.
 
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import { isPresent } from '../../monitor/health/summary.ts';
 import type { LookupHit } from '../../sync/types.ts';

@@ -7,7 +7,7 @@ import type {
 import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
 import type { OriginCounts, Presence } from '../../model/service-presence.ts';
 import { isOfferedTo } from '../../sync/rules/rules.ts';
-import type { ExportLink } from './ports.ts';
+import type { ExportStatus } from './ports.ts';
 
 type Gaps = Readonly<Record<'leftOut' | 'incomplete', readonly number[]>>;
 
@@ -25,7 +25,7 @@ export class ServiceCells {
 
   constructor(
     presence: Presence,
-    links: readonly Pick<ExportLink, 'cluster' | 'state' | 'report'>[],
+    links: readonly Pick<ExportStatus, 'cluster' | 'state' | 'report'>[],
   ) {
     this.#presence = presence;
     for (const { cluster, state, report } of links) {

@@ -3,7 +3,7 @@
 
 import { privateNetworkOf } from '../../model/network.ts';
 import type { PrivateCopies } from '../../monitor/health/route-conditions.ts';
-import { routesOf, type RouteFacts, type Routes } from '../../monitor/health/routes.ts';
+import { routesOf, type RouteFacts, type Routes } from '../../mesh/directory/routes.ts';
 import { withUnheard } from '../../monitor/health/unheard.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';

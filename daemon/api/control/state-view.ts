@@ -6,11 +6,11 @@ import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
-import type { Routes, SiteRoute } from '../../monitor/health/routes.ts';
+import type { Routes, SiteRoute } from '../../mesh/directory/routes.ts';
 import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import type { LagFigures } from '../../model/import-report.ts';
-import type { SiteLink } from '../../model/records.ts';
+import type { ReportedImport } from '../../model/records.ts';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import { incidentText } from '../../sync/history/incident-text.ts';
@@ -26,7 +26,7 @@ import type {
   Summary,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { oneMayFail } from './cluster-view.ts';
-import type { ControlBackend, ExportLink } from './ports.ts';
+import type { ControlBackend, ExportStatus } from './ports.ts';
 
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend): State {
@@ -68,8 +68,8 @@ export function conditionsOf(
     nowMs,
     node: backend.identity.node,
     sync,
-    ...sitesNotTaking(backend.exportLinks()),
-    exportLinks: backend.exportLinks(),
+    ...sitesNotTaking(backend.exportStatuses()),
+    exportStatuses: backend.exportStatuses(),
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),
@@ -89,7 +89,7 @@ export function conditionsOf(
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
 export function sitesNotTaking(
-  links: readonly ExportLink[],
+  links: readonly ExportStatus[],
 ): Required<Pick<HealthInput, 'pausedThere' | 'refusedThere'>> {
   const inState = (state: string) => links.filter((link) => stateOf(link) === state);
   return {
@@ -102,7 +102,7 @@ export function sitesNotTaking(
 }
 
 /** Returns the state of our export to a site. An open stream does not mean that the site takes anything. */
-function stateOf({ state, report }: ExportLink): string {
+function stateOf({ state, report }: ExportStatus): string {
   if (state !== 'connected') return state;
   return report?.paused === true ? 'paused' : report?.refused === true ? 'refused' : state;
 }
@@ -190,10 +190,10 @@ function viewFigures({ engine, history }: ControlBackend, sync: SyncStatus): Fig
 }
 
 function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): Peer[] {
-  const imports = new Map(backend.importLinks().map((link) => [link.cluster, link]));
+  const imports = new Map(backend.importStatuses().map((link) => [link.cluster, link]));
   const leaders = new Map(
     backend
-      .exportLinks()
+      .exportStatuses()
       .filter(({ state, report }) => state === 'connected' && report !== undefined)
       .map(({ cluster, node }) => [cluster, node]),
   );
@@ -281,7 +281,7 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     renamed: peer.renamed,
     unexported: peer.unexported?.count,
   }));
-  const outgoing = backend.exportLinks().map((link): Link => ({
+  const outgoing = backend.exportStatuses().map((link): Link => ({
     from: own,
     to: link.cluster,
     state: stateOf(link),
@@ -306,7 +306,7 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
 }
 
 /** Returns a link between two other sites, as the peer at its end reports it. */
-function linkBetween({ cluster: from, state, sinceMs }: SiteLink, to: string): Link {
+function linkBetween({ cluster: from, state, sinceMs }: ReportedImport, to: string): Link {
   const unsaid = { reason: '', transport: '', lag: undefined };
   return { ...unsaid, from, to, state, sinceMs };
 }

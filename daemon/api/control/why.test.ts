@@ -16,7 +16,7 @@ const row = rows[1]!;
 /** Returns a backend with 60 instances, and the sites that were asked. */
 function backend(keptBack = false) {
   const asked: string[] = [];
-  const { engine, sites, clock, audit, exportLinks } = fixtureBackend('/tmp', {
+  const { engine, sites, clock, audit, exportStatuses } = fixtureBackend('/tmp', {
     engine: {
       instances: ({ text = '' }) =>
         rows.filter(({ key, instance }) =>
@@ -28,7 +28,7 @@ function backend(keptBack = false) {
     asked.push(cluster);
     return { records: [], nextPageToken: '', total: 0, keptBack };
   };
-  return { engine, sites, clock, audit, exportLinks, lookup, asked };
+  return { engine, sites, clock, audit, exportStatuses, lookup, asked };
 }
 
 it.each([

@@ -31,7 +31,7 @@ export interface WhySources {
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
   readonly lookup: ControlBackend['lookup'];
-  readonly exportLinks: ControlBackend['exportLinks'];
+  readonly exportStatuses: ControlBackend['exportStatuses'];
 }
 
 /** How many instances an answer shows. The rest is only counted. */
@@ -61,7 +61,7 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
   const sites = sitesOf(sources);
   const facts: WhyFacts = {
     ...(await withDecisions(present, audit, filters)),
-    ...sitesNotTaking(sources.exportLinks()),
+    ...sitesNotTaking(sources.exportStatuses()),
     question,
     toolCopies: [...(engine.toolCopies?.() ?? [])],
     traces: tracesOf(engine, rows),

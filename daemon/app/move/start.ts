@@ -16,7 +16,7 @@ import { holdDataDir } from '../../config/data-dir.ts';
 import { configErrorOf, noFile } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { withRulesInForce } from '../../ha/guide/site-settings.ts';
-import { readTags, registryIdentity } from '../../mesh/membership/tags.ts';
+import { readTags, registryIdentity } from '../../mesh/directory/tags.ts';
 import { joinPool } from '../../mesh/trust/join.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';

@@ -7,7 +7,7 @@ import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
 import { readAddress } from '../../support/address.ts';
 import { sleep, type Clock } from '../../support/clock.ts';

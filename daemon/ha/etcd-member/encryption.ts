@@ -2,7 +2,7 @@
 // `tls-migration.ts`, and restarts it when the roots of the site have changed.
 
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdAccess, EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';

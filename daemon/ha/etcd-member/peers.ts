@@ -4,7 +4,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { hostPort } from '../../support/address.ts';
 import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
 import { findIncompatible, fetchVersion, areCompatible, type ReplicaEtcd } from './version.ts';

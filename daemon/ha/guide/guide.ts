@@ -17,7 +17,7 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { checkText } from '../../../proto/replica-checks.ts';
 import { createTranslator } from '../../../proto/translate.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';

@@ -10,7 +10,7 @@ import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/cont
 import { isOfRules } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
@@ -100,7 +100,7 @@ export function standbyService(parts: GuideParts): StandbyService {
         registryError: isDown ? condition.detail || condition.reason : '',
         hasReadRegistry: engine.viewed,
         follows: parts.replication
-          .links()
+          .streams()
           .some(
             ({ direction, cluster, state }) =>
               direction === 'import' && cluster === config.clusterName && state === 'connected',

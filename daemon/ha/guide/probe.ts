@@ -6,7 +6,7 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { NewMachine } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import type { Config } from '../../config/schema.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { callPool } from '../../mesh/trust/call.ts';
 import { credentialsFor } from '../../mesh/trust/certificates.ts';
 import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';

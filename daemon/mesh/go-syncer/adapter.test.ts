@@ -37,7 +37,7 @@ describe('the import from a Go site', () => {
   it('is that of an ordinary peer, of which nothing is measured or proven', async () => {
     const { peer, clock } = await connected();
     await clock.advanceAsync(29_000);
-    expect(peer).toMatchObject({ linkState: 'connected', instanceCount: 6, provesAbsence: true });
+    expect(peer).toMatchObject({ streamState: 'connected', instanceCount: 6, provesAbsence: true });
     expect(peer.silentForMs).toBeLessThanOrEqual(1_000);
     expect([peer.provenEqualMs, peer.clockOffsetMs]).toEqual([undefined, undefined]);
   });
@@ -65,9 +65,9 @@ describe('the import from a Go site', () => {
   it('keeps everything while pulls fail, and has no proof for what left during a silence', async () => {
     const { peer, answer } = await connected();
     for (let round = 0; round < 3; round++) await answer(new Error('refused'));
-    expect(peer).toMatchObject({ linkState: 'silent', linkReason: 'refused', instanceCount: 6 });
+    expect(peer).toMatchObject({ streamState: 'silent', linkReason: 'refused', instanceCount: 6 });
     await answer(answerWith('abcde'));
-    expect(peer.linkState).toBe('connected');
+    expect(peer.streamState).toBe('connected');
     expect(peer.removal(keyOf('f'))?.proof).toBe('absence');
   });
 
@@ -75,15 +75,15 @@ describe('the import from a Go site', () => {
     const { peer, clock, go } = await connected();
     go.answer = answerWith('abcdefg');
     await clock.advanceAsync(70_000);
-    expect(peer).toMatchObject({ linkState: 'connected', instanceCount: 7 });
+    expect(peer).toMatchObject({ streamState: 'connected', instanceCount: 7 });
     await clock.advanceAsync(60_000);
-    expect(peer).toMatchObject({ linkState: 'silent', instanceCount: 7 });
+    expect(peer).toMatchObject({ streamState: 'silent', instanceCount: 7 });
   });
 
   it.each(['silent', 'left'] as const)('removes nothing when the site is %s', async (presence) => {
     const { peer, adapter } = await connected();
     adapter.follow([{ ...site, presence }]);
-    expect(peer).toMatchObject({ linkState: presence, instanceCount: 6, isClosed: false });
+    expect(peer).toMatchObject({ streamState: presence, instanceCount: 6, isClosed: false });
   });
 
   it.each([
@@ -95,10 +95,10 @@ describe('the import from a Go site', () => {
     go.answer = answerWith('z');
     adapter.follow([site]);
     await clock.advanceAsync(29_000);
-    expect(peer).toMatchObject({ linkState: 'connecting', instanceCount: 3 });
+    expect(peer).toMatchObject({ streamState: 'connecting', instanceCount: 3 });
     go.answer = answerWith('abcd');
     await announce();
-    expect(peer).toMatchObject({ linkState: 'connected', instanceCount: 4 });
+    expect(peer).toMatchObject({ streamState: 'connected', instanceCount: 4 });
   });
 
   it('pulls only on `discovered`, and takes nothing from version 2.0', async () => {
@@ -171,6 +171,6 @@ describe('announcements', () => {
     for (let round = 0; round < 3; round++) await answer(answerWith('a'));
     expect(adapter.sites()).toMatchObject([{ trouble: 'not-pulling' }]);
     await pull();
-    expect(adapter.links().map(({ state }) => state)).toEqual(['connected', 'connected']);
+    expect(adapter.streams().map(({ state }) => state)).toEqual(['connected', 'connected']);
   });
 });

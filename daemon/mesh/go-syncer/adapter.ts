@@ -8,8 +8,8 @@ import { every, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { GossipPool } from '../gossip/pool.ts';
 import type { PeerCluster } from '../membership/peers.ts';
-import { readTags } from '../membership/tags.ts';
-import type { LinkStatus } from '../replication/link-status.ts';
+import { readTags } from '../directory/tags.ts';
+import type { StreamStatus } from '../replication/stream-status.ts';
 import { Announcer } from './announcer.ts';
 import { GoImporter } from './importer.ts';
 import { inheritedIds, type InheritedIds, type StoredExport } from './inherited.ts';
@@ -106,7 +106,7 @@ export class GoAdapter {
     return this.#live.map((importer) => this.#siteOf(importer));
   }
 
-  links(): readonly LinkStatus[] {
+  streams(): readonly StreamStatus[] {
     return [...this.#importers.values()].flatMap((importer) => [
       importer.link,
       exportLinkOf(importer, this.#siteOf(importer)),

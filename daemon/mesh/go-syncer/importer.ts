@@ -2,12 +2,12 @@
 
 import { SyncData } from '../../../proto/gen/syncer/go/v1/sync.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
-import type { ImportSink, LinkState } from '../../model/records.ts';
+import type { ImportSink, StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { PeerCluster } from '../membership/peers.ts';
-import type { LinkStatus } from '../replication/link-status.ts';
+import type { StreamStatus } from '../replication/stream-status.ts';
 import { newFigures } from '../replication/stream-figures.ts';
 import { AnswerFeed } from './answer-feed.ts';
 import { nativesIn } from './decode.ts';
@@ -44,7 +44,7 @@ export class GoImporter {
   readonly #feed: AnswerFeed;
   readonly #figures = newFigures();
   #site: PeerCluster;
-  #state: LinkState = 'connecting';
+  #state: StreamState = 'connecting';
   #reason = '';
   #sinceMs: number;
   #address = '';
@@ -71,7 +71,7 @@ export class GoImporter {
     return this.#liveSinceMs;
   }
 
-  get link(): LinkStatus {
+  get link(): StreamStatus {
     return {
       ...this.#figures,
       direction: 'import',
@@ -170,7 +170,7 @@ export class GoImporter {
     this.#feed.take(natives);
   }
 
-  #set(state: LinkState, reason: string): void {
+  #set(state: StreamState, reason: string): void {
     if (state === this.#state && reason === this.#reason) return;
     const { sink, clock, logger } = this.#options;
     if (state !== this.#state) {

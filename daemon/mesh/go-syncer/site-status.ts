@@ -1,9 +1,9 @@
 // The status of a Go site, and of the link on which it pulls from us.
 
 import type { GoSite } from '../../model/go-site.ts';
-import type { LinkState } from '../../model/records.ts';
+import type { StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { LinkStatus } from '../replication/link-status.ts';
+import type { StreamStatus } from '../replication/stream-status.ts';
 import { newFigures } from '../replication/stream-figures.ts';
 import type { GoImporter } from './importer.ts';
 import { announceEveryMs } from './limits.ts';
@@ -42,12 +42,12 @@ const reasons: Readonly<Record<NonNullable<GoSite['trouble']>, string>> = {
 };
 
 /** A Go syncer reports nothing about its copies, so the link has no figures. */
-export function exportLinkOf(importer: GoImporter, site: GoSite): LinkStatus {
+export function exportLinkOf(importer: GoImporter, site: GoSite): StreamStatus {
   const { presence } = importer.site;
   const { trouble, answerBytes } = site;
   const isWaiting =
     trouble === 'incomplete' || (trouble === undefined && answerBytes === undefined);
-  const whileLive: LinkState = isWaiting ? 'connecting' : trouble ? 'silent' : 'connected';
+  const whileLive: StreamState = isWaiting ? 'connecting' : trouble ? 'silent' : 'connected';
   return {
     ...importer.link,
     ...newFigures(),

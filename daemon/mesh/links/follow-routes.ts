@@ -1,7 +1,7 @@
 // Turns routes, which lead to runs of syncers, into one member for each name and one path for each address.
 
 import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
-import { readTags } from '../membership/tags.ts';
+import { readTags } from '../directory/tags.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { isGenuineMember } from './member-record.ts';
 import type { MemberRoute, Network } from './network.ts';

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readAddress } from '../../support/address.ts';
 import type { BlockingPool, PoolMember } from '../gossip/pool.ts';
-import { readTags } from '../membership/tags.ts';
+import { readTags } from '../directory/tags.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Network } from './network.ts';
 

@@ -11,7 +11,7 @@ import type { Paths } from '../replication/paths.ts';
 import { callPool } from '../trust/call.ts';
 import { credentialsFor } from '../trust/certificates.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
-import { asPoolMember, eventOf, mergeMember, type LinkedMember } from './members.ts';
+import { asPoolMember, eventOf, mergeMember, type LinkedMember } from '../directory/members.ts';
 import type { MemberRoute, Network } from './network.ts';
 
 export interface LinkedPoolOptions {

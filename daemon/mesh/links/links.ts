@@ -9,7 +9,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { BlockingPool, GossipPool } from '../gossip/pool.ts';
-import { readTags, rpcAddressOf } from '../membership/tags.ts';
+import { readTags, rpcAddressOf } from '../directory/tags.ts';
 import type { Paths } from '../replication/paths.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
@@ -26,8 +26,8 @@ import { Network, type MemberLink } from './network.ts';
 import { shareStatements } from './statements.ts';
 import { statusOf, type LinksStatus } from './status.ts';
 import { spareLinkOf, targetsOf } from './targets.ts';
-import { TunnelPaths } from './tunnel-paths.ts';
-import { TunnelServer } from './tunnel-server.ts';
+import { TunnelPaths } from '../transport/paths.ts';
+import { TunnelServer } from '../transport/tunnel-server.ts';
 
 export interface LinksOptions {
   readonly closedPool: ClosedPool;

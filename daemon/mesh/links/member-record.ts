@@ -3,7 +3,7 @@
 
 import { isIP } from 'node:net';
 import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
-import { readTags } from '../membership/tags.ts';
+import { readTags } from '../directory/tags.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Roster } from '../trust/roster.ts';
 import { hasSigned } from '../trust/site-key.ts';

@@ -10,8 +10,8 @@ interface End extends Neighbour {
 
 /** Members named by their number, whose announcements wait until the test delivers them. */
 function createMesh(relays: readonly boolean[], pinned: readonly string[] = []) {
-  const tables = relays.map((isRelay, at) => {
-    const self = Member.create({ id: `${at}`, site: `${at}`, relays: isRelay });
+  const tables = relays.map((isMirror, at) => {
+    const self = Member.create({ id: `${at}`, site: `${at}`, relays: isMirror });
     return new RouteTable<End>(self, { pinned, onChange: () => undefined });
   });
   /** By `from to`. */

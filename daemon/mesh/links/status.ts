@@ -31,7 +31,7 @@ export interface RoutedSite {
   readonly dialsOut: boolean;
   /**
    * The sites between us and that site on the links, the nearest first; empty if it is at the other end of a link of ours.
-   * Streams take this route only if no direct connection is possible: `LinkStatus.relay` says whether they do.
+   * Streams take this route only if no direct connection is possible: `StreamStatus.relay` says whether they do.
    */
   readonly relays: readonly string[];
 }

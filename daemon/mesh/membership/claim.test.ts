@@ -4,7 +4,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { Claim } from './claim.ts';
 import { viewPool } from './peers.ts';
-import { writeTags, type SyncerTags } from './tags.ts';
+import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
 const [real, test] = ['1.2.3', 'a.b.c'];
 const established = { rank: 4, startedMs: 0 };

@@ -7,7 +7,7 @@ import { hashesIn, likenessOf } from '../../model/registry-sample.ts';
 import { hostPort } from '../../support/address.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { hasCluster, readTags, type ClaimTag, type SyncerTags } from './tags.ts';
+import { hasCluster, readTags, type ClaimTag, type SyncerTags } from '../directory/tags.ts';
 
 /** What the data directory remembers (claim-file.ts). Writes may throw. */
 export interface ClaimStore {

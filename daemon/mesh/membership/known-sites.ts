@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { writeJson } from '../../support/write-json.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
-import { readTags, rpcAddressOf } from './tags.ts';
+import { readTags, rpcAddressOf } from '../directory/tags.ts';
 
 const fileName = 'sites.json';
 

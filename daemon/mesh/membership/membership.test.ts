@@ -4,7 +4,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createMembership } from './membership.ts';
-import { writeTags, type SyncerTags } from './tags.ts';
+import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
 const claim = { tag: { rank: 2, startedMs: 1 }, start: () => undefined, stop: () => undefined };
 const tagsOf = (name: string): SyncerTags => {

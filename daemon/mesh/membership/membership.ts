@@ -13,7 +13,7 @@ import { viewPool } from './peers.ts';
 import type { IdentityConflict, PeerCluster, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
-import { readTags, writeTags, type SyncerTags } from './tags.ts';
+import { readTags, writeTags, type SyncerTags } from '../directory/tags.ts';
 
 /** The part of replication that membership controls. */
 export interface PeerConnector {

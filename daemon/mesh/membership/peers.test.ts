@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus, PoolMember } from '../gossip/pool.ts';
 import { viewPool } from './peers.ts';
-import { readTags, registryIdentity, writeTags } from './tags.ts';
+import { readTags, registryIdentity, writeTags } from '../directory/tags.ts';
 
 const own = { cluster: 'beijing', registry: 'aaa' };
 

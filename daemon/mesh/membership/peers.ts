@@ -4,7 +4,7 @@ import type { GoSite } from '../../model/go-site.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { describeMember } from './claim.ts';
 import type { RegistryComparer } from './registry-comparer.ts';
-import { readTags, rpcAddressOf, type SyncerTags } from './tags.ts';
+import { readTags, rpcAddressOf, type SyncerTags } from '../directory/tags.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
 /** A cluster as the pool shows it. */

@@ -5,7 +5,7 @@ import type { Instance } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { viewPool, type PoolView } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
-import { writeTags } from './tags.ts';
+import { writeTags } from '../directory/tags.ts';
 
 /** A registry with the instances `from` to `to`. */
 function registry(from: number, to: number): string {

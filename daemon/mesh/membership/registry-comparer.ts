@@ -5,7 +5,7 @@
 import type { PoolMember } from '../gossip/pool.ts';
 import { hashesIn, likenessOf, type Likeness } from '../../model/registry-sample.ts';
 import type { Clock } from '../../support/clock.ts';
-import { readTags } from './tags.ts';
+import { readTags } from '../directory/tags.ts';
 
 /**
  * Different samples mean two registries only after both have been unchanged for this long. If one registry changes,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PoolEvent, PoolMember } from '../gossip/pool.ts';
 import { createSyncerHosts } from './syncer-hosts.ts';
-import { withDialsOut, writeTags } from './tags.ts';
+import { withDialsOut, writeTags } from '../directory/tags.ts';
 
 const member = (cluster: string, address: string): PoolMember => {
   const tags = writeTags({ cluster, rpcPort: 1, tls: false, clusterPort: 0, api: 1, registry: '' });

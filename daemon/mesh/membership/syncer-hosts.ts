@@ -3,7 +3,7 @@
 
 import { privateNetworkOf } from '../../model/network.ts';
 import type { GossipPool } from '../gossip/pool.ts';
-import { readTags } from './tags.ts';
+import { readTags } from '../directory/tags.ts';
 
 /**
  * Returns a function that finds the hosts of a cluster: those in the pool, and those that the settings name. It leaves

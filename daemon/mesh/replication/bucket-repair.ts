@@ -8,13 +8,13 @@ import { FrameError } from './frame-error.ts';
 import type { BucketContent } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { recordBytes } from './record-encoding.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
 interface BucketRepairOptions {
   readonly sink: ImportSink;
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
 }
 
 export class BucketRepair {

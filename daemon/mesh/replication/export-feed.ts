@@ -6,7 +6,7 @@ import type { Clock } from '../../support/clock.ts';
 import { fillDelta, fillFrame } from './frame-filling.ts';
 import type { ExporterContent } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
 interface Snapshot {
   readonly kind: 'snapshot';
@@ -53,7 +53,7 @@ interface FeedOptions {
   readonly source: ExportSource;
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
 }
 
 export class ExportFeed {

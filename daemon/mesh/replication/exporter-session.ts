@@ -11,9 +11,9 @@ import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts'
 import { helloTimeoutOf, ownVersions } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { OutgoingHeartbeats } from './outgoing-heartbeats.ts';
-import type { RelayedStreams } from './relayed-streams.ts';
+import type { MirroredStreams } from './mirrored-streams.ts';
 import { SendWindow } from './send-window.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';
 
@@ -34,14 +34,14 @@ export interface ExporterSessionOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
   readonly port: ExporterPort;
   /** How many streams share the heartbeats of this syncer. */
   readonly streams: () => number;
-  /** The streams of other sites inside this one. Only set if we relay. */
-  readonly relayed?: RelayedStreams<ImporterFrame, ExporterFrame> | undefined;
-  /** What we measured of the origin, if we relay its export. */
-  readonly origin?: Pick<EdgeFigures, 'roundTripMs' | 'clockOffsetMs'> | undefined;
+  /** The streams of other sites inside this one. Only set if we mirror. */
+  readonly mirrored?: MirroredStreams<ImporterFrame, ExporterFrame> | undefined;
+  /** What we measured of the origin, if we mirror its export. */
+  readonly origin?: Pick<StreamFigures, 'roundTripMs' | 'clockOffsetMs'> | undefined;
   /** Checks the importer's Hello. Returns the error if it is refused. */
   admit(hello: ImporterHello): StreamEnd | undefined;
 }
@@ -120,7 +120,7 @@ export class ExporterSession {
         this.#heartbeats?.receive(frame);
         break;
       case 'relayed':
-        this.#options.relayed?.receive(frame);
+        this.#options.mirrored?.receive(frame);
         return;
     }
     this.#pump();
@@ -131,7 +131,7 @@ export class ExporterSession {
     this.#isFull = false;
     this.#heartbeats?.drained();
     this.#pump();
-    this.#options.relayed?.drained();
+    this.#options.mirrored?.drained();
   }
 
   /** Sends a heartbeat if the health has changed, which a quiet stream with a rhythm does not check by itself. */
@@ -140,7 +140,7 @@ export class ExporterSession {
   }
 
   /** Sends a part of a stream inside this one. Returns false if the transport is full. */
-  relay(part: Relayed): boolean {
+  mirror(part: Relayed): boolean {
     this.#send(part, 0);
     return !this.#isFull;
   }
@@ -260,7 +260,7 @@ export class ExporterSession {
       versionMin: this.#versions.min,
       versionMax: this.#versions.max,
       position: { epoch: source.epoch, revision: source.revision },
-      relays: this.#options.relayed !== undefined,
+      relays: this.#options.mirrored !== undefined,
     };
   }
 
@@ -294,7 +294,7 @@ export class ExporterSession {
     this.#unsubscribe?.();
     this.#feed = undefined;
     this.#window.clear();
-    this.#options.relayed?.close(end.reason);
+    this.#options.mirrored?.close(end.reason);
     this.#options.port.end(end);
   }
 }

@@ -19,7 +19,7 @@ import type {
 import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
 import type { Move } from '../../model/move.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
-import type { CanaryChange, ExportHealth, LinkState, SiteLink } from '../../model/records.ts';
+import type { CanaryChange, ExportHealth, StreamState, ReportedImport } from '../../model/records.ts';
 import { FrameError } from './frame-error.ts';
 import type {
   ExporterContent,
@@ -320,7 +320,7 @@ function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
 const maxLinks = 64;
 /** The most sites of a pool. */
 const maxSites = 1_000;
-const linkStates: readonly LinkState[] = ['connecting', 'connected', 'silent', 'left'];
+const streamStates: readonly StreamState[] = ['connecting', 'connected', 'silent', 'left'];
 
 function healthMessage(health: ExportHealth): HealthMessage {
   const { state, reason, withheld, links = [], unmeasured = [], canary, limited = false } = health;
@@ -384,8 +384,8 @@ function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
 }
 
 /** Ignores states that a later version may have added. */
-function linkOf({ cluster, state, sinceMs }: SiteLinkMessage): readonly SiteLink[] {
-  const known = linkStates.find((each) => each === state);
+function linkOf({ cluster, state, sinceMs }: SiteLinkMessage): readonly ReportedImport[] {
+  const known = streamStates.find((each) => each === state);
   return known === undefined || !Number.isFinite(sinceMs)
     ? []
     : [{ cluster: shorten(cluster), state: known, sinceMs }];

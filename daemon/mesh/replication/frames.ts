@@ -56,7 +56,7 @@ export interface Follower {
   readonly provenEqualMs: number | undefined;
 }
 
-/** A part of another stream, which runs inside this one (relayed-streams.ts). */
+/** A part of another stream, which runs inside this one (mirrored-streams.ts). */
 export interface Relayed {
   readonly type: 'relayed';
   readonly stream: number;

@@ -18,7 +18,7 @@ import {
 } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietEchoes } from './quiet-echoes.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';
 import { withRepeated } from './unexported.ts';
@@ -42,7 +42,7 @@ export interface ImporterSessionOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
   readonly port: ImporterPort;
   /** How many streams share the echoes of this syncer. */
   readonly streams: () => number;
@@ -57,7 +57,7 @@ export interface ImporterSessionOptions {
   /** Called when the sink has no memory for the export. */
   onRefused?(): void;
   /** Called with the parts of streams inside this one. */
-  onRelayed?(part: Relayed): void;
+  onMirrored?(part: Relayed): void;
   /** Returns the sites that follow the peer through us. */
   followers?(): readonly Follower[];
 }
@@ -164,7 +164,7 @@ export class ImporterSession {
       return;
     }
     if (frame.type === 'relayed') {
-      this.#options.onRelayed?.(frame);
+      this.#options.onMirrored?.(frame);
       return;
     }
     if (frame.sequence !== this.#sequence + 1) {

@@ -11,13 +11,13 @@ import type { BucketContent, HeartbeatContent, ImporterFrame } from './frames.ts
 import type { RecordsContent, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
 import type { ReplicationLimits } from './limits.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
 interface IncomingExportOptions {
   readonly sink: ImportSink;
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
   /** Called when a whole snapshot was applied, with its number of records. */
   onSnapshot?(records: number): void;
   /** Called when the sink has no memory for the export. */

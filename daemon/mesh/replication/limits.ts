@@ -163,7 +163,7 @@ export function onGrid(delayMs: number, gridMs: number, nowMs: number): number {
 /**
  * Returns the limits of a stream inside another one, which shows that both sides are alive. Its heartbeats only carry changes, comparisons and clocks. More of them cost a relay among hundreds of sites much of its processor.
  */
-export function relayedLimits(limits: ReplicationLimits): ReplicationLimits {
+export function mirroredLimits(limits: ReplicationLimits): ReplicationLimits {
   const heartbeatMs = 10 * limits.heartbeatMs;
   return {
     ...limits,

@@ -10,7 +10,7 @@ import type { Echo, HeartbeatContent, StreamEnd } from './frames.ts';
 import { canaryQuietMs, heartbeatScheduleOf, onGrid } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietHeartbeats } from './quiet-heartbeats.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 import { withoutRepeated } from './unexported.ts';
 
 interface OutgoingHeartbeatsOptions {
@@ -18,11 +18,11 @@ interface OutgoingHeartbeatsOptions {
   readonly source: ExportSource;
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
   /** How many streams share the heartbeats of this syncer. */
   readonly streams: () => number;
   /** What we measured of the origin, if we relay its export. */
-  readonly origin?: Pick<EdgeFigures, 'roundTripMs' | 'clockOffsetMs'> | undefined;
+  readonly origin?: Pick<StreamFigures, 'roundTripMs' | 'clockOffsetMs'> | undefined;
 }
 
 /** What the heartbeats need of their session. */

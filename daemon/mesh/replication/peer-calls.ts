@@ -2,12 +2,12 @@
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import { readAddress } from '../../support/address.ts';
-import type { Certificates } from './certificates.ts';
+import type { Certificates } from '../transport/certificates.ts';
 import type { Dialer } from './dialer.ts';
-import type { ExportEdges } from './export-edges.ts';
+import type { ExportStreams } from './export-streams.ts';
 import type { StreamEnd } from './frames.ts';
-import { openImport, type ImportEdge } from './import-edge.ts';
-import { relayedLimits, type ReplicationLimits } from './limits.ts';
+import { openImport, type ImportStream } from './import-stream.ts';
+import { mirroredLimits, type ReplicationLimits } from './limits.ts';
 import { detourOf, type Path, type Paths } from './paths.ts';
 import { isReachable, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
@@ -27,7 +27,7 @@ export interface ReplicationPeer {
 
 export interface Peer {
   peer: ReplicationPeer;
-  readonly edge: ImportEdge;
+  readonly stream: ImportStream;
   readonly puller: Dialer;
   readonly pusher: Dialer | undefined;
 }
@@ -37,7 +37,7 @@ export interface PeerCallsOptions {
   readonly cluster: string;
   readonly through: readonly string[];
   readonly peers: ReadonlyMap<string, Peer>;
-  readonly exports: ExportEdges;
+  readonly exports: ExportStreams;
   readonly certificates: Certificates;
   readonly limits: ReplicationLimits;
   readonly paths: () => Paths;
@@ -55,15 +55,15 @@ export function createPeerCalls(options: PeerCallsOptions) {
 
   /** Follows a site through the relays, one after the other. Returns nothing if none of them passes it on. */
   const followThrough = async (
-    { edge }: Peer,
+    { stream }: Peer,
     signal: AbortSignal,
   ): Promise<StreamEnd | undefined> => {
     const ends: StreamEnd[] = [];
     for (const name of through) {
-      const detour = { limits: relayedLimits(limits), relay: name, isTunnelled: false };
+      const detour = { limits: mirroredLimits(limits), relay: name, isTunnelled: false };
       const end = await peers
         .get(name)
-        ?.edge.follow((port) => openImport(edge, 'pull', name, port, detour));
+        ?.stream.follow((port) => openImport(stream, 'pull', name, port, detour));
       ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
       if (end?.code === 'left' || signal.aborted) break;
     }
@@ -71,35 +71,35 @@ export function createPeerCalls(options: PeerCallsOptions) {
   };
 
   /** Returns the site of `through` that a peer is followed through first, if any. */
-  const relayOf = (peer: ReplicationPeer): string | undefined =>
+  const mirrorOf = (peer: ReplicationPeer): string | undefined =>
     peer.cluster === cluster || through.includes(peer.cluster) ? undefined : through[0];
 
   const pull = async (current: Peer, address: string, signal: AbortSignal): Promise<StreamEnd> => {
-    const { edge, peer } = current;
-    if (edge.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
-    edge.wantedRegistry = peer.registry ?? '';
+    const { stream, peer } = current;
+    if (stream.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
+    stream.wantedRegistry = peer.registry ?? '';
     // Where a tunnel is needed anyway, it costs less than a stream inside the relay's, and hides the export from the relay.
-    const isMirrored = relayOf(peer) !== undefined && paths().isDirect(peer.cluster, address);
+    const isMirrored = mirrorOf(peer) !== undefined && paths().isDirect(peer.cluster, address);
     const end = isMirrored ? await followThrough(current, signal) : undefined;
     if (end !== undefined) return end;
     try {
       return await paths().use(peer.cluster, address, (path) => pullOver(current, address, path));
     } catch (error) {
       const none = { code: 'lost', reason: errorMessage(error) } as const;
-      edge.failed(none);
+      stream.failed(none);
       return none;
     }
   };
 
   const pullOver = async (current: Peer, address: string, path: Path): Promise<StreamEnd> => {
-    const { edge, peer, puller } = current;
+    const { stream, peer, puller } = current;
     const { superseded, tunnel } = path;
     superseded?.throwIfAborted();
-    const { bytesIn } = edge.figures;
+    const { bytesIn } = stream.figures;
     const end = await subscribe({ ...clientOptions(peer, path.address), path }, (port) =>
-      openImport(edge, 'pull', address, port, detourOf(tunnel, limits)),
+      openImport(stream, 'pull', address, port, detourOf(tunnel, limits)),
     );
-    const wasHeard = edge.figures.bytesIn > bytesIn;
+    const wasHeard = stream.figures.bytesIn > bytesIn;
     if (superseded?.aborted === true) puller.prefer(address);
     else if (
       tunnel === undefined &&
@@ -129,16 +129,16 @@ export function createPeerCalls(options: PeerCallsOptions) {
    * Moves on to another replica of a site, if one can be reached. The present one may have lost touch with the others,
    * which still know what their site exports.
    */
-  const changeReplica = async ({ peer, edge, puller }: Peer): Promise<void> => {
+  const changeReplica = async ({ peer, stream, puller }: Peer): Promise<void> => {
     const { addresses } = peer;
-    const at = addresses.indexOf(edge.status.address);
+    const at = addresses.indexOf(stream.status.address);
     for (const address of [...addresses.slice(at + 1), ...addresses.slice(0, Math.max(0, at))]) {
       const answers = paths().use(peer.cluster, address, (path) =>
         isReachable(clientOptions(peer, path.address)),
       );
       if (!(await answers.catch(() => false))) continue;
       puller.prefer(address);
-      edge.leave(`it is unsure of its registry, and ${address} may not be`);
+      stream.leave(`it is unsure of its registry, and ${address} may not be`);
       return;
     }
   };
@@ -161,5 +161,5 @@ export function createPeerCalls(options: PeerCallsOptions) {
     throw new Error(`no member of '${peer.cluster}' answered the look-up`, { cause: failure });
   };
 
-  return { relayOf, pull, bring, changeReplica, ask };
+  return { mirrorOf, pull, bring, changeReplica, ask };
 }

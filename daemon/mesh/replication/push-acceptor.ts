@@ -1,5 +1,5 @@
 // Handles a pushed stream until the peer has announced itself, and then passes it to that peer's
-// edge.
+// stream.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { ExporterFrame, StreamEnd } from './frames.ts';
@@ -7,7 +7,7 @@ import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { OpenedSession } from './stream-binding.ts';
 import { newFigures } from './stream-figures.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
 export interface PushAcceptorOptions {
   readonly clock: Clock;
@@ -21,14 +21,14 @@ export class PushAcceptor {
   readonly #options: PushAcceptorOptions;
   #opened: OpenedSession<ExporterFrame> | undefined;
   #timer: Timer | undefined;
-  /** Used until the edge is known. */
+  /** Used until the stream is known. */
   readonly #own = newFigures();
 
   constructor(options: PushAcceptorOptions) {
     this.#options = options;
   }
 
-  get figures(): EdgeFigures {
+  get figures(): StreamFigures {
     return this.#opened?.figures ?? this.#own;
   }
 

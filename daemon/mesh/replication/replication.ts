@@ -1,4 +1,4 @@
-// Replication between clusters. Connects the server, the dialers and the edges.
+// Replication between clusters. Connects the server, the dialers and the streams.
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
 import { isDeepStrictEqual } from 'node:util';
@@ -12,24 +12,24 @@ import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import { plainCertificates, watchCertificates } from './certificates.ts';
-import type { CertificateFacts, Certificates, TlsFiles } from './certificates.ts';
+import { plainCertificates, watchCertificates } from '../transport/certificates.ts';
+import type { CertificateFacts, Certificates, TlsFiles } from '../transport/certificates.ts';
 import { Dialer } from './dialer.ts';
-import { ExportEdges } from './export-edges.ts';
+import { ExportStreams } from './export-streams.ts';
 import type { ExporterFrame, StreamEnd } from './frames.ts';
-import { ImportEdge, openImport } from './import-edge.ts';
+import { ImportStream, openImport } from './import-stream.ts';
 import type { ImporterPort } from './importer-session.ts';
 import { defaultLimits, heartbeatScheduleOf, isLargePool } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
-import type { LinkStatus } from './link-status.ts';
+import type { StreamStatus } from './stream-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
 import { directPaths, type Paths } from './paths.ts';
 import { createPeerCalls, type Peer, type ReplicationPeer } from './peer-calls.ts';
 import { probeHeaders } from './probe.ts';
 import { askMoveFacts, lookupRecords, type PeerClientOptions } from './peer-client.ts';
 import { PushAcceptor } from './push-acceptor.ts';
-import { limitedEnd, Relay } from './relay.ts';
-import type { Followed } from './relay.ts';
+import { limitedEnd, Mirror } from './mirror.ts';
+import type { Followed } from './mirror.ts';
 import { startReplicationServer } from './server.ts';
 import type { OpenedSession } from './stream-binding.ts';
 import type { VersionRange } from './versions.ts';
@@ -52,7 +52,7 @@ export interface ReplicationOptions {
   /** Returns the sink for a peer. Called once per new peer. */
   sinkFor(cluster: string): ImportSink;
   /** Returns the export of a peer as we pass it on. Missing if other sites cannot be followed through us. */
-  readonly relayed?: ((cluster: string) => ExportSource | undefined) | undefined;
+  readonly mirrored?: ((cluster: string) => ExportSource | undefined) | undefined;
   /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: readonly string[];
   readonly lookup: LookupSource;
@@ -94,7 +94,7 @@ export interface Replication {
   hurry(cluster: string): void;
   /** Notes that the health of the export or a report of a sink may have changed. Quiet streams then pass that on. */
   readonly review: () => void;
-  links(): readonly LinkStatus[];
+  streams(): readonly StreamStatus[];
   /** Our certificate. `undefined` without TLS. */
   certificate(): CertificateFacts | undefined;
   /** Returns the credentials for a syncer. Its cluster may not be known yet. */
@@ -108,7 +108,7 @@ export interface Replication {
   ): Promise<LookupAnswer>;
   /** Returns a peer's part of the report of a move. Rejects like `lookup`. */
   moveFacts(cluster: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
-  /** Calls `listener` when a link's state changes. Returns a function that stops this. */
+  /** Calls `listener` when a stream's state changes. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
    * Says goodbye to all peers and closes. `leaving` means that the cluster leaves the pool, for `awayForMs` if that
@@ -145,18 +145,18 @@ export function createReplication(options: ReplicationOptions): Replication {
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
-  const { relayed, mayExport, through = [] } = options;
-  const relay = relayed && new Relay({ ...common, followed: (name) => followed(name) });
+  const { mirrored, mayExport, through = [] } = options;
+  const mirror = mirrored && new Mirror({ ...common, followed: (name) => followed(name) });
   const hurry = (name: string): void => {
     const known = peers.get(name);
-    if (known?.edge.isConnected === false) known.puller.hurry();
+    if (known?.stream.isConnected === false) known.puller.hurry();
   };
-  const exports = new ExportEdges({
+  const exports = new ExportStreams({
     ...common,
     source,
     mayExport,
     impostor,
-    relay,
+    mirror,
     onImporter: hurry,
     onEnded: (name) => peers.get(name)?.pusher?.resume(),
   });
@@ -172,7 +172,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     reviewTimer ??= clock.after(heartbeatScheduleOf(limits, streams()).heartbeatMs, () => {
       reviewTimer = undefined;
       exports.review();
-      for (const { edge } of peers.values()) edge.review();
+      for (const { stream } of peers.values()) stream.review();
     });
   };
 
@@ -183,46 +183,46 @@ export function createReplication(options: ReplicationOptions): Replication {
   ): OpenedSession<ExporterFrame> | StreamEnd => {
     const refusal = impostor(address, announced);
     if (refusal !== undefined) return refusal;
-    const edge = peers.get(announced)?.edge;
-    if (edge === undefined) {
+    const stream = peers.get(announced)?.stream;
+    if (stream === undefined) {
       const reason = `'${announced}' is no cluster of this pool`;
       return { code: 'unknown-cluster', reason };
     }
-    return openImport(edge, 'push', address, port);
+    return openImport(stream, 'push', address, port);
   };
 
   /** Returns the export of a site as we pass it on, or why we do not. */
   const followed = (name: string): Followed | StreamEnd => {
-    const [known, source] = [peers.get(name), relayed?.(name)];
-    if (known === undefined || source === undefined || !known.edge.isConnected) {
+    const [known, source] = [peers.get(name), mirrored?.(name)];
+    if (known === undefined || source === undefined || !known.stream.isConnected) {
       return { code: 'lost', reason: `'${cluster}' does not hear '${name}'` };
     }
     if (source.health.limited === true) return limitedEnd(name);
-    const { edge, peer } = known;
-    const { registryKind } = edge.status;
-    return { source, registry: peer.registry ?? '', registryKind, origin: edge.figures };
+    const { stream, peer } = known;
+    const { registryKind } = stream.status;
+    return { source, registry: peer.registry ?? '', registryKind, origin: stream.figures };
   };
 
   const add = (peer: ReplicationPeer): void => {
     const log = logger.child({ peer: peer.cluster });
     const sink = options.sinkFor(peer.cluster);
-    const edge = new ImportEdge({
+    const stream = new ImportStream({
       ...common,
       cluster,
       sink,
       logger,
-      relay: calls.relayOf(peer),
+      relay: calls.mirrorOf(peer),
       onUnsure: () => void calls.changeReplica(added),
-      // The sites behind a relay rely on its heartbeats for all others.
+      // The sites behind a mirror rely on its heartbeats for all others.
       isWatched: (name) =>
-        relay === undefined &&
+        mirror === undefined &&
         options.leads?.() !== false &&
         added.peer.liveNodes?.includes(name) === true,
       onEnded: (end) => {
-        relay?.lost(peer.cluster, end);
+        mirror?.lost(peer.cluster, end);
         puller.resume();
       },
-      followers: () => relay?.followersOf(peer.cluster) ?? [],
+      followers: () => mirror?.followersOf(peer.cluster) ?? [],
     });
     const dial = { addresses: peer.addresses, clock, random: options.random };
     const mode = peer.push ?? options.push ?? 'auto';
@@ -230,7 +230,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       ...dial,
       logger: log.child({ stream: 'pull' }),
       attempt: (address, signal) => calls.pull(added, address, signal),
-      isRedundant: () => edge.isConnected,
+      isRedundant: () => stream.isConnected,
     });
     const pusher =
       mode === 'never'
@@ -241,7 +241,7 @@ export function createReplication(options: ReplicationOptions): Replication {
             attempt: (address) => calls.bring(added.peer, address),
             isRedundant: () => exports.hasStreamTo(peer.cluster),
           });
-    const added: Peer = { peer, edge, puller, pusher };
+    const added: Peer = { peer, stream, puller, pusher };
     peers.set(peer.cluster, added);
     puller.start();
     if (mode === 'always') pusher?.start();
@@ -309,7 +309,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       }
       const hasOtherNodes = !isDeepStrictEqual(known.peer.liveNodes, peer.liveNodes);
       known.peer = peer;
-      if (hasOtherNodes) known.edge.review();
+      if (hasOtherNodes) known.stream.review();
       known.puller.update(peer.addresses);
       known.pusher?.update(peer.addresses);
     },
@@ -320,7 +320,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       peers.delete(name);
       remove(known);
       const reason = left ? 'the cluster has left the pool' : 'no longer replicated with';
-      known.edge.close(left, reason);
+      known.stream.close(left, reason);
       exports.forget(name);
     },
 
@@ -330,7 +330,7 @@ export function createReplication(options: ReplicationOptions): Replication {
 
     review,
 
-    links: () => [...[...peers.values()].map(({ edge }) => edge.status), ...exports.statuses],
+    streams: () => [...[...peers.values()].map(({ stream }) => stream.status), ...exports.statuses],
 
     certificate: () => certificates.facts,
 
@@ -347,7 +347,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       reviewTimer?.cancel();
       for (const known of peers.values()) {
         remove(known);
-        known.edge.stop('this syncer stops');
+        known.stream.stop('this syncer stops');
       }
       const reason = leaving ? 'the cluster leaves the pool' : 'this syncer restarts';
       exports.stop(leaving, reason, leaving ? awayForMs : undefined);

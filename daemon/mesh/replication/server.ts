@@ -15,7 +15,7 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
-import type { Gate } from './certificates.ts';
+import type { Gate } from '../transport/certificates.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
 import {
   decodeExporterFrame,

@@ -6,7 +6,7 @@ import type { Buffer } from 'node:buffer';
 import type { StreamEnd } from './frames.ts';
 import { endStatus, isClean, statusEnd } from './grpc-service.ts';
 import type { Path } from './paths.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
 /** The common functions of both kinds of session. */
 interface Session<In> {
@@ -25,7 +25,7 @@ export interface Port<Out> {
 
 export interface OpenedSession<In> {
   readonly session: Session<In>;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
 }
 
 export interface BindingOptions<In, Out> {

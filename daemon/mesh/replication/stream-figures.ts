@@ -1,4 +1,4 @@
-// The counters of one directed edge between two clusters.
+// The counters of one direction between two sites.
 
 import type { ImportReport } from '../../model/import-report.ts';
 import type { Follower } from './frames.ts';
@@ -10,8 +10,8 @@ export interface SnapshotFigures {
   readonly bytes: number;
 }
 
-/** Counters over all streams of an edge. */
-export interface EdgeFigures {
+/** Counters over all sessions of a stream. */
+export interface StreamFigures {
   bytesIn: number;
   bytesOut: number;
   /** Including removals. */
@@ -40,7 +40,7 @@ export interface EdgeFigures {
   followers: readonly Follower[];
 }
 
-export function newFigures(): EdgeFigures {
+export function newFigures(): StreamFigures {
   return {
     bytesIn: 0,
     bytesOut: 0,

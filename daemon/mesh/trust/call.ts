@@ -26,7 +26,7 @@ import {
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { dial, hasProxyFor } from '../../support/dial.ts';
-import { forwardLocally, type LocalForward } from '../../support/local-forward.ts';
+import { forwardLocally, type LocalForward } from '../transport/local-forward.ts';
 
 interface Methods {
   readonly join: readonly [JoinRequest, JoinResponse];

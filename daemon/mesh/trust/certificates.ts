@@ -2,7 +2,7 @@
 
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { createSecureContext } from 'node:tls';
-import type { Certificates, Gate } from '../replication/certificates.ts';
+import type { Certificates, Gate } from '../transport/certificates.ts';
 import type { ClosedPool } from './closed-pool.ts';
 
 /** Returns what replication needs. */

@@ -11,7 +11,7 @@ import type { StoredFile } from '../../support/stored-file.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import type { LinkService } from './link-service.ts';
-import { updatedNeighbours, withReached } from './neighbours.ts';
+import { updatedNeighbours, withReached } from '../directory/neighbours.ts';
 import {
   poolText,
   readPool,

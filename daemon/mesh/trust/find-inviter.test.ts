@@ -14,7 +14,7 @@ import { ClosedPool } from './closed-pool.ts';
 import { readCode } from './code.ts';
 import { createPool } from './enrolment.ts';
 import { findInviter, withShellProxy } from './find-inviter.ts';
-import { createGate } from './gate.ts';
+import { createGate } from '../transport/gate.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'syncer-inviter-'));
 const server = new Server();

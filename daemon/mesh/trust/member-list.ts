@@ -4,7 +4,7 @@
 import type { RootId } from './site-key.ts';
 import type { Admission, Expulsion, Statement } from './statement.ts';
 
-export interface Verdict {
+export interface MemberList {
   /** All that count, of roots that were not expelled. One root may have several. */
   readonly admissions: readonly Admission[];
   readonly expelled: ReadonlyMap<RootId, Expulsion>;
@@ -17,7 +17,7 @@ export interface Verdict {
  * signer excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
  * of them count: in doubt, a member is out.
  */
-export function evaluateStatements(founder: RootId, heard: readonly Statement[]): Verdict {
+export function evaluateStatements(founder: RootId, heard: readonly Statement[]): MemberList {
   let possible = heard;
   let certain: readonly Statement[];
   for (;;) {

@@ -1,6 +1,6 @@
 // Who belongs to the pool: all statements, and what follows from them.
 
-import { evaluateStatements, type Verdict } from './member-list.ts';
+import { evaluateStatements, type MemberList } from './member-list.ts';
 import type { Root, RootId } from './site-key.ts';
 import {
   isGenuine,
@@ -24,14 +24,14 @@ export class Roster {
   readonly #heard = new Map<string, Statement>();
   readonly #roots = new Map<RootId, Root>();
   readonly #firstAdmissions = new Map<RootId, Admission>();
-  #verdict: Verdict;
+  #list: MemberList;
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
 
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
     this.founder = founder;
-    this.#verdict = evaluateStatements(founder, []);
+    this.#list = evaluateStatements(founder, []);
     this.merge(texts);
   }
 
@@ -41,11 +41,11 @@ export class Roster {
 
   /** Whether taking part needs a certificate. */
   get isClosed(): boolean {
-    return this.#verdict.isClosed;
+    return this.#list.isClosed;
   }
 
   get expelled(): ReadonlyMap<RootId, Expulsion> {
-    return this.#verdict.expelled;
+    return this.#list.expelled;
   }
 
   /** Sites whose roots were all expelled. */
@@ -110,7 +110,7 @@ export class Roster {
       taken.push(...fresh.filter((statement) => this.#take(statement)));
     }
     if (taken.length === 0) return taken;
-    this.#verdict = evaluateStatements(this.founder, [...this.#heard.values()]);
+    this.#list = evaluateStatements(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
     return taken;
   }
@@ -136,7 +136,7 @@ export class Roster {
    */
   #namesOf(): ReadonlyMap<RootId, string> {
     const sites = new Map<RootId, string>();
-    const counting = new Set(this.#verdict.admissions);
+    const counting = new Set(this.#list.admissions);
     const claims = this.#admissions().filter((one) => counting.has(one));
     for (let before = -1; sites.size > before;) {
       before = sites.size;

@@ -11,7 +11,7 @@ import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
-import type { Routes } from '../health/routes.ts';
+import type { Routes } from '../../mesh/directory/routes.ts';
 import type { OtherSite, SiteProbes } from './site-probe.ts';
 import type { HostPort } from '../../config/values.ts';
 

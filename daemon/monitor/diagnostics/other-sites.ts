@@ -14,11 +14,11 @@ import {
   writeKnownSites,
   type KnownSites,
 } from '../../mesh/membership/known-sites.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { credentialsFor } from '../../mesh/trust/certificates.ts';
 import { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
-import { watchCertificates, type Certificates } from '../../mesh/replication/certificates.ts';
+import { watchCertificates, type Certificates } from '../../mesh/transport/certificates.ts';
 import { probeRpc } from '../../mesh/replication/probe.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock, Timer } from '../../support/clock.ts';

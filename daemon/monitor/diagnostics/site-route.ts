@@ -5,7 +5,7 @@ import { textOf } from '../../../proto/health.ts';
 import { routeText } from '../../../proto/site-state.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
 import type { DialFailure } from '../../mesh/links/status.ts';
-import { isLinked, type Routes } from '../health/routes.ts';
+import { isLinked, type Routes } from '../../mesh/directory/routes.ts';
 import { skipped } from './check.ts';
 import { joined, type OtherSite, type SiteFinding } from './site-probe.ts';
 

@@ -25,7 +25,7 @@ import {
   withRouteRemedy,
   type PrivateCopies,
 } from './route-conditions.ts';
-import type { Routes } from './routes.ts';
+import type { Routes } from '../../mesh/directory/routes.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
@@ -34,7 +34,7 @@ import {
   selfReplication,
   toolConditions,
   unreadableConditions,
-  type ReportedLink,
+  type ReportedExport,
 } from './sync-conditions.ts';
 import { viewConditions } from './view-conditions.ts';
 
@@ -48,7 +48,7 @@ export interface HealthInput {
   readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
   /** Sites that have too little memory for our export, if any. */
   readonly refusedThere?: readonly string[];
-  readonly exportLinks?: readonly ReportedLink[];
+  readonly exportStatuses?: readonly ReportedExport[];
   /** `undefined` if the daemon runs without a pool. */
   readonly members: readonly PoolMember[] | undefined;
   readonly join: JoinState | undefined;
@@ -101,8 +101,8 @@ export function assess(input: HealthInput): readonly Condition[] {
       return condition('paused-there', { ...facts, subject: cluster, values });
     }),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
-    ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
-    ...viewConditions(input.sync, peers, input.exportLinks ?? []),
+    ...backlogConditions(input.sync.queue, input.exportStatuses ?? []),
+    ...viewConditions(input.sync, peers, input.exportStatuses ?? []),
     ...riskySettings(input.sync.registry),
     ...unreadableConditions(input.sync.registry),
     ...mergedServices(input.sync),

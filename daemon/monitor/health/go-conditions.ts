@@ -1,6 +1,6 @@
 // What a person has to know about the Go syncers in the pool.
 
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import { writeTags } from '../../mesh/membership/tags.ts';
+import { writeTags } from '../../mesh/directory/tags.ts';
 import { assess, type HealthInput } from './assess.ts';
 import { input, nowMs, peer } from './input.fixture.ts';
 

@@ -1,7 +1,7 @@
 // Conditions of names. A closed pool knows each site by the name that it joined with, and refuses it under another one.
 // Services that are apart at home may get one name here.
 
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 

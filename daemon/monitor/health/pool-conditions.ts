@@ -5,7 +5,7 @@ import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/pee
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 import { goConditions } from './go-conditions.ts';
-import { isLinked } from './routes.ts';
+import { isLinked } from '../../mesh/directory/routes.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */

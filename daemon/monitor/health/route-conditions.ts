@@ -6,7 +6,7 @@ import { shellWord } from '../../../proto/typed-text.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
-import { isLinked } from './routes.ts';
+import { isLinked } from '../../mesh/directory/routes.ts';
 
 /** Copies of a site with addresses that only mean something in its own network. */
 export interface PrivateCopies {

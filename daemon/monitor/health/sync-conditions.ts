@@ -13,7 +13,7 @@ const backlogEtaMs = 60_000;
 const backlogCount = 1_000;
 
 /** Our export to another site, with what that site has reported. */
-export interface ReportedLink {
+export interface ReportedExport {
   readonly cluster: string;
   readonly state: string;
   readonly report: Pick<ImportReport, 'backlogWrites' | 'backlogMs' | 'impaired'> | undefined;
@@ -21,7 +21,7 @@ export interface ReportedLink {
 
 export function backlogConditions(
   { waiting, inFlight, etaMs, backlogMs }: SyncStatus['queue'],
-  links: readonly ReportedLink[],
+  links: readonly ReportedExport[],
 ): readonly Condition[] {
   const there = links.flatMap(({ cluster: subject, state, report }) => {
     if (state !== 'connected' || report?.backlogMs === undefined) return [];

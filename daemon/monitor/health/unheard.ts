@@ -2,7 +2,7 @@
 // only, so nothing is decided or removed because of them.
 
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
+import { readTags } from '../../mesh/directory/tags.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 

@@ -3,12 +3,12 @@
 import { unexportedListOf, type UnexportedList } from '../../model/consumer-view.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
-import type { ReportedLink } from './sync-conditions.ts';
+import type { ReportedExport } from './sync-conditions.ts';
 
 export function viewConditions(
   { unexported = [] }: SyncStatus,
   peers: readonly PeerStatus[],
-  links: readonly ReportedLink[],
+  links: readonly ReportedExport[],
 ): readonly Condition[] {
   const there = links.flatMap(({ cluster: subject, state, report }) => {
     const count = report?.impaired ?? 0;

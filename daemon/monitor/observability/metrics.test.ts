@@ -5,7 +5,7 @@ import type { SyncStatus } from '../../sync/types.ts';
 import { serveMetrics } from './metrics-server.ts';
 import type { MetricsServer } from './metrics-server.ts';
 import { condition } from '../health/condition.ts';
-import { routesOf } from '../health/routes.ts';
+import { routesOf } from '../../mesh/directory/routes.ts';
 import { createMetrics } from './metrics.ts';
 
 const status: SyncStatus = {

@@ -4,7 +4,7 @@
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import type { Condition } from '../health/condition.ts';
-import { noRoutes, type Routes } from '../health/routes.ts';
+import { noRoutes, type Routes } from '../../mesh/directory/routes.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 
 /** Where the figures come from. */

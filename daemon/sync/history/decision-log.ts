@@ -83,17 +83,17 @@ export class DecisionLog {
 
   /** Notes if the link to a site, or what the site reports about its registry, has changed. */
   peer(peer: PeerState): void {
-    const { cluster, linkState, lastHeardMs, silentForMs, health } = peer;
+    const { cluster, streamState, lastHeardMs, silentForMs, health } = peer;
     const isOpen = (kind: Incident['kind']): boolean => this.#incidents.isOpen(kind, cluster);
     const isAbsent = isOpen('silent') || isOpen('away') || isOpen('closed');
-    if (linkState === 'connected') {
+    if (streamState === 'connected') {
       if (isAbsent) this.#note('heard', cluster, because('heard-again'));
       if (peer.isNew && !this.#met.has(cluster)) this.#meet(cluster);
       const trouble = health.state === 'healthy' ? undefined : causeOf(peer.healthCode, 'none');
       this.#registryOf('origin', cluster, trouble);
-    } else if (linkState !== 'connecting' && !isAbsent && lastHeardMs !== undefined) {
+    } else if (streamState !== 'connecting' && !isAbsent && lastHeardMs !== undefined) {
       const time = { durationMs: Math.max(0, Math.round(silentForMs)) };
-      if (linkState === 'silent') this.#note('silent', cluster, because('silent-for', { time }));
+      if (streamState === 'silent') this.#note('silent', cluster, because('silent-for', { time }));
       else this.#note('left', cluster, because('said-goodbye'));
     }
   }

@@ -112,8 +112,8 @@ export class Canary {
     this.#requestChanges();
     const { cluster, peers } = state;
     const isAsked = [...peers.all.values()].some(
-      ({ linkState, health }) =>
-        linkState === 'connected' && health.unmeasured?.includes(cluster) === true,
+      ({ streamState, health }) =>
+        streamState === 'connected' && health.unmeasured?.includes(cluster) === true,
     );
     const restMs = this.#changedMs + quietMs * earlyShare - clock.monotonicMs();
     void this.#exclusively(async () => {
@@ -169,10 +169,10 @@ export class Canary {
     const { peers } = state;
     const nowMs = clock.monotonicMs();
     const unmeasured: string[] = [];
-    for (const { cluster, linkState, health, clockOffsetMs } of peers.all.values()) {
+    for (const { cluster, streamState, health, clockOffsetMs } of peers.all.values()) {
       const isOpen =
         this.#isWanted(cluster) &&
-        ![linkState === 'connected', health.state === 'healthy'].includes(false) &&
+        ![streamState === 'connected', health.state === 'healthy'].includes(false) &&
         clockOffsetMs !== undefined &&
         !peers.isPaused(cluster);
       const openMs = isOpen ? (this.#openMs.get(cluster) ?? nowMs) : undefined;
@@ -197,7 +197,7 @@ export class Canary {
     if (quietMs === 0 || peers.withdrawn) return false;
     if (origin === cluster) return peers.all.size > 0;
     const peer = peers.all.get(origin);
-    return peer !== undefined && !peer.isClosed && peer.linkState !== 'left';
+    return peer !== undefined && !peer.isClosed && peer.streamState !== 'left';
   }
 
   /** Changes our canary. The first registration is not measured, because it may take longer than a change. */

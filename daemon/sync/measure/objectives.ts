@@ -68,11 +68,11 @@ export class Objectives {
         health.isUnmeasurable !== true &&
         this.#objectiveOf(cluster) !== undefined,
     );
-    return measured.map(({ cluster, linkState, health }) => ({
+    return measured.map(({ cluster, streamState, health }) => ({
       cluster,
       works:
         answering &&
-        linkState === 'connected' &&
+        streamState === 'connected' &&
         health.state === 'healthy' &&
         !peers.isPaused(cluster),
       delays: meters.meter(cluster).lately(stepMs),

@@ -8,9 +8,9 @@ const bytesEach = 3_000;
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;
 
-/** Returns how many records fit into a heap of this size. A relay keeps each of them twice. */
-export function capacityOf(heapBytes: number, isRelay: boolean): number {
-  return Math.max(0, Math.floor((heapBytes - ownBytes) / bytesEach / (isRelay ? 2 : 1)));
+/** Returns how many records fit into a heap of this size. A mirror keeps each of them twice. */
+export function capacityOf(heapBytes: number, isMirror: boolean): number {
+  return Math.max(0, Math.floor((heapBytes - ownBytes) / bytesEach / (isMirror ? 2 : 1)));
 }
 
 /** Returns how many records `peer` may have, beside our own `exported` ones and those of the other `peers`. */

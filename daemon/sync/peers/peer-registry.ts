@@ -55,7 +55,7 @@ export class PeerRegistry {
     const cluster = key.startsWith(retiredPrefix) ? key.slice(retiredPrefix.length) : undefined;
     const peer =
       cluster === undefined || value === undefined ? undefined : this.#peers.get(cluster);
-    if (peer?.linkState === 'connected' && !peer.isClosed) {
+    if (peer?.streamState === 'connected' && !peer.isClosed) {
       // Only a silent site can be closed, so it has come back since.
       this.#overrides.deleteState(key);
       return undefined;
@@ -144,8 +144,8 @@ export class PeerRegistry {
   }
   /** Closed sites open again by themselves when they connect, even while all copies are withdrawn. */
   #forgetReopened(): void {
-    for (const [cluster, { closed, linkState }] of this.#peers) {
-      const isBack = closed === 'withdrawn' && linkState === 'connected';
+    for (const [cluster, { closed, streamState }] of this.#peers) {
+      const isBack = closed === 'withdrawn' && streamState === 'connected';
       if (closed === undefined || isBack) this.#forgetRetired(cluster);
     }
   }

@@ -9,7 +9,7 @@ import type {
   ExportHealth,
   ExportRecord,
   ImportSink,
-  LinkState,
+  StreamState,
   PeerHeartbeat,
   Position,
   RemovalRecord,
@@ -56,7 +56,7 @@ export class PeerState implements ImportSink {
   /** This process has received a whole snapshot. */
   #complete = false;
   #health: ExportHealth = { state: 'unknown', reason: 'not heard yet' };
-  #link: LinkState = 'connecting';
+  #link: StreamState = 'connecting';
   #linkReason = '';
   #sinceMs: number;
   #clockOffsetMs: number | undefined;
@@ -102,7 +102,7 @@ export class PeerState implements ImportSink {
   get healthCode(): string {
     return decodeHealthReason(this.#health.reason).code ?? 'other';
   }
-  get linkState(): LinkState {
+  get streamState(): StreamState {
     return this.#link;
   }
   get linkReason(): string {
@@ -287,7 +287,7 @@ export class PeerState implements ImportSink {
     if (healthChanged || caughtUp) this.#observer.peerChanged(this);
   }
 
-  link(state: LinkState, reason: string): void {
+  link(state: StreamState, reason: string): void {
     const changed = state !== this.#link;
     if (changed) this.#sinceMs = this.#clock.nowMs();
     // A change that happened during a silence says nothing about the delay.

@@ -40,7 +40,7 @@ export class AbsenceWatch {
       // Once the grace after our start is over, other clusters may take its copies over (evidence.ts).
       const isNew = peer.listeningForMs < startGraceMs;
       const phases =
-        peer.linkState === 'connected' && !isNew
+        peer.streamState === 'connected' && !isNew
           ? 'present'
           : [isNew, ...rules.policies.map((policy) => absencePhase(policy, peer).phase)].join(' ');
       if (this.#phases.get(cluster) === phases) continue;

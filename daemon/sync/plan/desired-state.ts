@@ -162,7 +162,7 @@ function keptBecause(
 ): Reason | undefined {
   if (phase.phase !== 'present') {
     const endless = phase.phase === 'expired' || phase.remainingMs === undefined;
-    const { cluster, linkState: state } = peer;
+    const { cluster, streamState: state } = peer;
     return because(endless ? 'kept-endless' : 'kept', { cluster, state });
   }
   return instance.unproven ? because('unproven-snapshot') : undefined;

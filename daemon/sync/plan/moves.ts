@@ -48,11 +48,11 @@ export class Moves {
   /** Reads the moves again. Returns true if they have changed: then all services must be planned again. */
   refresh(): boolean {
     const told = this.own === undefined ? [] : [{ move: this.own, isFresh: true }];
-    for (const { cluster, closed, health, linkState } of this.#state.peers.all.values()) {
+    for (const { cluster, closed, health, streamState } of this.#state.peers.all.values()) {
       const { move } = health;
       // A site speaks only for a move that it is part of.
       if (move === undefined || ![move.from, move.to].includes(cluster)) continue;
-      if (closed !== 'retired') told.push({ move, isFresh: linkState === 'connected' });
+      if (closed !== 'retired') told.push({ move, isFresh: streamState === 'connected' });
     }
     this.isAnyKnown = told.length > 0;
     const active: Move[] = [];

@@ -99,7 +99,7 @@ export class AbsenceGuard {
     const { state, held, isQueued } = this.#options;
     this.#losses.settle((cluster) => {
       const peer = state.peers.all.get(cluster);
-      if (peer?.linkState !== 'connected') return 'unheard';
+      if (peer?.streamState !== 'connected') return 'unheard';
       if (peer.health.state !== 'healthy') return 'unsure';
       return peer.position === undefined ? 'partial' : 'sure';
     });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { LinkState } from '../../model/records.ts';
+import type { StreamState } from '../../model/records.ts';
 import type { AbsencePolicy } from '../../model/rules.ts';
 import { absencePhase, leaseSecondsFor, startGraceMs } from './absence.ts';
 
@@ -10,7 +10,7 @@ const policy: fc.Arbitrary<AbsencePolicy> = fc.oneof(
   fc.record({ kind: fc.constant('grace' as const), seconds: fc.nat(3600) }),
   fc.record({ kind: fc.constant('quarantine' as const), seconds: fc.nat(3600) }),
 );
-const link = fc.constantFrom<LinkState>('connecting', 'connected', 'silent', 'left');
+const link = fc.constantFrom<StreamState>('connecting', 'connected', 'silent', 'left');
 const elapsed = fc.nat(7_200_000);
 
 describe('absencePhase', () => {
@@ -18,7 +18,7 @@ describe('absencePhase', () => {
     fc.assert(
       fc.property(policy, elapsed, (each, silentForMs) => {
         const silence = {
-          linkState: 'connected',
+          streamState: 'connected',
           silentForMs,
           listeningForMs: silentForMs,
         } as const;
@@ -30,7 +30,7 @@ describe('absencePhase', () => {
   it('never ends a grace early, nor within the first minute after a start', () => {
     fc.assert(
       fc.property(policy, link, elapsed, elapsed, (each, state, silentForMs, listeningForMs) => {
-        const { phase } = absencePhase(each, { linkState: state, silentForMs, listeningForMs });
+        const { phase } = absencePhase(each, { streamState: state, silentForMs, listeningForMs });
         if (phase !== 'expired' || each.kind === 'drop') return;
         expect(each.kind).not.toBe('keep');
         if (each.kind === 'keep') return;
@@ -44,10 +44,10 @@ describe('absencePhase', () => {
     fc.assert(
       fc.property(
         policy,
-        fc.constantFrom<LinkState>('silent', 'left'),
+        fc.constantFrom<StreamState>('silent', 'left'),
         fc.integer({ min: 1, max: 9e6 }),
         (each, state, awayMs) => {
-          const silence = { linkState: state, silentForMs: -awayMs, listeningForMs: 1e9 };
+          const silence = { streamState: state, silentForMs: -awayMs, listeningForMs: 1e9 };
           const phase = absencePhase(each, silence);
           expect(phase.phase).toBe('kept');
           const seconds = each.kind === 'grace' || each.kind === 'quarantine' ? each.seconds : 0;
@@ -62,8 +62,8 @@ describe('absencePhase', () => {
   it('marks copies for quarantine only once the peer is known to be away', () => {
     const quarantine = { kind: 'quarantine', seconds: 0 } as const;
     const silence = { silentForMs: 1, listeningForMs: 1 };
-    expect(absencePhase(quarantine, { ...silence, linkState: 'connecting' }).phase).toBe('kept');
-    expect(absencePhase(quarantine, { ...silence, linkState: 'left' }).phase).toBe('quarantined');
+    expect(absencePhase(quarantine, { ...silence, streamState: 'connecting' }).phase).toBe('kept');
+    expect(absencePhase(quarantine, { ...silence, streamState: 'left' }).phase).toBe('quarantined');
   });
 
   it('gives copies a lease that outlives their grace', () => {

@@ -1,11 +1,11 @@
 // What happens to the copies of a silent peer: the countdown of its absence policy. Pure.
 
-import type { LinkState } from '../../model/records.ts';
+import type { StreamState } from '../../model/records.ts';
 import type { AbsencePolicy } from '../../model/rules.ts';
 
 /** How long a peer has been silent, by a clock that does not jump; `PeerState` is one. */
 export interface Silence {
-  readonly linkState: LinkState;
+  readonly streamState: StreamState;
   /**
    * Time since the last contact, the goodbye, or the announced return. Negative while an announced absence lasts:
    * the time until its end.
@@ -36,9 +36,9 @@ const reconnectMs = 5_000;
 
 /** Applies `policy` to a silence (removal/README.md). */
 export function absencePhase(policy: AbsencePolicy, silence: Silence): AbsencePhase {
-  if (silence.linkState === 'connected') return { phase: 'present' };
+  if (silence.streamState === 'connected') return { phase: 'present' };
   if (silence.silentForMs < 0) return awayAsAnnounced(policy, -silence.silentForMs);
-  const hasLeft = silence.linkState === 'left';
+  const hasLeft = silence.streamState === 'left';
   switch (policy.kind) {
     case 'keep':
       return { phase: 'kept', remainingMs: undefined };

@@ -6,7 +6,7 @@ import type { Merge } from '../../model/merge.ts';
 import type { Move } from '../../model/move.ts';
 import type { ObjectiveStatus } from '../../model/objective.ts';
 import type { Reason } from '../../model/reason.ts';
-import type { LinkState, SiteLink } from '../../model/records.ts';
+import type { StreamState, ReportedImport } from '../../model/records.ts';
 import type { BlindSpots, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
 
 /** An export that was refused. Both numbers count services and instances. */
@@ -33,7 +33,7 @@ export interface ViewExample {
 
 export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly cluster: string;
-  readonly link: LinkState;
+  readonly link: StreamState;
   readonly linkReason: string;
   readonly sinceMs: number;
   /** Last heartbeat or record, milliseconds since 1970; `undefined` if there was none in this process. */
@@ -90,7 +90,7 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly impairedExample?: ViewExample | undefined;
   readonly renamedExample?: ViewExample | undefined;
   /** Its links to other sites; missing if it does not report them. */
-  readonly links?: readonly SiteLink[] | undefined;
+  readonly links?: readonly ReportedImport[] | undefined;
   /** Missing if it does not report it. */
   readonly registryVersion?: string | undefined;
   /** The move that it last reported, even if that is over. */

@@ -113,7 +113,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
   return {
     cluster,
-    link: peer.linkState,
+    link: peer.streamState,
     linkReason: peer.linkReason,
     sinceMs: peer.sinceMs,
     lastHeardMs: peer.heardHere ? peer.lastHeardMs : undefined,
@@ -155,7 +155,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
 
 /** Returns when the first copies of a silent peer will be removed, by the policies of its services. */
 function earliestExpiry({ state, clock }: StatusSources, peer: PeerState): number | undefined {
-  if (peer.linkState === 'connected') return undefined;
+  if (peer.streamState === 'connected') return undefined;
   const policies = new Set(
     [...peer.services()].flatMap((source) => {
       const contribution = state.desired.contributionOf(source);

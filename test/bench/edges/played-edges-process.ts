@@ -6,15 +6,15 @@ import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { dialLink } from '../../../daemon/mesh/links/handshake.ts';
 import { signMember } from '../../../daemon/mesh/links/member-record.ts';
 import { Network, type MemberRoute } from '../../../daemon/mesh/links/network.ts';
-import { TunnelPaths } from '../../../daemon/mesh/links/tunnel-paths.ts';
-import { TunnelServer } from '../../../daemon/mesh/links/tunnel-server.ts';
+import { TunnelPaths } from '../../../daemon/mesh/transport/paths.ts';
+import { TunnelServer } from '../../../daemon/mesh/transport/tunnel-server.ts';
 import { TunnelStream } from '../../../daemon/mesh/links/tunnels.ts';
-import { writeTags } from '../../../daemon/mesh/membership/tags.ts';
+import { writeTags } from '../../../daemon/mesh/directory/tags.ts';
 import { defaultLimits, tunnelLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { Replication } from '../../../daemon/mesh/replication/replication.ts';
 import { poolCertificates } from '../../../daemon/mesh/trust/certificates.ts';
 import { ClosedPool } from '../../../daemon/mesh/trust/closed-pool.ts';
-import { createGate } from '../../../daemon/mesh/trust/gate.ts';
+import { createGate } from '../../../daemon/mesh/transport/gate.ts';
 import { Roster } from '../../../daemon/mesh/trust/roster.ts';
 import { readSiteKey } from '../../../daemon/mesh/trust/site-key.ts';
 import { systemClock as clock } from '../../../daemon/support/clock.ts';
@@ -47,7 +47,7 @@ async function answer(message: PlayedOrder | 'counts'): Promise<void> {
     }
   }
   const streams = replications
-    .flatMap((replication) => replication.links())
+    .flatMap((replication) => replication.streams())
     .filter(({ direction, state }) => direction === 'import' && state === 'connected').length;
   process.send?.({ streams, tunnels: tunnels.size, interruptions } satisfies PlayedCounts);
 }

@@ -110,7 +110,7 @@ async function snapshot(
   site.replication.connect({ cluster: 'exporter', addresses: [address], tls: tls !== undefined });
   const elapsedMs = await done;
   if (sink.held.size !== instances) throw new Error(`${sink.held.size} instances came`);
-  const [link] = site.replication.links();
+  const [link] = site.replication.streams();
   return { elapsedMs, bytes: link?.bytesIn ?? 0 };
 }
 

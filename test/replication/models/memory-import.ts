@@ -7,7 +7,7 @@ import type {
   ExportHealth,
   ExportRecord,
   ImportSink,
-  LinkState,
+  StreamState,
   PeerHeartbeat,
   Position,
   RemovalRecord,
@@ -27,7 +27,7 @@ export class MemoryImport implements ImportSink {
   position: Position | undefined;
   readonly held = new Map<string, ExportRecord>();
   readonly #digests = new DigestTable();
-  readonly links: { readonly state: LinkState; readonly reason: string }[] = [];
+  readonly links: { readonly state: StreamState; readonly reason: string }[] = [];
   /** Removals as they were told; absences concluded from snapshots are in `absent`. */
   readonly removed: RemovalRecord[] = [];
   readonly absent: string[] = [];
@@ -49,7 +49,7 @@ export class MemoryImport implements ImportSink {
     this.cluster = cluster;
   }
 
-  get state(): LinkState | undefined {
+  get state(): StreamState | undefined {
     return this.links.at(-1)?.state;
   }
 
@@ -103,7 +103,7 @@ export class MemoryImport implements ImportSink {
     if (this.beats.length > 1_000) this.beats = this.beats.slice(-100);
   }
 
-  link(state: LinkState, reason: string): void {
+  link(state: StreamState, reason: string): void {
     this.links.push({ state, reason });
   }
 

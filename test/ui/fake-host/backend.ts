@@ -11,7 +11,7 @@ import { openConfiguration } from './configuration.ts';
 import { engineOf } from './engine.ts';
 import { heldSourcesOf } from './held.ts';
 import { moveOf } from './move.ts';
-import { exportLinksOf, importLinksOf, linksOf, membersOf, version } from './peers.ts';
+import { exportStatusesOf, importStatusesOf, linksOf, membersOf, version } from './peers.ts';
 import { poolAdminOf } from './pool.ts';
 import { auditOf, logsOf } from './record.ts';
 import { replicasOf } from './replicas.ts';
@@ -40,7 +40,7 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
   const ownSyncers = replicasOf(situation, (request) => poolAdmin.join(request));
   const { siteServices, ...move } = moveOf(situation);
   const members = () => membersOf(situation, ownSyncers.replicas === undefined ? 1 : 3);
-  const importLinks = () => importLinksOf(situation);
+  const importStatuses = () => importStatusesOf(situation);
   const base = fixtureBackend(folder, {
     engine: {
       ...engineOf(situation, () => base.changed()),
@@ -76,7 +76,7 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
       routeFacts: () => ({
         cluster: ownCluster,
         links: standing === 'closed' ? linksOf(situation) : undefined,
-        imports: importLinks(),
+        imports: importStatuses(),
       }),
       mayProbe: () => false,
     }),
@@ -103,8 +103,8 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
         scenario === 'sites-5' ? engine.status().foreignInstances - 14 : undefined,
     },
     joinState: () => joinStateOf(situation),
-    importLinks,
-    exportLinks: () => exportLinksOf(situation),
+    importStatuses,
+    exportStatuses: () => exportStatusesOf(situation),
     consumersOf: async ({ serviceId }) =>
       serviceId.length % 2 === 0 ? [{ name: 'checkout' }] : [],
     checkContext: () => ({

@@ -1,9 +1,9 @@
 // The other sites of a scenario as the engine, replication, the links and gossip would know them.
 
-import type { ControlBackend, ExportLink } from '../../../daemon/api/control/ports.ts';
+import type { ControlBackend, ExportStatus } from '../../../daemon/api/control/ports.ts';
 import type { PoolMember } from '../../../daemon/mesh/gossip/pool.ts';
 import type { LinksStatus } from '../../../daemon/mesh/links/status.ts';
-import { writeTags } from '../../../daemon/mesh/membership/tags.ts';
+import { writeTags } from '../../../daemon/mesh/directory/tags.ts';
 import type { LagFigures } from '../../../daemon/model/import-report.ts';
 import type { PeerStatus } from '../../../daemon/sync/types.ts';
 import { coverageAt } from './services.ts';
@@ -71,7 +71,7 @@ function lagOf(medianMs: number | undefined, nowMs: number): LagFigures {
   };
 }
 
-export function exportLinksOf(situation: Situation): readonly ExportLink[] {
+export function exportStatusesOf(situation: Situation): readonly ExportStatus[] {
   const { scenario, sites, startMs } = situation;
   return heardSites(situation).map((site) => {
     const isConnected = site.link === 'connected';
@@ -98,7 +98,7 @@ export function exportLinksOf(situation: Situation): readonly ExportLink[] {
   });
 }
 
-export function importLinksOf(situation: Situation): ReturnType<ControlBackend['importLinks']> {
+export function importStatusesOf(situation: Situation): ReturnType<ControlBackend['importStatuses']> {
   return heardSites(situation).map(({ name, link, registryKind, relay }) =>
     link === 'connecting'
       ? { cluster: name, registryKind: '', via: undefined }

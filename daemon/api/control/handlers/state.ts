@@ -44,7 +44,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) =>
-      serviceMatrix(engine.presence(), backend.exportLinks(), request),
+      serviceMatrix(engine.presence(), backend.exportStatuses(), request),
     ),
     listInstances: serve.unary((request) => {
       const { rows, total, notUp } = listInstances(engine, request);

@@ -17,7 +17,7 @@ import type { InTurn } from '../serve.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-survey.ts';
 
-export type ReportSources = Pick<ControlBackend, 'importLinks' | 'moveFacts'> & {
+export type ReportSources = Pick<ControlBackend, 'importStatuses' | 'moveFacts'> & {
   readonly engine: Pick<ControlBackend['engine'], 'siteServices'>;
   readonly sites: Pick<ControlBackend['sites'], 'status'>;
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
@@ -47,7 +47,7 @@ export async function moveReport(
   const factsOf = async (site: string, other: string): Promise<MoveFacts | undefined> => {
     if (site === before.cluster) return sources.moveFacts(site, { other }, surveyTimeoutMs);
     if (peerOf(before, site)?.link !== 'connected') return undefined;
-    const link = sources.importLinks().find(({ cluster }) => cluster === site);
+    const link = sources.importStatuses().find(({ cluster }) => cluster === site);
     const isSlow = link?.via !== 'push' && tellsCallers(link?.registryKind ?? '');
     const timeoutMs = isSlow ? surveyTimeoutMs : shortTimeoutMs;
     // An earlier version does not know the request, and some sites cannot be dialled. The report says what is unknown then.
@@ -101,8 +101,8 @@ function chosenPair(status: SyncStatus, { from, to }: MoveRequest): Move {
   return { from, to };
 }
 
-function sitesOf({ importLinks }: ReportSources, status: SyncStatus): MoveSite[] {
-  const kinds = new Map(importLinks().map(({ cluster, registryKind }) => [cluster, registryKind]));
+function sitesOf({ importStatuses }: ReportSources, status: SyncStatus): MoveSite[] {
+  const kinds = new Map(importStatuses().map(({ cluster, registryKind }) => [cluster, registryKind]));
   const others = status.peers
     .map(({ cluster: name }) => ({ name, kind: kinds.get(name) ?? '', own: false }))
     .sort((left, right) => compareStrings(left.name, right.name));

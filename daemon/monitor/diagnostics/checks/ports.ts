@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { fail, ok, type Check, type CheckContext } from '../check.ts';
 import { type HostPort } from '../../../config/values.ts';
-import { readTags } from '../../../mesh/membership/tags.ts';
+import { readTags } from '../../../mesh/directory/tags.ts';
 import { isWildcard } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
 

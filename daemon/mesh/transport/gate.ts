@@ -4,17 +4,17 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
-import type { Gate } from '../replication/certificates.ts';
+import type { Gate } from './certificates.ts';
 import { maxConnections } from '../replication/limits.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { ClosedPool } from './closed-pool.ts';
-import { identifyCaller, type Caller } from './caller.ts';
-import { linkProtocol } from './link-service.ts';
-import { serveMembers, serveOutsiders } from './pool-service.ts';
-import type { TokenList } from './shared-tokens.ts';
+import type { ClosedPool } from '../trust/closed-pool.ts';
+import { identifyCaller, type Caller } from '../trust/caller.ts';
+import { linkProtocol } from '../trust/link-service.ts';
+import { serveMembers, serveOutsiders } from '../trust/pool-service.ts';
+import type { TokenList } from '../trust/shared-tokens.ts';
 
 /** The first byte of a TLS connection. */
 const tlsHandshake = 22;

@@ -1,7 +1,7 @@
 // The export that we receive from one peer, over all streams: which stream is in use, and whether
 // the peer is connected, silent or has left.
 
-import type { ImportSink, LinkState } from '../../model/records.ts';
+import type { ImportSink, StreamState } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ExporterFrame, Follower, ImporterFrame, StreamEnd } from './frames.ts';
@@ -9,14 +9,14 @@ import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
 import { ImporterSession } from './importer-session.ts';
 import type { ImporterPort } from './importer-session.ts';
 import { quietIntervalOf, type ReplicationLimits } from './limits.ts';
-import type { LinkStatus } from './link-status.ts';
+import type { StreamStatus } from './stream-status.ts';
 import type { Detour } from './paths.ts';
-import { RelayedStreams } from './relayed-streams.ts';
+import { MirroredStreams } from './mirrored-streams.ts';
 import type { BindingOptions, OpenedSession } from './stream-binding.ts';
 import { newFigures } from './stream-figures.ts';
 import type { VersionRange } from './versions.ts';
 
-export interface ImportEdgeOptions {
+export interface ImportStreamOptions {
   readonly sink: ImportSink;
   /** The name of our own cluster. */
   readonly cluster: string;
@@ -42,18 +42,18 @@ export interface ImportEdgeOptions {
   followers?(): readonly Follower[];
 }
 
-export class ImportEdge {
+export class ImportStream {
   readonly figures = newFigures();
   /** Identity of the peer's registry according to the pool. Empty if unknown. */
   wantedRegistry = '';
-  readonly #options: ImportEdgeOptions;
+  readonly #options: ImportStreamOptions;
   #session: ImporterSession | undefined;
   /** Streams with other sites inside the present one; `undefined` if the peer does not relay. */
-  #relayed: RelayedStreams<ExporterFrame, ImporterFrame> | undefined;
-  #state: LinkState = 'connecting';
+  #mirrored: MirroredStreams<ExporterFrame, ImporterFrame> | undefined;
+  #state: StreamState = 'connecting';
   #reason = '';
   #sinceMs: number;
-  /** When the last frame of the peer arrived, monotonic. At first, when this edge was created. */
+  /** When the last frame of the peer arrived, monotonic. At first, when this stream was created. */
   #heardMs: number;
   #silence: Timer | undefined;
   /** Since when the replica at the other end has been unsure of its registry, monotonic. */
@@ -69,7 +69,7 @@ export class ImportEdge {
   /** A refused export is asked for again and again, but logged only once. */
   #isRefused = false;
 
-  constructor(options: ImportEdgeOptions) {
+  constructor(options: ImportStreamOptions) {
     this.#options = options;
     this.#detour = { relay: options.relay, isTunnelled: false };
     this.#sinceMs = options.clock.nowMs();
@@ -79,7 +79,7 @@ export class ImportEdge {
     this.#watchSilence();
   }
 
-  get status(): LinkStatus {
+  get status(): StreamStatus {
     return {
       direction: 'import',
       cluster: this.#options.sink.cluster,
@@ -146,7 +146,7 @@ export class ImportEdge {
       },
       intervalMs: () => {
         // The heartbeats of a relay count for all the streams that it relays.
-        const isPlain = detour === undefined && this.#relayed === undefined;
+        const isPlain = detour === undefined && this.#mirrored === undefined;
         if (!isPlain || this.#options.isWatched?.(this.#node) !== true) return undefined;
         return quietIntervalOf(limits, this.#options.streams());
       },
@@ -167,15 +167,15 @@ export class ImportEdge {
         this.#node = hello.node;
         this.#registryKind = hello.registryKind;
         this.#detour = detour;
-        this.#relayed = hello.relays ? this.#streamsInside(port) : undefined;
+        this.#mirrored = hello.relays ? this.#streamsInside(port) : undefined;
         this.#set('connected', '');
         this.#watchSilence();
       },
       onHealth: (isHealthy) => {
-        this.#relayed?.renew();
+        this.#mirrored?.renew();
         this.#judge(isHealthy);
       },
-      onRelayed: (part) => this.#relayed?.receive(part),
+      onMirrored: (part) => this.#mirrored?.receive(part),
     });
     this.#unsureMs = undefined;
     this.#session = session;
@@ -189,12 +189,12 @@ export class ImportEdge {
   async follow(open: BindingOptions<ExporterFrame, ImporterFrame>['open']): Promise<StreamEnd> {
     const { cluster } = this.#options.sink;
     if (!this.isConnected) return { code: 'lost', reason: `'${cluster}' is not connected` };
-    if (this.#relayed !== undefined) return this.#relayed.run(open);
+    if (this.#mirrored !== undefined) return this.#mirrored.run(open);
     return { code: 'unknown-cluster', reason: `'${cluster}' relays nothing (peers.through there)` };
   }
 
-  #streamsInside(port: ImporterPort): RelayedStreams<ExporterFrame, ImporterFrame> {
-    return new RelayedStreams({
+  #streamsInside(port: ImporterPort): MirroredStreams<ExporterFrame, ImporterFrame> {
+    return new MirroredStreams({
       encode: encodeImporterFrame,
       decode: decodeExporterFrame,
       send: (part) => {
@@ -241,8 +241,8 @@ export class ImportEdge {
     const session = this.#session;
     this.#heardMs = Math.max(this.#heardMs, session?.heardMs ?? 0);
     this.#session = undefined;
-    this.#relayed?.close(`'${this.#options.sink.cluster}' has stopped relaying: ${end.reason}`);
-    this.#relayed = undefined;
+    this.#mirrored?.close(`'${this.#options.sink.cluster}' has stopped relaying: ${end.reason}`);
+    this.#mirrored = undefined;
     this.#options.onEnded?.(end);
     if (end.code === 'left') this.#set('left', end.reason);
     // The state needs no further reason.
@@ -276,7 +276,7 @@ export class ImportEdge {
     this.#silence = clock.after(limits.silentAfterMs - quietMs, () => this.#watchSilence());
   }
 
-  #set(state: LinkState, reason: string): void {
+  #set(state: StreamState, reason: string): void {
     if (state === this.#state && reason === this.#reason) return;
     if (state !== this.#state) {
       this.#sinceMs = this.#options.clock.nowMs();
@@ -293,12 +293,12 @@ export class ImportEdge {
 
 /** Opens a session for the import of a peer. */
 export function openImport(
-  edge: ImportEdge,
+  stream: ImportStream,
   via: 'pull' | 'push',
   address: string,
   port: ImporterPort,
   detour?: Detour,
 ): OpenedSession<ExporterFrame> | StreamEnd {
-  const session = edge.open(via, address, port, detour);
-  return 'code' in session ? session : { session, figures: edge.figures };
+  const session = stream.open(via, address, port, detour);
+  return 'code' in session ? session : { session, figures: stream.figures };
 }

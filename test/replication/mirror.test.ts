@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../daemon/support/clock.ts';
-import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
+import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import { poll } from '../support/poll.ts';
 import { fill, isEqual, newState, payload, startSite, type Site } from './models/site.ts';
 
@@ -17,11 +17,11 @@ const peer = ({ source, address }: Site) => ({
 const nowhere = ['127.0.0.1:1'];
 
 async function startRelay(name: string): Promise<Site> {
-  const relayed = new RelayedExports(systemClock);
+  const mirrored = new MirroredExports(systemClock);
   const site: Site = await startSite(newState(name), {
     push: 'never',
-    relayed: relayed.of,
-    sinkFor: (cluster) => relayed.keep(site.sink(cluster)),
+    mirrored: mirrored.of,
+    sinkFor: (cluster) => mirrored.keep(site.sink(cluster)),
   });
   return site;
 }
@@ -56,7 +56,7 @@ describe('a site that follows another through a relay', () => {
       ['i/a/2', 'absence'],
     ]);
     expect(sink.position).toEqual({ epoch: a.source.epoch, revision: a.source.revision });
-    const link = b.replication.links().find(({ cluster }) => cluster === 'origin');
+    const link = b.replication.streams().find(({ cluster }) => cluster === 'origin');
     expect(link).toMatchObject({ state: 'connected', address: 'relay' });
   });
 
@@ -64,7 +64,7 @@ describe('a site that follows another through a relay', () => {
     const { stack, a } = await chain();
     await using _ = stack;
     const link = await poll(
-      () => a.replication.links().find(({ cluster }) => cluster === 'leaf'),
+      () => a.replication.streams().find(({ cluster }) => cluster === 'leaf'),
       limitMs,
     );
     expect(link).toMatchObject({ direction: 'export', state: 'connected', node: 'leaf-1' });
@@ -116,7 +116,7 @@ describe('a site that follows another through a relay', () => {
     origin.source.setHealth({ state: 'healthy', reason: '', limited: true });
     origin.source.put('instance', 'i/a/secret', payload('secret'));
     const direct = (): true | undefined =>
-      truly(b.replication.links().some(({ address }) => address === a.address));
+      truly(b.replication.streams().some(({ address }) => address === a.address));
     await poll(direct, limitMs);
     await poll(() => truly(isEqual(origin.source, sink)), limitMs);
   });

@@ -15,7 +15,7 @@ import { callPool } from './call.ts';
 import { credentialsFor } from './certificates.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
-import { createGate } from './gate.ts';
+import { createGate } from '../transport/gate.ts';
 import { joinPool, previewInvitation, type AdoptSettings } from './join.ts';
 import { shareTokens, type TokenList } from './shared-tokens.ts';
 import { makeSiteKey } from './site-key.ts';

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { runIdTag, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
-import { withDialsOut } from '../membership/tags.ts';
+import { withDialsOut } from './tags.ts';
 
 /** A member that is or was announced over a link. */
 export interface LinkedMember {

@@ -9,15 +9,15 @@ import {
   encodeExporterFrame,
   encodeImporterFrame,
 } from '../../../daemon/mesh/replication/frame-codec.ts';
-import { ExportEdges } from '../../../daemon/mesh/replication/export-edges.ts';
+import { ExportStreams } from '../../../daemon/mesh/replication/export-streams.ts';
 import type { StreamEnd } from '../../../daemon/mesh/replication/frames.ts';
-import { ImportEdge } from '../../../daemon/mesh/replication/import-edge.ts';
+import { ImportStream } from '../../../daemon/mesh/replication/import-stream.ts';
 import { defaultLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { ReplicationLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { VersionRange } from '../../../daemon/mesh/replication/versions.ts';
 import type { Clock } from '../../../daemon/support/clock.ts';
 
-export interface MemoryLinkOptions {
+export interface MemoryStreamOptions {
   readonly clock: Clock;
   readonly source: ExportSource;
   readonly sink: ImportSink;
@@ -40,9 +40,9 @@ export interface MemoryLinkOptions {
 
 const reopenMs = 100;
 
-export class MemoryLink {
-  readonly importEdge: ImportEdge;
-  readonly exportEdges: ExportEdges;
+export class MemoryStream {
+  readonly importStream: ImportStream;
+  readonly exportStreams: ExportStreams;
   /** How streams ended, in order. */
   readonly ends: StreamEnd[] = [];
   /** Bytes on the way from the exporter, and the most there ever were. */
@@ -51,18 +51,18 @@ export class MemoryLink {
   echoes = 0;
   /** What both ends have sent. */
   readonly sent = { frames: 0, bytes: 0 };
-  #options: MemoryLinkOptions;
+  #options: MemoryStreamOptions;
   #cut: (() => void) | undefined;
   #isStalled = false;
   #waiting: (() => void)[] = [];
 
-  constructor(options: MemoryLinkOptions) {
+  constructor(options: MemoryStreamOptions) {
     this.#options = options;
     const { clock, sink, source } = options;
     const limits = { ...defaultLimits, ...options.limits };
     const streams = (): number => options.streams ?? 1;
     const common = { clock, limits, streams, registry: '', onChange: () => undefined };
-    this.importEdge = new ImportEdge({
+    this.importStream = new ImportStream({
       logger: options.importerLogger ?? silentLogger,
       ...common,
       sink,
@@ -72,7 +72,7 @@ export class MemoryLink {
       isWatched: () => options.isWatched?.() === true,
       ...(options.importerVersions === undefined ? {} : { versions: options.importerVersions }),
     });
-    this.exportEdges = new ExportEdges({
+    this.exportStreams = new ExportStreams({
       ...common,
       source,
       node: 'exporter-1',
@@ -119,7 +119,7 @@ export class MemoryLink {
         if (isOpen) run();
       });
     };
-    const exporter = this.exportEdges.open('pull', 'memory', {
+    const exporter = this.exportStreams.open('pull', 'memory', {
       send: (frame) => {
         const encoded = this.#count(encodeExporterFrame(frame));
         const tampered =
@@ -145,7 +145,7 @@ export class MemoryLink {
       // The end arrives behind what was sent before it.
       end: (end) => later(() => over(end)),
     });
-    const importer = this.importEdge.open('pull', 'memory', {
+    const importer = this.importStream.open('pull', 'memory', {
       send: (frame) => {
         const encoded = this.#count(encodeImporterFrame(frame));
         if (frame.type === 'echo') this.echoes++;

@@ -5,11 +5,11 @@ import { readAddress } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import { isInOwnSubnet } from '../../support/host-addresses.ts';
-import { forwardLocally } from '../../support/local-forward.ts';
+import { forwardLocally } from './local-forward.ts';
 import type { Random } from '../../support/random.ts';
 import type { Path, Paths } from '../replication/paths.ts';
-import type { Target } from './handshake.ts';
-import type { MemberRoute, Network } from './network.ts';
+import type { Target } from '../links/handshake.ts';
+import type { MemberRoute, Network } from '../links/network.ts';
 
 export interface TunnelPathsOptions {
   readonly network: Network;

@@ -5,10 +5,10 @@ import type { Clock } from '../../support/clock.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import type { Follower, ImporterFrame, StreamEnd } from './frames.ts';
-import { relayedLimits } from './limits.ts';
+import { mirroredLimits } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { newFigures } from './stream-figures.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 import type { VersionRange } from './versions.ts';
 
 /** An export that we follow, and what we know of its site. */
@@ -16,15 +16,15 @@ export interface Followed {
   readonly source: ExportSource;
   readonly registry: string;
   readonly registryKind: string;
-  readonly origin: Pick<EdgeFigures, 'roundTripMs' | 'clockOffsetMs'>;
+  readonly origin: Pick<StreamFigures, 'roundTripMs' | 'clockOffsetMs'>;
 }
 
 interface Passed {
   readonly session: ExporterSession;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
 }
 
-export interface RelayOptions {
+export interface MirrorOptions {
   readonly node: string;
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
@@ -33,13 +33,13 @@ export interface RelayOptions {
   followed(cluster: string): Followed | StreamEnd;
 }
 
-export class Relay {
-  readonly #options: RelayOptions;
+export class Mirror {
+  readonly #options: MirrorOptions;
   /** The open streams, by the site whose export they transfer. */
   readonly #streams = new Map<string, Set<Passed>>();
   #count = 0;
 
-  constructor(options: RelayOptions) {
+  constructor(options: MirrorOptions) {
     this.#options = options;
   }
 
@@ -62,7 +62,7 @@ export class Relay {
       ...followed,
       figures,
       via: 'pull',
-      limits: relayedLimits(this.#options.limits),
+      limits: mirroredLimits(this.#options.limits),
       streams: () => this.#count,
       admit: () => undefined,
       port: {

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream';
 import type { Open } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { isWildcard, plainAddress } from '../../support/address.ts';
 import type { Tunnel } from '../replication/paths.ts';
-import type { TunnelStream } from './tunnels.ts';
+import type { TunnelStream } from '../links/tunnels.ts';
 
 export class TunnelServer {
   readonly #rpc: { readonly host: string; readonly port: number };

@@ -1,4 +1,4 @@
-// Streams with other sites inside the stream with the site that relays them. Their sessions work as with a connection
+// Streams with other sites inside the stream with the site that mirrors them. Their sessions work as with a connection
 // of their own.
 
 import type { Buffer } from 'node:buffer';
@@ -7,7 +7,7 @@ import type { Relayed, StreamEnd } from './frames.ts';
 import { bind } from './stream-binding.ts';
 import type { BindingOptions, OpenedSession, Pipe, Port } from './stream-binding.ts';
 
-export interface RelayedStreamsOptions<In, Out> {
+export interface MirroredStreamsOptions<In, Out> {
   readonly encode: (frame: Out) => Buffer;
   readonly decode: (bytes: Uint8Array) => In;
   /** Sends a part of a stream to the other side. Returns false if the transport is full. */
@@ -28,13 +28,13 @@ class Part extends EventEmitter implements Pipe {
   }
 }
 
-export class RelayedStreams<In, Out> {
-  readonly #options: RelayedStreamsOptions<In, Out>;
+export class MirroredStreams<In, Out> {
+  readonly #options: MirroredStreamsOptions<In, Out>;
   readonly #parts = new Map<number, Part>();
   /** Number of the newest stream. Late frames of an ended one must not begin it again. */
   #newest = 0;
 
-  constructor(options: RelayedStreamsOptions<In, Out>) {
+  constructor(options: MirroredStreamsOptions<In, Out>) {
     this.#options = options;
   }
 

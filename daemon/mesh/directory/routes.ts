@@ -1,9 +1,9 @@
 // Who dials out, and which way leads to each site: one picture from the links, the streams and the members.
 
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import type { DialFailure, LinksStatus, OpenLink } from '../../mesh/links/status.ts';
-import { readTags } from '../../mesh/membership/tags.ts';
-import type { LinkStatus } from '../../mesh/replication/link-status.ts';
+import type { PoolMember } from '../gossip/pool.ts';
+import type { DialFailure, LinksStatus, OpenLink } from '../links/status.ts';
+import { readTags } from './tags.ts';
+import type { StreamStatus } from '../replication/stream-status.ts';
 
 export interface Routes {
   /** Whether other sites cannot connect to this syncer. `undefined` without links, as in an open pool. */
@@ -38,7 +38,7 @@ export interface RouteFacts {
   readonly cluster: string;
   readonly members: readonly PoolMember[];
   readonly links: LinksStatus | undefined;
-  readonly imports: readonly Pick<LinkStatus, 'cluster' | 'relay' | 'via' | 'isTunnelled'>[];
+  readonly imports: readonly Pick<StreamStatus, 'cluster' | 'relay' | 'via' | 'isTunnelled'>[];
 }
 
 export const noRoutes: Routes = { dialsOut: undefined, uplink: undefined, sites: new Map() };

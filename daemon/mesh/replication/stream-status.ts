@@ -1,9 +1,9 @@
-// The state of one directed edge between two clusters, for the status and metrics.
+// The state of one direction between two sites, for the status and metrics.
 
-import type { LinkState } from '../../model/records.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamState } from '../../model/records.ts';
+import type { StreamFigures } from './stream-figures.ts';
 
-export interface LinkStatus extends Readonly<EdgeFigures> {
+export interface StreamStatus extends Readonly<StreamFigures> {
   /** `import` if the peer's records come to us, `export` if ours go to the peer. */
   readonly direction: 'import' | 'export';
   readonly cluster: string;
@@ -19,7 +19,7 @@ export interface LinkStatus extends Readonly<EdgeFigures> {
   readonly via: 'pull' | 'push' | undefined;
   /** Address of the other end. Empty until known. */
   readonly address: string;
-  readonly state: LinkState;
+  readonly state: StreamState;
   /** The reason for the state. Empty if there is none. */
   readonly reason: string;
   /** When the state began, in milliseconds since 1970. */

@@ -1,5 +1,5 @@
 // The exports of other sites as we pass them on: the same records, with the epoch and the revisions of their origin, so
-// that a site can change between two relays without a snapshot.
+// that a site can change between two mirrors without a snapshot.
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ExportHealth, ExportSource, ImportSink } from '../../model/records.ts';
@@ -16,7 +16,7 @@ function forOthers(health: ExportHealth): ExportHealth {
   return health.limited === true ? { ...health, unexported: undefined } : health;
 }
 
-export class RelayedExports {
+export class MirroredExports {
   readonly #clock: Clock;
   readonly #logs = new Map<string, ExportLog>();
 

@@ -1,22 +1,22 @@
 // The receivers of our export, over all streams. There is one session per importing member. A new
 // stream of a member replaces its old one, which must be dead or half open.
 
-import type { ExportSource, LinkState } from '../../model/records.ts';
+import type { ExportSource, StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
 import type { ExporterFrame, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
-import type { LinkStatus } from './link-status.ts';
+import type { StreamStatus } from './stream-status.ts';
 import { detourOf, type Tunnel } from './paths.ts';
-import type { Relay } from './relay.ts';
-import { RelayedStreams } from './relayed-streams.ts';
+import type { Mirror } from './mirror.ts';
+import { MirroredStreams } from './mirrored-streams.ts';
 import { newFigures } from './stream-figures.ts';
-import type { EdgeFigures } from './stream-figures.ts';
+import type { StreamFigures } from './stream-figures.ts';
 import type { VersionRange } from './versions.ts';
 
-export interface ExportEdgesOptions {
+export interface ExportStreamsOptions {
   readonly source: ExportSource;
   readonly node: string;
   readonly registry: string;
@@ -31,7 +31,7 @@ export interface ExportEdgesOptions {
   /** How many streams share the heartbeats of this syncer. */
   readonly streams: () => number;
   /** Set if other sites can be followed through us. */
-  readonly relay?: Relay | undefined;
+  readonly mirror?: Mirror | undefined;
   /** Called when a member of `cluster` begins to receive the export. */
   onImporter?(cluster: string): void;
   /** Called when a member of `cluster` no longer receives it. */
@@ -39,31 +39,31 @@ export interface ExportEdgesOptions {
   onChange(): void;
 }
 
-interface Edge {
+interface Stream {
   readonly cluster: string;
   readonly node: string;
-  readonly figures: EdgeFigures;
+  readonly figures: StreamFigures;
   session: ExporterSession | undefined;
   via: 'pull' | 'push';
   address: string;
   readonly relay: string | undefined;
   readonly isTunnelled: boolean;
-  state: LinkState;
+  state: StreamState;
   reason: string;
   sinceMs: number;
 }
 
 /** How many members are remembered after the end of their streams. */
-const maxEdges = 64;
+const maxStreams = 64;
 
-export class ExportEdges {
-  readonly #options: ExportEdgesOptions;
+export class ExportStreams {
+  readonly #options: ExportStreamsOptions;
   readonly #sessions = new Set<ExporterSession>();
-  readonly #edges = new Map<string, Edge>();
+  readonly #streams = new Map<string, Stream>();
   /** The clusters at the other ends of the sessions without a tunnel; `undefined` after a change. */
   #importers: ReadonlySet<string> | undefined;
 
-  constructor(options: ExportEdgesOptions) {
+  constructor(options: ExportStreamsOptions) {
     this.#options = options;
   }
 
@@ -72,15 +72,15 @@ export class ExportEdges {
     return this.#sessions.size;
   }
 
-  get statuses(): readonly LinkStatus[] {
-    return [...this.#edges.values()].flatMap(({ session, figures, ...edge }): LinkStatus[] => {
-      const link = { ...edge, direction: 'export', registryKind: '', ...figures } as const;
+  get statuses(): readonly StreamStatus[] {
+    return [...this.#streams.values()].flatMap(({ session, figures, ...stream }): StreamStatus[] => {
+      const status = { ...stream, direction: 'export', registryKind: '', ...figures } as const;
       const followers = session === undefined ? [] : figures.followers;
       const through = followers.map((follower) => {
         const pausedSinceMs = follower.report?.pausedSinceMs;
-        return { ...link, ...newFigures(), ...follower, pausedSinceMs, relay: link.cluster };
+        return { ...status, ...newFigures(), ...follower, pausedSinceMs, relay: status.cluster };
       });
-      return [link, ...through];
+      return [status, ...through];
     });
   }
 
@@ -92,7 +92,7 @@ export class ExportEdges {
   /** Returns whether a member of `cluster` receives our export from us, without a tunnel. */
   hasStreamTo(cluster: string): boolean {
     this.#importers ??= new Set(
-      [...this.#edges.values()].flatMap(({ cluster: name, session, isTunnelled }) =>
+      [...this.#streams.values()].flatMap(({ cluster: name, session, isTunnelled }) =>
         session === undefined || isTunnelled ? [] : name,
       ),
     );
@@ -101,7 +101,7 @@ export class ExportEdges {
 
   /** The clusters that receive our export through another site. */
   get #followers(): readonly string[] {
-    return [...this.#edges.values()].flatMap(({ session, figures: { followers } }) =>
+    return [...this.#streams.values()].flatMap(({ session, figures: { followers } }) =>
       session === undefined ? [] : followers.map(({ cluster }) => cluster),
     );
   }
@@ -112,22 +112,22 @@ export class ExportEdges {
     address: string,
     port: ExporterPort,
     tunnel?: Tunnel,
-  ): { readonly session: ExporterSession; readonly figures: EdgeFigures } {
+  ): { readonly session: ExporterSession; readonly figures: StreamFigures } {
     const figures = newFigures();
-    let edge: Edge | undefined;
-    const { relay } = this.#options;
-    const relayed: RelayedStreams<ImporterFrame, ExporterFrame> | undefined =
-      relay &&
-      new RelayedStreams({
+    let stream: Stream | undefined;
+    const { mirror } = this.#options;
+    const mirrored: MirroredStreams<ImporterFrame, ExporterFrame> | undefined =
+      mirror &&
+      new MirroredStreams({
         encode: encodeExporterFrame,
         decode: decodeImporterFrame,
-        send: (part) => session.relay(part),
-        accept: (hello, out) => relay.open(hello, session.peer?.cluster ?? '', out),
+        send: (part) => session.mirror(part),
+        accept: (hello, out) => mirror.open(hello, session.peer?.cluster ?? '', out),
       });
     const session: ExporterSession = new ExporterSession({
       ...this.#options,
       limits: detourOf(tunnel, this.#options.limits)?.limits ?? this.#options.limits,
-      relayed,
+      mirrored,
       via,
       figures,
       port: {
@@ -135,7 +135,7 @@ export class ExportEdges {
         end: (end) => {
           this.#sessions.delete(session);
           this.#importers = undefined;
-          if (edge?.session === session) this.#ended(edge, end);
+          if (stream?.session === session) this.#ended(stream, end);
           port.end(end);
         },
       },
@@ -143,7 +143,7 @@ export class ExportEdges {
         const refusal =
           this.#options.impostor?.(address, hello.cluster) ?? this.#rejectionOf(hello);
         const way = { via, address: tunnel?.address ?? address, tunnel };
-        if (refusal === undefined) edge = this.#take(hello, session, figures, way);
+        if (refusal === undefined) stream = this.#take(hello, session, figures, way);
         return refusal;
       },
     });
@@ -163,10 +163,10 @@ export class ExportEdges {
 
   /** Removes a cluster that has left. */
   forget(cluster: string): void {
-    for (const [key, edge] of this.#edges) {
-      if (edge.cluster !== cluster) continue;
-      edge.session?.abort({ code: 'stopped', reason: 'no longer replicated with' });
-      this.#edges.delete(key);
+    for (const [key, stream] of this.#streams) {
+      if (stream.cluster !== cluster) continue;
+      stream.session?.abort({ code: 'stopped', reason: 'no longer replicated with' });
+      this.#streams.delete(key);
     }
     this.#options.onChange();
   }
@@ -194,18 +194,18 @@ export class ExportEdges {
   #take(
     hello: ImporterHello,
     session: ExporterSession,
-    figures: EdgeFigures,
-    { via, address, tunnel }: Pick<Edge, 'via' | 'address'> & { tunnel: Tunnel | undefined },
-  ): Edge {
+    figures: StreamFigures,
+    { via, address, tunnel }: Pick<Stream, 'via' | 'address'> & { tunnel: Tunnel | undefined },
+  ): Stream {
     const { cluster, node } = hello;
     const key = `${cluster}/${node}`;
     this.#importers = undefined;
-    const before = this.#edges.get(key);
+    const before = this.#streams.get(key);
     before?.session?.abort({ code: 'replaced', reason: `a newer stream came from ${address}` });
-    // Counters cover all streams of an edge, so the new session continues the counters of the old session.
+    // The new session continues the counters of the old one.
     if (before !== undefined)
       Object.assign(figures, before.figures, added(before.figures, figures));
-    const edge: Edge = {
+    const stream: Stream = {
       cluster,
       node,
       figures,
@@ -218,27 +218,27 @@ export class ExportEdges {
       reason: '',
       sinceMs: this.#options.clock.nowMs(),
     };
-    this.#edges.delete(key);
-    this.#edges.set(key, edge);
-    for (const [old, { session: open }] of this.#edges) {
-      if (this.#edges.size <= maxEdges) break;
-      if (open === undefined) this.#edges.delete(old);
+    this.#streams.delete(key);
+    this.#streams.set(key, stream);
+    for (const [old, { session: open }] of this.#streams) {
+      if (this.#streams.size <= maxStreams) break;
+      if (open === undefined) this.#streams.delete(old);
     }
     this.#options.onImporter?.(cluster);
     this.#options.onChange();
-    return edge;
+    return stream;
   }
 
-  #ended(edge: Edge, end: StreamEnd): void {
-    edge.session = undefined;
-    edge.state = end.code === 'left' ? 'left' : end.code === 'silent' ? 'silent' : 'connecting';
-    edge.reason = end.reason;
-    edge.sinceMs = this.#options.clock.nowMs();
-    this.#options.onEnded?.(edge.cluster);
+  #ended(stream: Stream, end: StreamEnd): void {
+    stream.session = undefined;
+    stream.state = end.code === 'left' ? 'left' : end.code === 'silent' ? 'silent' : 'connecting';
+    stream.reason = end.reason;
+    stream.sinceMs = this.#options.clock.nowMs();
+    this.#options.onEnded?.(stream.cluster);
     this.#options.onChange();
   }
 }
 
-function added(before: EdgeFigures, now: EdgeFigures): Partial<EdgeFigures> {
+function added(before: StreamFigures, now: StreamFigures): Partial<StreamFigures> {
   return { bytesIn: before.bytesIn + now.bytesIn, bytesOut: before.bytesOut + now.bytesOut };
 }

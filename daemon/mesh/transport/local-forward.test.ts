@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { duplexPair, type Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
-import { readAddress } from './address.ts';
+import { readAddress } from '../../support/address.ts';
 import { forwardLocally, type LocalForward } from './local-forward.ts';
 
 let stream: Duplex;

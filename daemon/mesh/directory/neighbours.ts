@@ -1,6 +1,6 @@
 // Keeps the stored addresses of the other members up to date.
 
-import type { Neighbour } from './pool-file.ts';
+import type { Neighbour } from '../trust/pool-file.ts';
 
 export interface Sighting {
   /** The members that can be dialled, at their present addresses. */
