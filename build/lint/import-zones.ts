@@ -61,6 +61,9 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** Gossip's members and tags. Everything outside `mesh` and `ha` asks the directory. */
+const ofGossip = ['mesh/gossip', 'mesh/directory/tags.ts', 'mesh/directory/members.ts'];
+
 const isWithin = (file: string, folder: string): boolean =>
   file === folder || file.startsWith(`${folder}/`);
 
@@ -93,6 +96,9 @@ function layerViolation(importer: string, imported: string): string | undefined 
       ? undefined
       : 'A driver must not import another driver.';
   }
+  if (!/^(mesh|ha)\//.test(importer) && ofGossip.some((each) => isWithin(imported, each))) {
+return 'Only mesh and ha read the members and tags of gossip. Ask the directory.';
+}
   if (to === from || (to === 'support' && !from.startsWith('driver-kit/'))) return undefined;
   if (to === undefined || layers.indexOf(to) < layers.indexOf(from))
     return `${from} is below ${to ?? imported}.`;

@@ -3,12 +3,12 @@
 import { exportStatuses } from '../api/control/export-statuses.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
-import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
+import { createSiteViews } from '../api/control/site-views.ts';
 import type { ReplicaGuide } from '../ha/guide/guide.ts';
 import type { ClusterOperations } from '../ha/operations.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
-import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
+import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
@@ -32,42 +32,18 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
   };
 }
 
-function siteViews({ config, clock }: StartContext, parts: ControlParts): SiteViews {
-  const { site, engine, pool, replication } = parts;
-  const closed = site.security.pool;
-  const hostsOf = createSyncerHosts(pool, config.peers.static);
-  return createSiteViews({
-    engine,
-    clock,
-    expected() {
-      if (closed?.roster.isClosed !== true || closed.expulsion !== undefined) return [];
-      return closed.roster.siteNames.filter((name) => name !== closed.site);
-    },
-    onAdmitted: (listener) =>
-      closed?.onChange(({ added }) => {
-        for (const one of added) if (one.kind === 'admit') listener(one.site);
-      }),
-    members: () => pool.members(),
-    routeFacts: () => ({
-      cluster: site.cluster,
-      links: parts.links?.status(),
-      imports: replication.streams().filter(({ direction }) => direction === 'import'),
-    }),
-    mayProbe: (peer, host) => mayProbe(host, config.reach.try, hostsOf(peer)),
-  });
-}
-
 export function controlBackend(
   context: StartContext,
   parts: ControlParts,
   listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks' | 'history'>,
 ): ControlBackend {
   const { config, clock, requestExit } = context;
-  const { site, engine, pool, membership, replication, claim, sameRegistry } = parts;
-  const { cluster, node, claimStore } = site;
+  const { site, engine, calls, membership, replication, claim, sameRegistry } = parts;
+  const { cluster, node, claimStore, directory } = site;
   const { advertise } = config.gossip;
   const hadAdvertised = advertise !== undefined && isOwnAddress(advertise.host);
-  const sites = siteViews(context, parts);
+  const sites = createSiteViews({
+engine, directory, clock, mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)) });
   return {
     ...listeners,
     identity: {
@@ -81,7 +57,7 @@ export function controlBackend(
     engine,
     sites,
     heldSources: engine.heldSources,
-    pool,
+    pool: { ...calls, node, members: directory.members },
     poolAdmin: parts.poolAdmin,
     storage: parts.storage,
     audit: parts.coordinator.store.audit,
@@ -112,11 +88,12 @@ export function controlBackend(
         sync: sites.status(),
         routes: sites.routes(),
         through: config.peers.through,
-        members: pool.members(),
+        members: directory.members(),
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,
       }),
-      others: parts.otherSites.current(),
+      others: runningSites(config, clock, {
+addresses: parts.addressBook.current(), peers: engine.status().peers, credentials: parts.transport.credentials, ping: calls.ping }),
       closedMarkers:
         parts.poolAdmin.view().standing === 'waiting'
           ? (parts.storage.state().markers ?? [])

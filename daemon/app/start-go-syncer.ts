@@ -5,6 +5,7 @@ import { GoAdapter } from '../mesh/go-syncer/adapter.ts';
 import { goClient } from '../mesh/go-syncer/rpc.ts';
 import type { Claim } from '../mesh/membership/claim.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
+import type { Transport } from '../mesh/transport/transport.ts';
 import { readAddress } from '../support/address.ts';
 import { sleep } from '../support/clock.ts';
 import type { StartContext } from './start-context.ts';
@@ -15,7 +16,7 @@ const proofTimeoutMs = 5_000;
 
 export function createGoAdapter(
   { config, clock, loggerOf }: StartContext,
-  { site, engine, registryKind }: Sync & { readonly site: Site },
+  { site, engine, registryKind, transport }: Sync & { readonly site: Site; readonly transport: Transport },
   claim: Claim,
   replication: Replication,
 ): GoAdapter {
@@ -25,10 +26,10 @@ export function createGoAdapter(
   const hasCaughtUp = async (): Promise<boolean> => {
     const askedMs = clock.nowMs();
     for (let waitedMs = 0; waitedMs < proofTimeoutMs; waitedMs += 100) {
-      const link = replication
+      const stream = replication
         .streams()
         .find((one) => one.direction === 'import' && one.cluster === cluster);
-      if ((link?.provenEqualMs ?? 0) >= askedMs) return true;
+      if ((stream?.provenEqualMs ?? 0) >= askedMs) return true;
       await sleep(clock, 100);
     }
     return false;
@@ -40,7 +41,7 @@ export function createGoAdapter(
     storedExport: site.goSyncer?.exported,
     sinkFor: (peer) => engine.peer(peer),
     connect: (peer, address, tls) =>
-      goClient(address, replication.credentials(readAddress(address).host, tls, peer)),
+      goClient(address, transport.credentials(readAddress(address).host, tls, peer)),
     isOffered: () =>
       hasChange(config.compatibility, 'go-syncer-exchange') &&
       security.mode !== 'waiting' &&

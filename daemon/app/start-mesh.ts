@@ -1,6 +1,5 @@
 // The steps of a start that connect this syncer to others: replication, gossip, membership, and the other replicas.
 
-import { randomBytes } from 'node:crypto';
 import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
 import { createMoveFacts } from '../api/control/move/facts.ts';
@@ -8,31 +7,24 @@ import { lookupSource } from '../api/control/peer-lookup.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
 import type { GuideParts } from '../ha/guide/parts.ts';
+import { AddressBook } from '../mesh/directory/address-book.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
-import type { GoAdapter } from '../mesh/go-syncer/adapter.ts';
 import { servePull } from '../mesh/go-syncer/rpc.ts';
-import type { BlockingPool, IncomingQuery } from '../mesh/gossip/pool.ts';
-import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
-import { Links } from '../mesh/links/links.ts';
+import { Links, type LinksOptions } from '../mesh/links/links.ts';
+import { createMemberCalls, type IncomingQuery } from '../mesh/member-calls.ts';
 import { Claim } from '../mesh/membership/claim.ts';
 import { createMembership } from '../mesh/membership/membership.ts';
-import { writeTags, type SyncerTags } from '../mesh/directory/tags.ts';
+import { createOwnMember } from '../mesh/own-member.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
-import { guardConnector } from '../mesh/pool-guard.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
-import { usesLinks } from '../mesh/security-mode.ts';
+import { createTransport, usesLinks } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
-import { watchOtherSites } from '../monitor/diagnostics/other-sites.ts';
 import { hostPort } from '../support/address.ts';
-import { addressOrderAt } from '../support/host-addresses.ts';
 import { MirroredExports } from '../sync/export/mirrored-exports.ts';
 import type { StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
-
-/** The `syncer.replication` version that we announce in the pool (mesh/directory/tags.ts). */
-const replicationApi = 1;
 
 /** What has been started before the mesh. */
 export interface LocalParts extends Sync {
@@ -48,7 +40,7 @@ export type AdminParts = ReturnType<typeof startPoolAdmin>;
 export async function startReplication(context: StartContext, parts: LocalParts) {
   const { config, clock, random, loggerOf } = context;
   const { engine, site } = parts;
-  const { cluster, node, registry, security } = site;
+  const { cluster, node, registry, security, directory } = site;
   const claim = new Claim({
     own: { cluster, registry, clusterPort: parts.coordinator.tags.clusterPort },
     store: site.claimStore,
@@ -69,6 +61,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     consumersOf: parts.sameRegistry.driver.consumersOf,
     clock,
   });
+  const transport = createTransport(config, security, { directory, tokens: site.auth.tokens, clock, random, logger: loggerOf('replication') });
   const streams = createReplication({
     mayExport: () => claim.mayExport(),
     leads: () => engine.leads,
@@ -83,15 +76,15 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     lookup: lookupSource(engine, cluster),
     moveFacts: (request) => moveFacts(request, 'peer'),
     gossipAddress: gossipAddress.promise,
-    extend: (server) => servePull(server, goSites.reply),
+    transport,
     listen: security.listen(config.rpc.bind),
-    tls: security.tls,
-    certificates: security.certificates,
+    onImport: (peer, status) => directory.reportImport(peer, status),
     clock,
     random,
     logger: loggerOf('replication'),
   });
-  const goSites: GoAdapter = createGoAdapter(context, parts, claim, streams);
+  const goSites = createGoAdapter(context, { ...parts, transport }, claim, streams);
+transport.serve({ members: (server) => servePull(server, goSites.reply) });
   const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
   context.onStop('news for peers', engine.onChange(streams.review));
@@ -104,6 +97,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     ...parts,
     claim,
     moveFacts,
+transport,
     replication,
     goSites,
     rpc,
@@ -114,70 +108,55 @@ export async function startReplication(context: StartContext, parts: LocalParts)
 
 export async function startGossip(context: StartContext, parts: WithReplication) {
   const { config, clock, loggerOf } = context;
-  const { site, coordinator, claim, engine } = parts;
-  const { security } = site;
-  const { advertise } = config.rpc;
-  const tags: SyncerTags = {
-    ...coordinator.tags,
-    cluster: site.cluster,
-    registry: site.registry,
-    rpcPort: context.forwardedRpcPort ?? parts.rpc.port,
-    tls: config.tls.cert !== undefined || security.pool?.roster.isClosed === true,
-    claim: claim.tag,
-    api: replicationApi,
-    version: context.version,
-    runId: randomBytes(6).toString('hex'),
-    hasLinks: security.pool !== undefined && usesLinks(config),
-    ...(advertise && { rpcAddress: hostPort(advertise.host, advertise.port) }),
-  };
-  const gossiping = createGossipPool(
-    {
-      node: site.node,
-      bind: security.listen(config.gossip.bind),
-      ...(config.gossip.advertise === undefined ? {} : { advertise: config.gossip.advertise }),
-      joinAddresses: config.gossip.join,
-      addressOrder: addressOrderAt(config.compatibility),
-      preferredHost: coordinator.preferredHost,
-      tags: writeTags(tags),
-      profile: config.gossip.profile,
-      ...security.gossip,
-      rejoinAfterLeave: config.gossip.rejoinAfterLeave || coordinator.alwaysRejoins,
-    },
-    { clock, logger: loggerOf('gossip') },
-  );
+  const { site, coordinator, claim, engine, transport } = parts;
+  const { security, directory, cluster, node, registry } = site;
+  const rpcPort = context.forwardedRpcPort ?? parts.rpc.port;
+  const { gossip, tags } = createOwnMember(config, security, {
+    node,
+    tags: { ...coordinator.tags, cluster, registry, rpcPort, claim: claim.tag, version: context.version },
+    preferredHost: coordinator.preferredHost,
+    alwaysRejoins: coordinator.alwaysRejoins,
+    clock,
+    logger: loggerOf('gossip'),
+  });
   const answer = (query: IncomingQuery): Uint8Array | undefined =>
     claim.mayExport() ? answerLookup(engine, query) : undefined;
-  gossiping.answer(lookupQuery, answer);
-  const gossip = await gossiping.start();
-  const links = startLinks(context, parts, gossiping);
-  links?.pool.answer(lookupQuery, answer);
-  const pool = links?.pool ?? gossiping;
-  parts.gossipListens(ownGossipAddress(config.gossip, gossip));
+  // Before the start: an acknowledgement without an answer would mean that this site has nothing.
+  gossip.answer(lookupQuery, answer);
+  const gossipAddress = await gossip.start();
+  directory.follow(gossip);
+  const links = startLinks(context, parts, gossip);
+  const calls = createMemberCalls({ gossip, directory, transport, closedPool: security.pool, links });
+  calls.answer(lookupQuery, answer);
+  parts.gossipListens(ownGossipAddress(config.gossip, gossipAddress));
+  const leavePool = (isAnnounced: boolean): Promise<void> => {
+    links?.stop(isAnnounced);
+    return isAnnounced ? gossip.leave() : gossip.close();
+  };
   // A duplicate does not announce its departure: it may have the node name of the original, and has to find the pool
   // again when it restarts after a verdict.
-  context.onStop('gossip', () =>
-    site.claimStore.isDuplicate || claim.tag === 'duplicate' ? pool.close() : pool.leave(),
-  );
-  pool.onEvent((event) => {
+  context.onStop('gossip', () => leavePool(!site.claimStore.isDuplicate && claim.tag !== 'duplicate'));
+  gossip.onEvent((event) => {
     if (event.type !== 'evicted') return;
     loggerOf('membership').error({}, event.detail);
     context.requestExit('evicted');
   });
-  return { ...parts, tags, pool, gossip, links };
+  return { ...parts, tags, gossip, gossipAddress, links, calls, leavePool };
 }
 
 /** In a closed pool, links reach the members that gossip cannot. */
 function startLinks(
   { config, clock, random, loggerOf }: StartContext,
-  { site, replication, rpc }: WithReplication,
-  gossip: BlockingPool,
+  { site, replication, transport }: WithReplication,
+  gossip: LinksOptions['gossip'],
 ): Links | undefined {
   const closedPool = site.security.pool;
   if (closedPool === undefined || !usesLinks(config)) return undefined;
-  const links = new Links({
+  return new Links({
     closedPool,
     gossip,
-    rpc,
+directory: site.directory,
+transport,
     mayRelay: config.peers.relay,
     through: config.peers.through,
     onRoute: (name) => replication.hurry(name),
@@ -185,23 +164,24 @@ function startLinks(
     random,
     logger: loggerOf('links'),
   });
-  replication.usePaths(links.paths);
-  return links;
 }
 
 export function startMembership(context: StartContext, parts: WithGossip) {
   const { config, clock, random, loggerOf } = context;
-  const { site, engine, replication, goSites, pool, tags } = parts;
-  goSites.start(pool);
+  const { site, engine, replication, goSites, gossip, tags } = parts;
+const { directory } = site;
+  goSites.start(gossip);
   context.onStop('Go sites', () => goSites.stop());
   const membership = createMembership({
-    pool,
+directory,
+gossip,
+ping: parts.calls.ping,
     own: tags,
     claim: parts.claim,
     registrySample: () => engine.registrySample,
     joinAddresses: config.gossip.join,
-    askGossipAddress: gossipAddressClient((host) => replication.credentials(host, tags.tls)),
-    connector: guardConnector(replication, site.security.pool),
+    askGossipAddress: gossipAddressClient((host) => parts.transport.credentials(host, tags.tls)),
+    connector: replication,
     followGoSites: (sites) => goSites.follow(sites),
     clock,
     random,
@@ -216,6 +196,15 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   context.onStop('replication', sayGoodbye);
   membership.start();
   context.onStop('membership', () => membership.stop());
+  const addressBook = new AddressBook({
+    directory,
+    closedPool: site.security.pool,
+    dataDir: config.dataDir,
+    followed: () => engine.status(),
+    clock,
+    logger: loggerOf('membership'),
+  });
+  context.onStop('addresses', () => addressBook.stop());
   // Sites outside the pool: we dial them, and push our export where they cannot dial us.
   for (const { cluster, address } of config.peers.static) {
     const addresses = [hostPort(address.host, address.port)];
@@ -229,16 +218,16 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     membership.stop();
     goSites.stop();
     await sayGoodbye();
-    await pool.leave();
+    await parts.leavePool(true);
     context.requestExit('leave');
     return tooShort;
   };
-  return { ...parts, membership, leave };
+  return { ...parts, membership, addressBook, leave };
 }
 
 /** Returns the operations of `syncer cluster …`, if there are any. */
 export function startCoordinator({ rules, onStop }: StartContext, parts: MeshParts) {
-  const { site, coordinator, pool, membership, replication, engine } = parts;
+  const { site, coordinator, gossip: pool, membership, replication, engine } = parts;
   const isIsolated = site.claimStore.isDuplicate || site.security.mode === 'waiting';
   onStop('cluster', () => coordinator.stop());
   return coordinator.start({ pool, membership, replication, engine, rules, isIsolated });
@@ -246,13 +235,16 @@ export function startCoordinator({ rules, onStop }: StartContext, parts: MeshPar
 
 export function startPoolAdmin(context: StartContext, parts: MeshParts) {
   const { config, clock, random, loggerOf, onStop } = context;
-  const { site, engine, pool } = parts;
+  const { site, engine, transport, gossip, calls } = parts;
   const closeSite = (cluster: string | undefined, isOpen: boolean, by?: Person): void =>
     isOpen ? engine.reopen(cluster, by) : engine.close(cluster, by);
   const poolAdmin = createPoolAdmin({
     config,
     place: site.security,
-    gossip: pool,
+directory: site.directory,
+transport,
+gossip,
+calls,
     links: parts.links,
     rpcPort: parts.rpc.port,
     tokens: site.auth.tokens,
@@ -263,17 +255,7 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
     logger: loggerOf('pool'),
   });
   onStop('pool', () => poolAdmin.stop());
-  const otherSites = watchOtherSites({
-    config,
-    pool,
-    engine,
-    clock,
-    logger: loggerOf('membership'),
-    credentials: parts.replication.credentials,
-    roster: () => poolAdmin.view(),
-  });
-  onStop('other sites', () => otherSites.stop());
-  return { closeSite, poolAdmin, otherSites };
+  return { closeSite, poolAdmin };
 }
 
 /** Starts the guided way from one syncer to three. */
@@ -286,7 +268,7 @@ export function startGuide(
     ...parts,
     registry: parts.site.registry,
     closedPool: parts.site.security.pool,
-    gossip: parts.pool,
+directory: parts.site.directory,
     syncers: () => parts.membership.view.replicas,
     restart: () => context.requestExit('restart'),
     logger: context.loggerOf('cluster'),

@@ -13,9 +13,10 @@ import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
 import { awaitingReplicas } from '../ha/standalone-start.ts';
+import { Directory } from '../mesh/directory/directory.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
-import { registryIdentity } from '../mesh/directory/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
+import { registryIdentity } from '../model/registry-identity.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import type { Store } from '../store/ports.ts';
@@ -57,7 +58,8 @@ export async function openSite(context: StartContext) {
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const isMirror = config.peers.through.includes(cluster);
   const node = claimStore.nodeName;
-  return { cluster, node, registry, isMirror, auth, security, claimStore, goSyncer };
+  const directory = new Directory({ site: cluster, node, closedPool: security.pool, named: config.peers.static, clock, logger: loggerOf('membership') });
+  return { cluster, node, registry, directory, isMirror, auth, security, claimStore, goSyncer };
 }
 
 /** The name of this machine, for a registry that is addressed by loopback. */
@@ -125,12 +127,11 @@ async function createCoordinator(
   });
 }
 
-/** Returns the driver and the engine, not started. `syncerHostsOf` returns the addresses of a peer's syncers. */
+/** Returns the driver and the engine, not started. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, isMirror, goSyncer }: Site,
+  { cluster, directory, isMirror, goSyncer }: Site,
   coordinator: Coordinator,
-  syncerHostsOf: (peer: string) => readonly string[],
 ) {
   const { registry, dataDir } = config;
   const settings = { registry: registryAccess(registry, cluster), options: registry.options };
@@ -152,7 +153,7 @@ export function createSync(
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
     connect: tcpProbe,
-    mayProbe: (peer, host) => mayProbe(host, config.reach.try, syncerHostsOf(peer)),
+    mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)),
     clock,
     random,
     logger: loggerOf('sync'),

@@ -4,7 +4,6 @@ import { asSyncerError } from '../../proto/errors.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
-import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
@@ -80,8 +79,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   const start = async (): Promise<SyncerAddresses> => {
     const site = await openSite(context);
     const stores = await openStores(context, site);
-    let syncerHostsOf = (_peer: string): readonly string[] => [];
-    const sync = createSync(context, site, stores.coordinator, (peer) => syncerHostsOf(peer));
+    const sync = createSync(context, site, stores.coordinator);
     engine = sync.engine;
     engine.setMove(moveOf(config.move));
     await sync.engine.start();
@@ -89,7 +87,6 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
 
     const withReplication = await startReplication(context, { site, ...stores, ...sync });
     const withGossip = await startGossip(context, withReplication);
-    syncerHostsOf = createSyncerHosts(withGossip.pool, config.peers.static);
     const mesh = startMembership(context, withGossip);
     const replicas = startCoordinator(context, mesh);
     const admin = startPoolAdmin(context, mesh);
@@ -105,7 +102,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     });
 
     return {
-      gossip: hostPort(mesh.gossip.host, mesh.gossip.port),
+      gossip: hostPort(mesh.gossipAddress.host, mesh.gossipAddress.port),
       rpc: hostPort(mesh.rpc.host, mesh.rpc.port),
       control: control.address.path,
       metrics: metrics && hostPort(metrics.host, metrics.port),

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { directoryWith } from './directory/directory.fixture.ts';
 import { readCode } from './trust/code.ts';
 import { makeSiteKey } from './trust/site-key.ts';
 import { consentText } from './trust/statement.ts';
@@ -7,6 +8,7 @@ import { seededRandom } from '../support/random.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { createPoolAdmin } from './pool-admin.ts';
 import { setupWith, tokens } from './security-mode.fixture.ts';
+import { transportOf } from './trust/transport.fixture.ts';
 
 it('applies an expulsion that became known while gossip was starting', async () => {
   const setup = await setupWith({ 'cluster-name': 'a' }, 'pool.json');
@@ -22,7 +24,6 @@ it('applies an expulsion that became known while gossip was starting', async () 
 
   let keys = setup.gossip.keys;
   const gossip = {
-    members: () => [],
     setKeys: async (now: readonly string[]) => void (keys = now),
   };
   const closed: string[] = [];
@@ -30,6 +31,9 @@ it('applies an expulsion that became known while gossip was starting', async () 
   const desk = createPoolAdmin({
     config: setup.config,
     place: setup,
+directory: directoryWith({}).directory,
+transport: transportOf(pool),
+calls: gossip as never,
     gossip: gossip as never,
     rpcPort: 2,
     tokens,

@@ -13,14 +13,18 @@ import type {
   SecureResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../config/schema.ts';
-import type { GossipPool, PoolMember } from './gossip/pool.ts';
+import { asNeighbour } from './directory/addresses.ts';
+import type { Directory } from './directory/directory.ts';
+import type { Member } from './directory/types.ts';
+import type { GossipPool } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import type { Links } from './links/links.ts';
-import { directPaths, type Paths } from './replication/paths.ts';
-import { readTags, rpcAddressOf } from './directory/tags.ts';
+import type { MemberCalls } from './member-calls.ts';
+import type { Transport } from './transport/transport.ts';
+import type { Endpoint } from './transport/types.ts';
 import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
-import { startExchange, type ExchangePeer, type Exchange } from './trust/exchange.ts';
+import { startExchange, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
 import { joinPool, type AdoptSettings } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
@@ -52,9 +56,12 @@ export interface PoolAdmin {
 export interface PoolAdminOptions {
   readonly config: Config;
   readonly place: PoolSetup;
-  readonly gossip: GossipPool;
+  readonly directory: Directory;
+  readonly transport: Transport;
+  readonly gossip: Pick<GossipPool, 'join' | 'setKeys'>;
+  readonly calls: Pick<MemberCalls, 'forceLeave'>;
   /** Only in a closed pool, and not at every compatibility level. */
-  readonly links?: Pick<Links, 'paths' | 'hasFailed' | 'rejoin'> | undefined;
+  readonly links?: Pick<Links, 'hasFailed' | 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;
   /** Closes a site, which removes its copies, or reopens it. */
@@ -69,54 +76,36 @@ const defaultValidityMs = 86_400_000;
 const maxValidityMs = 365 * 86_400_000;
 /** More would make the code long, and others can usually reach one of the first. */
 const addressesInCode = 3;
-/** How often we check the addresses of all members, and whether each has a certificate. */
+/** How often we check that we are in the pool, and whether each member has a certificate. */
 const pollIntervalMs = 3_000;
 const restartDelayMs = 200;
 
 /** Returns these actions, and a function to stop. */
 export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): void } {
-  const { config, place, gossip, clock, logger } = parts;
+  const { config, place, directory, gossip, clock, logger } = parts;
   const { pool, ring } = place;
   const self = { dataDir: config.dataDir, site: config.clusterName, node: config.node };
   let exchange: Exchange | undefined;
   let timer: Timer | undefined;
   const stops: (() => void)[] = [];
 
-  const others = (): readonly PoolMember[] =>
-    gossip.members().filter(({ name, status }) => name !== gossip.node && status !== 'left');
+  const others = (): readonly Member[] =>
+    directory.members().filter(({ name, status }) => name !== directory.node && status !== 'left');
   /** Members without a certificate. */
-  const waiting = (): readonly PoolMember[] => {
+  const waiting = (): readonly Member[] => {
     const known = new Set(
       pool?.roster.sites.flatMap(({ name, members }) =>
         members.map(({ node }) => `${name} ${node}`),
       ),
     );
-    return others().filter((one) => !known.has(`${readTags(one)?.cluster ?? ''} ${one.name}`));
+    return others().filter((one) => !known.has(`${one.info?.cluster ?? ''} ${one.name}`));
   };
-  const neighboursOf = ({ address, port, tags }: PoolMember): readonly Neighbour[] => {
-    const told = readTags({ tags });
-    if (told === undefined) return [];
-    // The replicas of a site may share one advertised address.
-    const isOurs = told.cluster === self.site;
-    const rpc = isOurs ? hostPort(address, told.rpcPort) : rpcAddressOf({ address }, told);
-    return [{ site: told.cluster, gossip: hostPort(address, port), rpc }];
-  };
+  const neighboursOf = ({ info, ...member }: Member): readonly Neighbour[] =>
+    info === undefined ? [] : [asNeighbour({ ...member, info }, self.site)];
   const neighbours = (): readonly Neighbour[] => others().flatMap(neighboursOf);
   /** How the others see this member. */
   const own = (): readonly Neighbour[] =>
-    gossip
-      .members()
-      .filter(({ name }) => name === gossip.node)
-      .flatMap(neighboursOf);
-  /** The private addresses of sites that dial out are not stored: a start would wait for them. */
-  const storeNeighbours = (): void => {
-    const { edges = [], dialled = [] } = Object.groupBy(others(), (member) => {
-      const tags = readTags(member);
-      return tags?.dialsOut === true && tags.cluster !== self.site ? 'edges' : 'dialled';
-    });
-    const edgeSites = edges.flatMap(neighboursOf).map(({ site }) => site);
-    pool?.see(dialled.flatMap(neighboursOf), own()[0], edgeSites);
-  };
+    directory.members().filter(({ name }) => name === directory.node).flatMap(neighboursOf);
   /** Names of members without a certificate, also of those that are away. */
   const waitingNames = (): string[] => {
     const present = new Set(neighbours().map(({ site }) => site));
@@ -125,7 +114,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     );
     return [...waiting().map(({ name }) => name), ...away.map(({ site }) => site)];
   };
-  const acquaintances = (): readonly ExchangePeer[] => {
+  const acquaintances = (): readonly Endpoint[] => {
     const seen = [...neighbours(), ...(pool?.neighbours ?? [])];
     // Sites behind different routers may have the same address.
     const peers = new Map(seen.map(({ site, rpc }) => [`${site} ${rpc}`, { site, address: rpc }]));
@@ -145,11 +134,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   const check = async (): Promise<void> => {
     if (pool === undefined || exchange === undefined) return;
-    storeNeighbours();
     const expelled = new Set(pool.roster.expelledSites);
-    for (const { name, status, tags } of others()) {
-      if (status === 'failed' && expelled.has(readTags({ tags })?.cluster ?? ''))
-        void gossip.forceLeave(name, true).catch(() => undefined);
+    for (const { name, status, info } of others()) {
+      if (status === 'failed' && expelled.has(info?.cluster ?? ''))
+        void parts.calls.forceLeave(name, true).catch(() => undefined);
     }
     await (parts.links?.rejoin() ?? rejoinIfAlone(pool));
     // One member closes the pool; the others need not.
@@ -203,10 +191,11 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   });
 
   if (pool !== undefined && ring !== undefined) {
-    const { links } = parts;
-    const pathsTo = ({ site, address }: ExchangePeer): Paths =>
-      links === undefined || links.hasFailed(site, address) ? directPaths : links.paths;
-    exchange = startExchange(pool, acquaintances, { ...parts, pathsTo });
+    exchange = startExchange(pool, acquaintances, {
+      ...parts,
+      paths: parts.transport.paths,
+      isUnlinked: (member) => parts.links?.hasFailed(member) === true,
+    });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
@@ -285,8 +274,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       now.confirm();
       const left = now.roster.isClosed ? [] : waiting();
       const invited = new Set<string>();
-      const invitations = left.flatMap(({ name: node, tags }) => {
-        const told = readTags({ tags });
+      const invitations = left.flatMap(({ name: node, info: told }) => {
         if (told === undefined || told.api === 0) return [];
         const { cluster: site } = told;
         // Only the first syncer of another site can let in the other ones of that site.
@@ -301,8 +289,6 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     },
     stop() {
       timer?.cancel();
-      // Gossip forgets its members when it leaves, and one that has just joined is not stored yet.
-      storeNeighbours();
       for (const stop of stops) stop();
     },
   };

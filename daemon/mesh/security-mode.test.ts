@@ -26,5 +26,4 @@ it.each([
   expect(setup.mode).toBe(mode);
   const { host } = setup.listen({ host: '0.0.0.0', port: 30_190 });
   expect(host).toBe(mode === 'local' ? '127.0.0.1' : '0.0.0.0');
-  setup.certificates?.close();
 });

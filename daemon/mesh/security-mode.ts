@@ -8,18 +8,22 @@ import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
+import type { Random } from '../support/random.ts';
+import type { Directory } from './directory/directory.ts';
 import type { PoolSettings } from './gossip/pool.ts';
+import { linkProtocol } from './links/handshake.ts';
+import { Transport } from './transport/transport.ts';
+import { trustIn } from './trust/identify.ts';
+import { servePool } from './trust/pool-service.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
-import { poolCertificates } from './trust/certificates.ts';
 import { findMarkers, markClosed } from './trust/closed-marker.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
-import { createGate } from './transport/gate.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
 import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
 import { compareTokens, type TokenList } from './trust/shared-tokens.ts';
-import type { Certificates, TlsFiles } from './transport/certificates.ts';
+import type { TlsFiles } from './transport/certificates.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
@@ -38,8 +42,8 @@ export interface PoolSetup {
   readonly markers?: readonly string[];
   /** The keys of `pool` that gossip begins with. */
   readonly ring?: Ring;
-  /** For connections with other sites; one of the two, or none. */
-  readonly certificates?: Certificates;
+  /** What guards the connections with other sites: the members of a pool, files, or nothing. */
+  readonly trusted?: ClosedPool;
   readonly tls?: TlsFiles | undefined;
   /** Where to listen, given what is configured. */
   listen<At extends { readonly host: string }>(configured: At): At;
@@ -142,7 +146,7 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
     pool,
     ring,
     listen: (configured) => configured,
-    certificates: certificatesOf(pool, config, parts),
+    trusted: pool,
     // The pool stores its keys in a file of its own.
     gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
   };
@@ -170,18 +174,26 @@ function waitingSetup(
     pool: undefined,
     markers,
     listen: (configured) => configured,
-    certificates: certificatesOf(alone, config, parts),
+    trusted: alone,
     gossip: { ...firstRing(alone, true), keyringFile: undefined, snapshotFile: undefined },
   };
 }
 
-function certificatesOf(
-  pool: ClosedPool,
+/** Returns the transport of a setup, which does not listen yet. Throws `CertificateError`. */
+export function createTransport(
   config: Config,
-  parts: SecurityModeOptions,
-): Certificates {
-  const options = { ...parts, greets: config.mode === 'cluster', hasLinks: usesLinks(config) };
-  return poolCertificates(pool, createGate(pool, options));
+  { trusted: pool, tls }: PoolSetup,
+  parts: SecurityModeOptions & { readonly random: Random; readonly directory: Directory },
+): Transport {
+  if (pool === undefined) return new Transport({ ...parts, tls });
+  const closed = {
+    trust: trustIn(pool, parts.clock),
+    protocols: usesLinks(config) ? [linkProtocol] : [],
+    greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
+  };
+  const transport = new Transport({ ...parts, closed });
+  servePool({ ...parts, pool, transport });
+  return transport;
 }
 
 /** The files that the configuration names. */

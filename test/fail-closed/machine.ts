@@ -1,15 +1,17 @@
 // The parts of a syncer that decide who may take part, in this process: real files, real TLS on loopback, and a virtual
 // clock. Stopping one writes nothing, so every stop is a `kill -9`.
 
-import { Server } from '@grpc/grpc-js';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 import { Tokens } from '../../daemon/api/auth/tokens.ts';
+import { directoryWith } from '../../daemon/mesh/directory/directory.fixture.ts';
+import { choosePoolSetup, createTransport, type PoolSetup } from '../../daemon/mesh/security-mode.ts';
+import { credentialsFor } from '../../daemon/mesh/transport/certificates.ts';
+import type { Transport } from '../../daemon/mesh/transport/transport.ts';
 import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { callPool } from '../../daemon/mesh/trust/call.ts';
-import { credentialsFor } from '../../daemon/mesh/trust/certificates.ts';
 import type { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
 import { startExchange } from '../../daemon/mesh/trust/exchange.ts';
 import { joinPool } from '../../daemon/mesh/trust/join.ts';
@@ -18,8 +20,6 @@ import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createConfigAccess } from '../../daemon/config/live/access.ts';
-import { directPaths } from '../../daemon/mesh/replication/paths.ts';
-import { choosePoolSetup, type PoolSetup } from '../../daemon/mesh/security-mode.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';
 import { copyOf, newDataDir } from './disk.ts';
@@ -34,7 +34,7 @@ export class Machine {
   /** The text of its configuration file, which is outside the data directory. */
   settings = '';
   #port = 0;
-  #run: { place: PoolSetup; tokens: Tokens; server: Server } | undefined;
+  #run: { place: PoolSetup; tokens: Tokens; transport: Transport } | undefined;
 
   constructor(site: string, dataDir = newDataDir()) {
     this.site = site;
@@ -87,19 +87,18 @@ export class Machine {
     });
     const tokens = new Tokens(this.file('tokens.json'), clock, logger);
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
-    const server = new Server();
-    this.#run = { place, tokens, server };
-    const servers = { direct: server, tunnelled: new Server() };
+const parts = { ...directoryWith({}), clock, random: seededRandom(1), logger, tokens };
+const transport = createTransport(loaded.config!, place, parts);
+this.#run = { place, tokens, transport };
     this.#port ||= await freePort();
-    await place.certificates?.gate?.listen(servers, { host: '127.0.0.1', port: this.#port });
-    if (isLocated) place.pool?.see([], this.address);
+    await transport.listen({ host: '127.0.0.1', port: this.#port });
+    if (isLocated) place.pool?.locate(this.address);
     return this;
   }
 
   /** Others can no longer reach it, which is also what they see of a network split. */
   kill(): void {
-    this.#run?.place.certificates?.close();
-    this.#run?.server.forceShutdown();
+    void this.#run?.transport.close();
   }
 
   /** Starts a copy of its disk on another machine. */
@@ -121,7 +120,8 @@ export class Machine {
   async exchangeWith(other: Machine): Promise<void> {
     const peers = () => [{ site: other.site, address: other.address.rpc }];
     const exchange = startExchange(this.pool, peers, {
-      pathsTo: () => directPaths,
+      paths: this.#run!.transport.paths,
+isUnlinked: () => false,
       clock: this.clock,
       random: seededRandom(1),
       logger,
@@ -157,7 +157,7 @@ export async function closedPool<const Sites extends readonly string[]>(
   for (const one of all) {
     one.pool.learn(first.pool.knowledge);
     const neighbours = all.filter((other) => other !== one).map(({ address }) => address);
-    one.pool.see(neighbours, one.address);
+    one.pool.neighbours = neighbours;
   }
   return all as { [At in keyof Sites]: Machine };
 }

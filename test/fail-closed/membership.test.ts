@@ -140,6 +140,6 @@ it('a site that joins while the inviter is still starting learns its address', a
   const asked = vi.spyOn(a.pool, 'located', 'get');
   const joining = new Machine('b').join(code);
   await expect.poll(() => asked.mock.calls.length, { timeout: 30_000 }).toBe(1);
-  a.pool.see([], a.address);
+  a.pool.locate(a.address);
   expect((await joining).pool.neighbours).toContainEqual(a.address);
 });

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
-import { defaultLimits, tunnelLimits } from '../../daemon/mesh/replication/limits.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { staleAfterMs } from '../../daemon/monitor/health/peer-conditions.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -56,7 +55,7 @@ it('keeps idle sites current and measured for 0.6 MB a day on the 38 streams of 
       sink: engines[1 - from]!.peer(names[from]!),
       importer: names[1 - from]!,
       delayMs: 150,
-      limits: tunnelLimits(defaultLimits),
+      inTunnel: true,
     });
   });
   const wireBytes = (): number =>

@@ -1,7 +1,6 @@
 // The two ends of a stream in a tunnel, on a virtual clock: they say nothing while nothing happens, and report news at once.
 
 import { describe, expect, it } from 'vitest';
-import { defaultLimits, tunnelLimits } from '../../daemon/mesh/replication/limits.ts';
 import type { ImportReport } from '../../daemon/model/import-report.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -12,7 +11,6 @@ import { fill, isEqual, payload } from './models/site.ts';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
-const limits = tunnelLimits(defaultLimits);
 
 class Import extends MemoryImport {
   reported: Partial<ImportReport> = {};
@@ -42,7 +40,7 @@ function settled(delayMs = 20) {
   const source = new MemoryExport('exporter');
   fill(source, 30);
   const sink = new Import('exporter');
-  const link = new MemoryStream({ clock, importerClock, source, sink, delayMs, limits });
+  const link = new MemoryStream({ clock, importerClock, source, sink, delayMs, inTunnel: true });
   clock.advance(2 * minuteMs);
   return {
     clock,

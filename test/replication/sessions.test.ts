@@ -3,7 +3,6 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { defaultLimits, tunnelLimits } from '../../daemon/mesh/replication/limits.ts';
 import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { MemoryExport } from './models/memory-export.ts';
@@ -18,8 +17,8 @@ const tight: Partial<ReplicationLimits> = { frameRecords: 3, frameBytes: 600, wi
 
 /** `driftMs` is the time in which a difference that no change has caused is repaired. */
 const kinds = [
-  { kind: 'direct', limits: tight, driftMs: 60_000 },
-  { kind: 'quiet', limits: tunnelLimits({ ...defaultLimits, ...tight }), driftMs: 76 * 60_000 },
+  { kind: 'direct', inTunnel: false, driftMs: 60_000 },
+  { kind: 'quiet', inTunnel: true, driftMs: 76 * 60_000 },
 ];
 
 type Step =
@@ -74,11 +73,11 @@ function acknowledged(link: MemoryStream): number | undefined {
   return link.exportStreams.statuses[0]?.acknowledgedRevision;
 }
 
-describe.each(kinds)('a $kind stream between two clusters', ({ limits, driftMs }) => {
+describe.each(kinds)('a $kind stream between two clusters', ({ inTunnel, driftMs }) => {
   it('makes the import equal to the export, whatever happens in between', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat({ max: 40 }), (steps, delayMs) => {
-        const { clock, source, sink, link } = world(20, { delayMs, limits });
+        const { clock, source, sink, link } = world(20, { delayMs, inTunnel });
         const wereRemoved = new Set<string>();
         let epochs = 1;
         for (const now of steps) {
@@ -145,7 +144,7 @@ describe.each(kinds)('a $kind stream between two clusters', ({ limits, driftMs }
   it('resumes without a snapshot wherever it was lost after the first one', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 50 }), { minLength: 1, maxLength: 12 }), (waits) => {
-        const { clock, source, sink, link } = world(10, { limits });
+        const { clock, source, sink, link } = world(10, { inTunnel });
         clock.advance(2_000);
         expect(sink.snapshotsEnded).toBe(1);
         waits.forEach((waitMs, index) => {
@@ -164,7 +163,7 @@ describe.each(kinds)('a $kind stream between two clusters', ({ limits, driftMs }
   });
 
   it('never has more in flight than the window and one frame', () => {
-    const { clock, source, sink, link } = world(200, { limits });
+    const { clock, source, sink, link } = world(200, { inTunnel });
     link.stall(true);
     clock.advance(3_000);
     expect(acknowledged(link)).toBeUndefined();

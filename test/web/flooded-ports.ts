@@ -4,15 +4,16 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parentPort } from 'node:worker_threads';
-import { ServerCredentials } from '@grpc/grpc-js';
 import { fixtureBackend } from '../../daemon/api/control/backend.fixture.ts';
 import { startControlServer } from '../../daemon/api/control/server.ts';
+import { serveReplication, serverOptions } from '../../daemon/mesh/replication/server.ts';
+import { Transport } from '../../daemon/mesh/transport/transport.ts';
 import { serveMetrics } from '../../daemon/monitor/observability/metrics-server.ts';
 import { defaultLimits } from '../../daemon/mesh/replication/limits.ts';
-import { startReplicationServer } from '../../daemon/mesh/replication/server.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { startWebServer } from '../../daemon/api/web/web-server.ts';
+import { systemRandom } from '../../daemon/support/random.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 
 const host = '127.0.0.1';
@@ -40,17 +41,14 @@ const metrics = await serveMetrics({
   metrics: { contentType: 'text/plain', metrics: async () => 'up 1\n' },
   readiness: () => ({ ready: true, reason: '' }),
 });
-const replication = await startReplicationServer({
-  host,
-  port: 0,
-  credentials: ServerCredentials.createInsecure(),
-  limits: defaultLimits,
-  isLargePool: () => false,
+const transport = new Transport({ clock: systemClock, random: systemRandom, logger: silentLogger });
+const replication = await transport.listen({ host, port: 0 }, { options: serverOptions(defaultLimits) });
+serveReplication(transport, {
   lookup: { find: () => [], withholds: () => false },
   onSubscribe: () => refused,
   onPush: () => refused,
 });
 parentPort?.postMessage({
   folder,
-  ports: { page: page.port, metrics: metrics.port, replication: replication.port },
+  ports: { page: page.port, metrics: metrics.port, replication },
 });

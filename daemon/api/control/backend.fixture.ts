@@ -3,18 +3,18 @@
 
 import { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { noRoutes } from '../../mesh/directory/routes.ts';
+import type { Member } from '../../mesh/directory/types.ts';
 import { originCounts } from '../../model/service-presence.fixture.ts';
 import { because } from '../../model/reason.ts';
-import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { createAuth } from '../auth/auth.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import { registered } from './move/report.fixture.ts';
-import type { ControlBackend } from './ports.ts';
 import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import type { ConfigView } from '../../config/live/types.ts';
+import type { ControlBackend, PoolAccess } from './ports.ts';
 import { instanceRow, lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
 
 export interface FixtureBackend extends ControlBackend {
@@ -24,7 +24,7 @@ export interface FixtureBackend extends ControlBackend {
   readonly record: string[];
   status: SyncStatus;
   rows: readonly InstanceRow[];
-  members: readonly PoolMember[];
+  members: readonly Member[];
   /** `undefined` at first, as for a single syncer. */
   replicas: ControlBackend['replicas'];
   /** Reports a change to the watchers. */
@@ -36,7 +36,7 @@ export interface FixtureBackend extends ControlBackend {
 /** Returns a backend. `more` replaces parts of its engine or pool. */
 export function fixtureBackend(
   dataDirectory: string,
-  more: { readonly engine?: Partial<SyncEngine>; readonly pool?: Partial<GossipPool> } = {},
+  more: { readonly engine?: Partial<SyncEngine>; readonly pool?: Partial<PoolAccess> } = {},
 ): FixtureBackend {
   const orders: string[] = [];
   const record: string[] = [];
@@ -403,21 +403,12 @@ function engineOf(
 function poolOf(
   backend: () => FixtureBackend,
   order: (text: string) => void,
-  more: Partial<GossipPool> = {},
-): GossipPool {
+  more: Partial<PoolAccess> = {},
+): PoolAccess {
   return {
     node: 'bj-1',
-    start: never,
-    join: never,
-    leave: never,
-    close: never,
     ping: never,
-    setTags: never,
-    setKeys: never,
-    sendEvent: never,
     answer: never,
-    stats: never,
-    onEvent: never,
     members: () => backend().members,
     forceLeave: async (node, prune) => order(`force-leave ${node}${prune ? ' prune' : ''}`),
     query: async () => ({ acks: [], responses: [], asked: 2 }),

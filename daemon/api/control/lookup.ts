@@ -6,6 +6,7 @@
 // as many records as fit, and the total. A serf query response may have 1,024 bytes (serf.md,
 // queries).
 
+import type { IncomingQuery } from '../../mesh/member-calls.ts';
 import {
   decodeInstance,
   decodeService,
@@ -15,7 +16,6 @@ import {
 import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import type { LookupHit, SyncEngine } from '../../sync/types.ts';
-import type { IncomingQuery } from '../../mesh/gossip/pool.ts';
 import {
   Kind,
   LookupRequest,

@@ -1,10 +1,12 @@
 // The interface between the control API and the rest of the daemon. `syncer.ts` provides the real
 // one, and tests a small one of their own.
 
-import type { GossipPool, PoolProblem } from '../../mesh/gossip/pool.ts';
+import type { Directory } from '../../mesh/directory/directory.ts';
 import type { ReplicaGuide } from '../../ha/guide/guide.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
+import type { MemberCalls } from '../../mesh/member-calls.ts';
+import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { PoolAdmin } from '../../mesh/pool-admin.ts';
 import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import type { CheckContext } from '../../monitor/diagnostics/check.ts';
@@ -69,10 +71,8 @@ export interface ExportStatus {
   readonly pausedSinceMs?: number | undefined;
 }
 
-/** A problem of the pool, and when it last happened. */
-interface RecentPoolError extends PoolProblem {
-  readonly lastMs: number;
-}
+/** The members of the pool, and what can be asked of them. */
+export type PoolAccess = Pick<Directory, 'node' | 'members'> & MemberCalls;
 
 /** Recent and new lines of the log. Secrets are removed before. */
 export interface LogSource {
@@ -105,7 +105,7 @@ export interface ControlBackend {
   readonly sites: SiteViews;
   readonly heldSources: HeldSources;
   /** `undefined` if the daemon runs without a pool. */
-  readonly pool: GossipPool | undefined;
+  readonly pool: PoolAccess | undefined;
   readonly poolAdmin: PoolAdmin;
   readonly storage: Storage;
   readonly audit: AuditLog;
@@ -121,7 +121,7 @@ export interface ControlBackend {
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;
   /** Problems of the last minutes, one per code and source. */
-  troubles(): readonly RecentPoolError[];
+  troubles(): readonly RecentProblem[];
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateValidity[];
   failingWebhooks(): readonly FailingWebhook[];

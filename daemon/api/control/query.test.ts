@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { createTranslator } from '../../../proto/translate.ts';
-import type { GossipPool } from '../../mesh/gossip/pool.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { answerLookup } from './lookup.ts';
+import type { PoolAccess } from './ports.ts';
 import { runQuery } from './query.ts';
 import { instanceRow } from './samples.fixture.ts';
 
@@ -32,7 +32,7 @@ function backend(from: string, isForSomeSites = false) {
     lookup: () => (isForSomeSites ? [] : [{ service, instances }]) as never,
     lookupOffered: (cluster) => (cluster === origin ? [{ service, instances }] : []) as never,
   };
-  const pool: Partial<GossipPool> = {
+  const pool: Partial<PoolAccess> = {
     query: async (name, payload) => {
       const answer = answerLookup(engine as SyncEngine, { name, payload, from });
       return { asked: 1, acks: [from], responses: answer ? [{ from, payload: answer }] : [] };

@@ -1,8 +1,7 @@
 // Asks every cluster of the pool for its instances, and lists the answers. Clusters that did not
 // answer are listed too, because they may have some.
 
-import { readTags } from '../../mesh/directory/tags.ts';
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { Member } from '../../mesh/directory/types.ts';
 import { isPresent } from '../../monitor/health/summary.ts';
 import type { LookupHit } from '../../sync/types.ts';
 import type {
@@ -50,7 +49,7 @@ export async function runQuery(
   const silent = new Set(
     members
       .filter(({ status }) => status === 'alive')
-      .map((member) => readTags(member)?.cluster)
+      .map((member) => member.info?.cluster)
       // A cluster that acknowledges but does not answer has nothing.
       .filter((cluster) => cluster !== undefined && !answers.has(cluster) && !acked.has(cluster)),
   );
@@ -172,9 +171,9 @@ async function fetchRecords(
   return records;
 }
 
-function clusterOf(members: readonly PoolMember[], node: string): string | undefined {
+function clusterOf(members: readonly Member[], node: string): string | undefined {
   const member = members.find(({ name }) => name === node);
-  return member === undefined ? undefined : readTags(member)?.cluster;
+  return member === undefined ? undefined : member.info?.cluster;
 }
 
 function viewHit({ service, instances }: LookupHit): QueryHit {

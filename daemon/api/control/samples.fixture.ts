@@ -1,6 +1,7 @@
 // A peer, a status, an instance and a member as tests need them: healthy, and changed by `more`.
 
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import { withInfo } from '../../mesh/directory/members.ts';
+import type { Member } from '../../mesh/directory/types.ts';
 import type { InstanceRow, PeerStatus, SyncStatus } from '../../sync/types.ts';
 
 export const startedMs = Date.UTC(2026, 0, 2, 3, 4, 5);
@@ -114,9 +115,9 @@ export function instanceRow(index: number, more: Partial<InstanceRow> = {}): Ins
 export function poolMember(
   name: string,
   cluster: string,
-  more: Partial<PoolMember> = {},
-): PoolMember {
-  return {
+  more: Partial<Member> = {},
+): Member {
+  return withInfo({
     name,
     address: '10.0.0.10',
     port: 30_190,
@@ -131,5 +132,5 @@ export function poolMember(
     roundTripMs: 1.5,
     sinceMs: startedMs,
     ...more,
-  };
+  });
 }

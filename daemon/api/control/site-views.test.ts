@@ -6,11 +6,10 @@ import { ownRouteText, siteStates } from '../../../proto/site-state.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { verdictOf } from '../../../proto/verdict.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import type { LinksStatus } from '../../mesh/links/status.ts';
+import { directoryWith, type Sources } from '../../mesh/directory/directory.fixture.ts';
 import { withDialsOut } from '../../mesh/directory/tags.ts';
+import type { LinksStatus, Member } from '../../mesh/directory/types.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { RouteFacts } from '../../mesh/directory/routes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
@@ -25,10 +24,10 @@ interface Situation {
   readonly expected?: readonly string[];
   readonly peers?: readonly Partial<PeerStatus>[];
   readonly retired?: readonly string[];
-  readonly members?: readonly PoolMember[];
+  readonly members?: readonly Member[];
   readonly incidents?: readonly Partial<Incident>[];
   readonly links?: Partial<LinksStatus>;
-  readonly imports?: RouteFacts['imports'];
+  readonly imports?: Sources['imports'];
   readonly endpoint?: string;
   readonly mayProbe?: boolean;
 }
@@ -55,15 +54,12 @@ function start(situation: Situation) {
       differences: () => [],
     },
   });
-  let admit = (_site: string): void => undefined;
   const links = { dialsOut: false, links: [], sites: new Map(), failures: [], ...situation.links };
+const { directory, admit } = directoryWith({ clock, admitted: expected, members: () => situation.members ?? [], links, imports: situation.imports });
   const sites = createSiteViews({
     engine: fixture.engine,
     clock,
-    expected: () => expected,
-    onAdmitted: (listener) => (admit = listener),
-    members: () => situation.members ?? [],
-    routeFacts: () => ({ cluster: 'beijing', links, imports: situation.imports ?? [] }),
+directory,
     mayProbe: () => situation.mayProbe === true,
   });
   const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: [...expected] });
@@ -78,7 +74,7 @@ function start(situation: Situation) {
   return {
     backend,
     clock,
-    admit: (site: string) => admit(site),
+    admit,
     say: (text: Text | undefined) => text && renderText(text, english, clock.nowMs()),
     sentence: () => renderSentence(viewState(backend).summary!.sentence, english, clock.nowMs()),
     conditions: (code: string) =>
@@ -127,7 +123,7 @@ describe('a site in the member list that is not heard', () => {
 });
 
 describe('a site that dials out', () => {
-  const edge = (cluster: string, more: Partial<PoolMember> = {}): PoolMember => {
+  const edge = (cluster: string, more: Partial<Member> = {}): Member => {
     const member = poolMember(`${cluster}-1`, cluster, more);
     return { ...member, tags: withDialsOut(member.tags) };
   };

@@ -1,14 +1,14 @@
 // What the views know of other sites beyond the engine: those that are not heard, the routes, and copies that only
 // have an address in their own site's network.
 
+import type { Directory } from '../../mesh/directory/directory.ts';
+import type { Routes, SiteEntry } from '../../mesh/directory/types.ts';
 import { privateNetworkOf } from '../../model/network.ts';
 import type { PrivateCopies } from '../../monitor/health/route-conditions.ts';
-import { routesOf, type RouteFacts, type Routes } from '../../mesh/directory/routes.ts';
-import { withUnheard } from '../../monitor/health/unheard.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import { hostOf } from '../../sync/rules/address-scope.ts';
-import type { SyncEngine, SyncStatus } from '../../sync/types.ts';
+import type { PeerStatus, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { networksOf, rewriteRuleLine } from './rewrite-proposal.ts';
 
 export interface SiteViews {
@@ -21,12 +21,7 @@ export interface SiteViews {
 export interface SiteViewSources {
   readonly engine: Pick<SyncEngine, 'status' | 'incidents' | 'originalEndpoints'>;
   readonly clock: Clock;
-  /** The other sites of a closed pool. Empty in any other pool. */
-  expected(): readonly string[];
-  /** Reports the sites that are admitted while this syncer runs. */
-  onAdmitted(listener: (site: string) => void): void;
-  members(): RouteFacts['members'];
-  routeFacts(): Omit<RouteFacts, 'members'>;
+  readonly directory: Pick<Directory, 'expected' | 'sites' | 'routes'>;
   /** Whether the syncer finds out by itself if that host of a site can be reached. */
   mayProbe(site: string, host: string): boolean;
 }
@@ -36,9 +31,6 @@ const sample = { endpoints: 50, ttlMs: 10_000, max: 1_000 };
 
 export function createSiteViews(sources: SiteViewSources): SiteViews {
   const { engine, clock } = sources;
-  const startedMs = clock.nowMs();
-  const admittedMs = new Map<string, number>();
-  sources.onAdmitted((site) => admittedMs.set(site, clock.nowMs()));
   const sampled = expiringMap<string, PrivateCopies | false>(clock, sample);
 
   const privateCopiesOf = (cluster: string): PrivateCopies | false => {
@@ -63,14 +55,8 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   };
 
   const views: SiteViews = {
-    status: () =>
-      withUnheard(engine.status(), {
-        sites: sources.expected(),
-        expectedSinceMs: (site) => admittedMs.get(site) ?? startedMs,
-        members: () => sources.members(),
-        incidents: () => engine.incidents,
-      }),
-    routes: () => routesOf({ ...sources.routeFacts(), members: sources.members() }),
+    status: () => withUnheard(engine.status(), sources),
+    routes: () => sources.directory.routes(),
     privateCopies: (sync = engine.status(), routes = views.routes()) =>
       sync.peers.flatMap(({ cluster, copies, link }) => {
         const route = routes.sites.get(cluster);
@@ -82,4 +68,50 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
       }),
   };
   return views;
+}
+
+/** These rows are for people only, so nothing is decided because of them. Sites that have left or were retired get none. */
+function withUnheard(sync: SyncStatus, { directory, engine }: SiteViewSources): SyncStatus {
+  const known = new Set([...sync.peers.map(({ cluster }) => cluster), ...(sync.retired ?? [])]);
+  const unknown = directory.expected.filter((name) => !known.has(name));
+  if (unknown.length === 0) return sync;
+  const away = engine.incidents.filter(({ kind, toMs }) => kind === 'away' && toMs === undefined);
+  const hasLeft = ({ name, syncers }: SiteEntry): boolean =>
+    syncers.length > 0 ? syncers.every(({ status }) => status === 'left') : away.some(({ cluster }) => cluster === name);
+  const unheard = [...directory.sites().values()]
+    .filter((site) => unknown.includes(site.name) && !hasLeft(site))
+    .map(({ name, admission }) => unheardPeer(name, admission.sinceMs));
+  return { ...sync, peers: [...sync.peers, ...unheard] };
+}
+
+/** The control API has no optional counts. `unheard` tells readers that these were not measured. */
+function unheardPeer(cluster: string, sinceMs: number): PeerStatus {
+  return {
+    cluster,
+    unheard: true,
+    link: 'connecting',
+    linkReason: '',
+    sinceMs,
+    lastHeardMs: undefined,
+    originHealth: 'unknown',
+    originReason: '',
+    provenEqualMs: undefined,
+    clockOffsetMs: undefined,
+    roundTripMs: undefined,
+    services: 0,
+    instances: 0,
+    copies: 0,
+    pending: 0,
+    held: 0,
+    expiresAtMs: undefined,
+    paused: false,
+    lag: {
+      windowSeconds: 0,
+      samples: 0,
+      p50Ms: undefined,
+      p99Ms: undefined,
+      worstMs: undefined,
+      lastSampleMs: undefined,
+    },
+  };
 }

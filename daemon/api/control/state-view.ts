@@ -1,17 +1,15 @@
 // The state of the daemon for the control API: sync, pool and health. Figures that were not
 // measured are missing.
 
+import type { Member as PoolMember, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { assess, type HealthInput } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
-import type { Routes, SiteRoute } from '../../mesh/directory/routes.ts';
 import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
 import type { LagFigures } from '../../model/import-report.ts';
 import type { ReportedImport } from '../../model/records.ts';
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import { incidentText } from '../../sync/history/incident-text.ts';
 import type {
@@ -339,7 +337,7 @@ function viewMember(member: PoolMember, self: boolean): Member {
     port: member.port,
     status: member.status,
     tags: { ...member.tags },
-    cluster: readTags(member)?.cluster ?? '',
+    cluster: member.info?.cluster ?? '',
     roundTripMs: self ? undefined : member.roundTripMs,
     sinceMs: member.sinceMs,
     self,

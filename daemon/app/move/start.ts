@@ -16,10 +16,10 @@ import { holdDataDir } from '../../config/data-dir.ts';
 import { configErrorOf, noFile } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { withRulesInForce } from '../../ha/guide/site-settings.ts';
-import { readTags, registryIdentity } from '../../mesh/directory/tags.ts';
 import { joinPool } from '../../mesh/trust/join.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
+import { registryIdentity } from '../../model/registry-identity.ts';
 import { likenessOf } from '../../model/registry-sample.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
@@ -187,9 +187,9 @@ async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void>
   if (await isSameRegistry(own, { registry, sample })) {
     throw new SyncerError('move.same-registry', { address, site: config.clusterName });
   }
-  const served = parts.pool.members().flatMap((member) => {
-    const tags = readTags(member);
-    if (tags === undefined || member.status !== 'alive' || tags.cluster === config.clusterName)
+  const served = parts.site.directory.syncers().flatMap((member) => {
+    const tags = member.info;
+if (member.status !== 'alive' || tags.cluster === config.clusterName)
       return [];
     if (likenessOf(tags.holds ?? '', sample) === 'same') return [tags.cluster];
     // An identity does not say which namespace a site uses, and has another host in place of loopback.

@@ -17,7 +17,6 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { checkText } from '../../../proto/replica-checks.ts';
 import { createTranslator } from '../../../proto/translate.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
@@ -83,9 +82,8 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   const obstacle = (): string => {
     const { standing } = poolAdmin.view();
     if (standing === 'own') return 'own';
-    const hasOthers = gossip
-      .members()
-      .some((one) => one.name !== gossip.node && one.status !== 'left' && readTags(one));
+    const hasOthers = parts.directory.syncers()
+      .some((one) => one.name !== gossip.node && one.status !== 'left');
     return standing === 'closing' || (standing === 'open' && hasOthers) ? 'open' : '';
   };
 

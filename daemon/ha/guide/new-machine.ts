@@ -10,7 +10,6 @@ import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/cont
 import { isOfRules } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
@@ -37,9 +36,8 @@ export async function joinSite(
 ): Promise<JoinPoolResponse> {
   const { config, configAccess, gossip } = parts;
   const { dataDir } = config;
-  const others = gossip
-    .members()
-    .filter((one) => one.name !== gossip.node && one.status !== 'left' && readTags(one));
+  const others = parts.directory.syncers()
+    .filter((one) => one.name !== gossip.node && one.status !== 'left');
   // Otherwise a code that was pasted at the wrong machine would turn a working site into another one.
   if (others.length > 0) {
     const members = others.map(({ name }) => name).join(', ');

@@ -3,6 +3,7 @@
 import type { ActiveRules } from '../../config/live/active-rules.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
+import type { Directory } from '../../mesh/directory/directory.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { PoolAdmin } from '../../mesh/pool-admin.ts';
 import type { Replication } from '../../mesh/replication/replication.ts';
@@ -25,10 +26,11 @@ export interface GuideParts {
   /** `undefined` if the pool is open. */
   readonly closedPool: ClosedPool | undefined;
   readonly poolAdmin: PoolAdmin;
-  readonly gossip: Pick<GossipPool, 'node' | 'members' | 'forceLeave'>;
+  readonly gossip: Pick<GossipPool, 'node' | 'forceLeave'>;
+readonly directory: Pick<Directory, 'syncers'>;
   /** The syncers of this site in any state, including this one. */
   readonly syncers: () => readonly PoolMember[];
-  readonly replication: Pick<Replication, 'links'>;
+  readonly replication: Pick<Replication, 'streams'>;
   readonly engine: Pick<ReplicaEngine, 'status' | 'viewed' | 'stopWriting'>;
   readonly coordinator: Pick<Coordinator, 'store' | 'inherit' | 'preferredHost'>;
   /** `undefined` unless this syncer takes part in an election. */

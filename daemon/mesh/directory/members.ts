@@ -1,13 +1,16 @@
 // One list of members from two sources: gossip, and the routes over links.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
+import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { runIdTag, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
-import { withDialsOut } from './tags.ts';
+import { readTags, withDialsOut } from './tags.ts';
+import type { Member } from './types.ts';
+
+export type MemberEvent = Extract<PoolEvent, { member: unknown } | { type: 'namesake' }>;
 
 /** A member that is or was announced over a link. */
 export interface LinkedMember {
-  readonly member: Member;
+  readonly member: MemberRecord;
   readonly status: 'alive' | 'failed' | 'left';
   readonly sinceMs: number;
 }
@@ -19,7 +22,7 @@ export interface LinkedMember {
 export function mergeMember(
   gossiped: PoolMember | undefined,
   linked: LinkedMember | undefined,
-  self: Pick<Member, 'site' | 'node' | 'dialsOut'>,
+  self: Pick<MemberRecord, 'site' | 'node' | 'dialsOut'>,
 ): PoolMember | undefined {
   if (gossiped?.name === self.node) {
     return self.dialsOut ? { ...gossiped, tags: withDialsOut(gossiped.tags) } : gossiped;
@@ -47,11 +50,19 @@ export function asPoolMember({ member, status, sinceMs }: LinkedMember): PoolMem
   return { name, address, port, status, tags: shown, roundTripMs: undefined, sinceMs };
 }
 
-/** Returns the event that gossip would report for this change of a member, if any. */
+/** Gossip keeps the object with a member's tags until they change, and hundreds of members are read every second. */
+const parsed = new WeakMap<PoolMember['tags'], Member['info']>();
+
+export function withInfo(member: PoolMember): Member {
+  if (!parsed.has(member.tags)) parsed.set(member.tags, readTags(member));
+  return { ...member, info: parsed.get(member.tags) };
+}
+
+/** Returns the event for this change of a member, if any. */
 export function eventOf(
   before: PoolMember | undefined,
   member: PoolMember | undefined,
-): PoolEvent | undefined {
+): MemberEvent | undefined {
   if (member === undefined) return before && { type: 'member-reaped', member: before };
   if (member.status !== before?.status) {
     if (member.status === 'alive') return { type: 'member-joined', member };

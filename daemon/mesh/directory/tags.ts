@@ -1,9 +1,8 @@
 // The tags by which syncers recognise each other in the pool. The first four are the Go syncer's
 // (go-syncer.md §2), so that both kinds share a pool; the others are ours.
 
-import { hash } from 'node:crypto';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
-import { hostPort, isLoopback } from '../../support/address.ts';
+import { hostPort } from '../../support/address.ts';
 
 const keys = {
   cluster: 'syncer-cluster-name',
@@ -28,7 +27,7 @@ const keys = {
   rpcAddress: 'syncer-rpc-address',
   /** The highest supported version of `syncer.link`. */
   links: 'syncer-links',
-  /** Other sites cannot dial it. Never gossiped: mesh/links adds it to the list of members. */
+  /** Other sites cannot dial it. Never gossiped: the directory adds it to the list of members. */
   dialsOut: 'syncer-dials-out',
 } as const;
 
@@ -144,16 +143,3 @@ function portOf(text: string | undefined): number {
   return Number.isInteger(port) && port > 0 && port < 65_536 ? port : 0;
 }
 
-/**
- * Returns a short identity of the registry that a syncer uses: equal for the replicas of one cluster, different for
- * two sites. A loopback address is another registry on every machine, so it counts as the address of the machine that
- * uses it. The Go syncer only hashed the text, and took two sites with the default address for one cluster.
- */
-export function registryIdentity(addresses: readonly string[], ownHost: string): string {
-  const places = addresses.map((address) => {
-    const url = new URL(address);
-    const host = isLoopback(url.hostname) ? ownHost : url.hostname.toLowerCase();
-    return `${url.protocol}//${host}:${url.port}${url.pathname.replace(/\/+$/, '')}`;
-  });
-  return hash('sha1', places.sort().join(','), 'hex').slice(0, 12);
-}

@@ -4,12 +4,12 @@ import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { Random } from '../../support/random.ts';
-import type { Target } from './handshake.ts';
+import type { Endpoint } from '../transport/types.ts';
 import type { MemberLink, Network } from './network.ts';
 
 export interface DialBackOptions {
   readonly network: Network;
-  answers(target: Target, signal: AbortSignal): Promise<boolean>;
+  answers(target: Endpoint, signal: AbortSignal): Promise<boolean>;
   /** Whether gossip hears a member. */
   isAlive(node: string): boolean;
   readonly clock: Clock;

@@ -1,24 +1,17 @@
-// Makes the connections of links: TCP, directly or through a proxy, then mutual TLS, then a Hello from each side.
+// Makes the connections of links: a stream of the transport, then a Hello from each side.
 
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import type { Hello, Member } from '../../../proto/gen/syncer/link/v1/link.ts';
-import { hostPort, plainAddress, readAddress } from '../../support/address.ts';
-import { dial } from '../../support/dial.ts';
-import { identifyCaller, type Caller } from '../trust/caller.ts';
-import type { ClosedPool } from '../trust/closed-pool.ts';
-import { linkProtocol } from '../trust/link-service.ts';
+import { hostPort, plainAddress } from '../../support/address.ts';
+import { handshakeTimeoutMs, withHandshakeTimeout } from '../transport/tls-client.ts';
+import type { Transport } from '../transport/transport.ts';
+import type { Endpoint, Identity } from '../transport/types.ts';
 import { encodeFrame, FrameSocket } from './frame-socket.ts';
-import { handshakeTimeoutMs } from './limits.ts';
 import type { MemberLink, Network } from './network.ts';
 
-export interface Target {
-  readonly site: string;
-  /** `host:port` of the RPC of one of its syncers. */
-  readonly address: string;
-}
+/** The ALPN name of a link. */
+export const linkProtocol = 'syncer-link/1';
 
 /** The member is of a version without links. */
 export class OlderVersionError extends Error {
@@ -28,21 +21,21 @@ export class OlderVersionError extends Error {
 /** Connects to a member, and resumes our suspended link to that address if there is one. */
 export async function dialLink(
   network: Network,
-  pool: ClosedPool,
-  { site, address }: Target,
+  transport: Transport,
+  { site, address }: Endpoint,
   options: { readonly signal: AbortSignal; readonly preferProxy: boolean },
 ): Promise<MemberLink> {
-  const signal = withTimeout(options.signal);
-  const { socket, proxy } = await dial(address, { ...options, signal });
+  const signal = withHandshakeTimeout(options.signal);
+  const way = { ...options, at: address, signal };
+const { socket, peer: identity, proxy } = await transport.connect(site, linkProtocol, way);
   const abort = (): void => void socket.destroy();
   signal.addEventListener('abort', abort);
   try {
-    const secured = await secure(socket, pool, site, signal);
-    if (secured.alpnProtocol !== linkProtocol) {
+    if (socket.alpnProtocol !== linkProtocol) {
       throw new OlderVersionError('it runs a version without links');
     }
-    const { root } = identifyCaller(pool, secured, Date.now());
-    const frames = new FrameSocket(secured);
+    const { root } = identity;
+    const frames = new FrameSocket(socket);
     const old = network.links.find((one) => one.direction === 'out' && one.address === address);
     sendHello(frames, network.self, old);
     const hello = await frames.hello();
@@ -68,7 +61,7 @@ export async function dialLink(
 export async function acceptLink(
   network: Network,
   socket: TLSSocket,
-  { root, site, refused }: Caller,
+  { root, site, refused }: Identity,
   isReachable: (member: Member) => Promise<boolean>,
 ): Promise<MemberLink> {
   const frames = new FrameSocket(socket);
@@ -94,46 +87,6 @@ export async function acceptLink(
   }
 }
 
-/** Whether a syncer of the site answers at the address without a proxy. Never rejects. */
-export async function answersDirectly(
-  pool: ClosedPool,
-  { site, address }: Target,
-  stop: AbortSignal,
-): Promise<boolean> {
-  const signal = withTimeout(stop);
-  const { host, port } = readAddress(address);
-  let socket: Socket | undefined;
-  try {
-    socket = connectTcp({ host, port: Number(port) });
-    await once(socket, 'connect', { signal });
-    await secure(socket, pool, site, signal);
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket?.destroy();
-  }
-}
-
-async function secure(
-  socket: Socket,
-  pool: ClosedPool,
-  site: string,
-  signal: AbortSignal,
-): Promise<TLSSocket> {
-  const secured = connectTls({
-    ...pool.tls(site),
-    socket,
-    // With only ours, an older version would refuse in a way that looks like any failure.
-    ALPNProtocols: [linkProtocol, 'h2'],
-    // Only the roots of the site are trusted.
-    checkServerIdentity: () => undefined,
-  });
-  secured.on('error', () => socket.destroy());
-  await once(secured, 'secureConnect', { signal });
-  return secured;
-}
-
 function sendHello(frames: FrameSocket, member: Member, link: MemberLink | undefined): void {
   const { id = '', received = 0 } = link?.link ?? {};
   const hello = { member, link: id, received, reachable: link?.isReachable === true };
@@ -149,9 +102,3 @@ function memberOf({ member }: Hello, site: string, self: Member): Member {
   return member;
 }
 
-function withTimeout(signal: AbortSignal): AbortSignal {
-  const timeout = new AbortController();
-  const reason = new Error(`no answer within ${handshakeTimeoutMs / 1_000} s`);
-  setTimeout(() => timeout.abort(reason), handshakeTimeoutMs).unref();
-  return AbortSignal.any([signal, timeout.signal]);
-}

@@ -2,16 +2,16 @@
 // one that dials out would otherwise never hear of a relay that has joined after it.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Target } from './handshake.ts';
+import type { Endpoint } from '../transport/types.ts';
 import type { MemberLink, Network } from './network.ts';
 
 /** One relay that answers is enough, because it announces all the others. */
 const maxIntroduced = 16;
 
 /** Returns a function that lists the relays that were introduced to us. `onChange` is called when that list changes. */
-export function introduceRelays(network: Network, onChange: () => void): () => readonly Target[] {
-  const sent = new WeakMap<MemberLink, readonly Target[]>();
-  const received = new WeakMap<MemberLink, readonly Target[]>();
+export function introduceRelays(network: Network, onChange: () => void): () => readonly Endpoint[] {
+  const sent = new WeakMap<MemberLink, readonly Endpoint[]>();
+  const received = new WeakMap<MemberLink, readonly Endpoint[]>();
   const introduce = (): void => {
     if (network.self.relays) return;
     const relays = [...network.routes.best.values()].flatMap(({ member }) =>

@@ -13,8 +13,6 @@ export const heartbeatSlackMs = 3_000;
 export const resumeAfterLossMs = 10_000;
 /** The same after its connection was closed, which more often means that the other side has ended. */
 export const resumeAfterCloseMs = 5_000;
-/** For TCP, TLS and both Hellos together. */
-export const handshakeTimeoutMs = 10_000;
 
 /** Bytes that a tunnel may have under way in each direction: 850 KB/s at 300 ms. A relay may have to hold them. */
 export const tunnelWindowBytes = 256 * 1024;

@@ -3,10 +3,10 @@
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Random } from '../../support/random.ts';
-import type { Target } from './handshake.ts';
-import type { DialFailure } from './status.ts';
+import type { DialFailure } from '../directory/types.ts';
+import type { Endpoint } from '../transport/types.ts';
 
-export interface WantedTarget extends Target {
+export interface WantedTarget extends Endpoint {
   /** Whether we have a suspended link to it, whose tunnels would be lost with another one. */
   readonly resumes: boolean;
 }
@@ -15,7 +15,7 @@ export interface LinkDialerOptions {
   /** Returns whom to dial, the best first. */
   targets(): readonly WantedTarget[];
   /** Resolves once the link is in use. */
-  connect(target: Target, signal: AbortSignal): Promise<void>;
+  connect(target: Endpoint, signal: AbortSignal): Promise<void>;
   /** Returns the longest pause between two attempts at one address. */
   maxWaitMs(): number;
   onFailure(failure: DialFailure, isRepeated: boolean): void;

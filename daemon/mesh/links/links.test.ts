@@ -1,22 +1,25 @@
 // Members with real certificates and ports, and without gossip. Nothing answers at the address that an edge announces.
 
-import { Server } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock as clock } from '../../support/clock.ts';
 import { silentLogger as logger } from '../../support/logger.ts';
 import { systemRandom as random } from '../../support/random.ts';
+import { directoryWith } from '../directory/directory.fixture.ts';
 import type { BlockingPool } from '../gossip/pool.ts';
 import { writeTags } from '../directory/tags.ts';
+import { createMemberCalls } from '../member-calls.ts';
 import { ClosedPool } from '../trust/closed-pool.ts';
 import { createPool } from '../trust/enrolment.ts';
-import { createGate } from '../transport/gate.ts';
 import { joinPool } from '../trust/join.ts';
+import { transportOf } from '../trust/transport.fixture.ts';
+import { linkProtocol } from './handshake.ts';
 import { LinkDialer } from './link-dialer.ts';
 import { Links } from './links.ts';
 import { RouteTable, type Neighbour } from './routes.ts';
@@ -33,11 +36,10 @@ async function start(
   if (options.code === undefined) createPool(place, { isClosed: true, neighbours: [] }, Date.now());
   else await joinPool(options.code, { ...place, isReplica: false }, Date.now());
   const closedPool = new ClosedPool(dataDir, clock);
-  const tokens = { list: '', learn: () => undefined, onChange: () => () => undefined };
-  const gate = createGate(closedPool, { clock, logger, greets: false, tokens });
-  const servers = { direct: new Server(), tunnelled: new Server() };
+const transport = transportOf(closedPool, { protocols: [linkProtocol, 'echo'] });
+transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller.site}`));
   const host = '127.0.0.1';
-  const port = await gate.listen(servers, { host, port: 0 });
+  const port = await transport.listen({ host, port: 0 });
   const router = createServer((socket) => socket.destroy()).listen(0, host);
   await once(router, 'listening');
   const rpcAddress = `${host}:${options.isEdge === true ? (router.address() as AddressInfo).port : port}`;
@@ -56,36 +58,39 @@ async function start(
     answer: () => undefined,
     query: async () => ({ acks: [], responses: [], asked: 1 }),
     join: async () => ({ joined: 0, failures: [] }),
-    leave: async () => undefined,
-    close: async () => undefined,
   } as unknown as BlockingPool;
   const settings = { mayRelay: options.mayRelay ?? true, through: [], onRoute: () => undefined };
+const { directory } = directoryWith({ site, node: site, closedPool, members: gossip.members });
   const links = new Links({
     closedPool,
     gossip,
-    rpc: { host, port },
+    directory,
+transport,
     ...settings,
     clock,
     random,
     logger,
   });
-  closedPool.see([], { site, gossip: `${host}:1`, rpc: rpcAddress });
-  links.pool.answer('who', ({ from }) => Buffer.from(`${site} answers ${from} in secret`));
+  closedPool.locate({ site, gossip: `${host}:1`, rpc: rpcAddress });
+const calls = createMemberCalls({ gossip, directory, transport, closedPool, links });
+calls.answer('who', ({ from }) => Buffer.from(`${site} answers ${from} in secret`));
   onTestFinished(async () => {
-    await links.pool.close();
-    gate.close();
+    links.stop(false);
+await transport.close();
     router.close();
-    for (const server of Object.values(servers)) server.forceShutdown();
     closedPool.end();
     rmSync(dataDir, { recursive: true });
   });
   return {
-    links,
-    closedPool,
+links,
+calls,
+directory,
+transport,
+closedPool,
     invite: () => closedPool.inviter.invite([rpcAddress], 60_000).code,
-    statusOf: (node: string) => links.pool.members().find(({ name }) => name === node)?.status,
+    statusOf: (node: string) => directory.members().find(({ name }) => name === node)?.status,
     async ask(node: string) {
-      const { responses } = await links.pool.query('who', Buffer.of(), {
+      const { responses } = await calls.query('who', Buffer.of(), {
         filterNodes: [node],
         timeoutMs: 50_000,
       });
@@ -121,6 +126,18 @@ it('connects two edges through a relay that sees only ciphertext', async () => {
   expect(relayed.includes('in secret')).toBe(false);
 });
 
+it('opens a stream to a site by its name on every path, and both ends know the other site', async () => {
+  const { hub, north } = await startHubWithEdges();
+  const west = await start('west', { code: hub.invite() });
+  for (const [from, to] of [[west, 'hub'], [hub, 'north'], [north, 'south']] as const) {
+    const greeting = async () => {
+      const { socket, peer } = await from.transport.connect(to, 'echo', { signal: AbortSignal.timeout(50_000) });
+      return [peer.site, await text(socket)];
+    };
+    await expect.poll(greeting, patiently).toEqual([to, `${to} greets ${from.directory.site}`]);
+  }
+});
+
 it('takes no answer from a relay that ends the tunnel at itself', async () => {
   const { hub, north } = await startHubWithEdges();
   const { open } = Tunnels.prototype;
@@ -132,7 +149,7 @@ it('takes no answer from a relay that ends the tunnel at itself', async () => {
     return open.call(this, { ...frame, to: idOfHub });
   });
   const answer = vi.fn(() => Buffer.from('forged'));
-  hub.links.pool.answer('who', answer);
+  hub.calls.answer('who', answer);
   expect(await north.ask('south')).toEqual([]);
   expect(answer).not.toHaveBeenCalled();
 });
@@ -165,13 +182,13 @@ it('believes nothing that a relay has changed about a member', async () => {
     for (const { member } of routes.announced) if (this.self.site === 'north') member!.port = 2;
     receive.call(this, link, routes);
   });
-  await south.links.pool.leave();
+  south.links.stop(true);
   await expect.poll(() => hub.statusOf('south'), patiently).toBe('left');
   await expect.poll(() => north.statusOf('south'), patiently).toBe('failed');
 });
 
 it('checks its links again only if its stored addresses have changed', async () => {
-  const { links, closedPool } = await start('alone');
+  const { links, directory } = await start('alone');
   const check = vi.spyOn(LinkDialer.prototype, 'check');
   onTestFinished(() => check.mockRestore());
   const checksOfRejoin = async (): Promise<number> => {
@@ -181,12 +198,12 @@ it('checks its links again only if its stored addresses have changed', async () 
     return check.mock.calls.length;
   };
   await expect.poll(checksOfRejoin, patiently).toBe(0);
-  closedPool.reached({ site: 'unknown', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
+  directory.reportReached({ site: 'unknown', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
   expect([await checksOfRejoin(), await checksOfRejoin()]).toEqual([1, 0]);
 });
 
 it('shows an edge that has left as left', async () => {
   const { north, south } = await startHubWithEdges();
-  await south.links.pool.leave();
+  south.links.stop(true);
   await expect.poll(() => north.statusOf('south'), patiently).toBe('left');
 });

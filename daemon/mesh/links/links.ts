@@ -1,4 +1,4 @@
-// Starts the links of a member of a closed pool, and connects them with gossip, trust and replication.
+// Starts the links of a member of a closed pool, and reports what they find to the directory and the transport.
 
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -8,33 +8,33 @@ import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import type { BlockingPool, GossipPool } from '../gossip/pool.ts';
+import type { Directory } from '../directory/directory.ts';
 import { readTags, rpcAddressOf } from '../directory/tags.ts';
-import type { Paths } from '../replication/paths.ts';
+import type { LinksStatus } from '../directory/types.ts';
+import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
+import type { Transport } from '../transport/transport.ts';
+import type { Endpoint } from '../transport/types.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
 import { GossipScope, seesOlderSyncer } from './gossip-scope.ts';
-import { acceptLink, answersDirectly, dialLink, OlderVersionError } from './handshake.ts';
-import type { Target } from './handshake.ts';
+import { acceptLink, dialLink, linkProtocol, OlderVersionError } from './handshake.ts';
 import { introduceRelays } from './introductions.ts';
 import { LinkDialer } from './link-dialer.ts';
-import { LinkedPool } from './linked-pool.ts';
 import { signMember } from './member-record.ts';
-import { Network, type MemberLink } from './network.ts';
+import { Network, type MemberLink, type MemberRoute } from './network.ts';
 import { shareStatements } from './statements.ts';
-import { statusOf, type LinksStatus } from './status.ts';
-import { spareLinkOf, targetsOf } from './targets.ts';
-import { TunnelPaths } from '../transport/paths.ts';
-import { TunnelServer } from '../transport/tunnel-server.ts';
+import { statusOf } from './status.ts';
+import { findSpareLink, chooseTargets } from './targets.ts';
+import { answersPing, asAnnounced, asTunnelRoute, serveTunnel } from './tunnel-services.ts';
 
 export interface LinksOptions {
   readonly closedPool: ClosedPool;
   /** Started. */
   readonly gossip: BlockingPool;
-  /** Where replication listens. */
-  readonly rpc: { readonly host: string; readonly port: number };
+  readonly directory: Directory;
+  readonly transport: Transport;
   /** `peers.relay`. */
   readonly mayRelay: boolean;
   /** `peers.through`. */
@@ -50,19 +50,15 @@ export interface LinksOptions {
 const maxWaitMs = { alone: 3_000, linked: 30_000, edge: 600_000 } as const;
 /** How often everything is checked without an event, in case a change had none. */
 const recheckMs = 60_000;
+const pingTimeoutMs = 5_000;
 
 export class Links {
-  /** Leaving or closing it ends the links, too. */
-  readonly pool: GossipPool;
-  readonly paths: Paths;
   readonly #options: LinksOptions;
   readonly #network: Network;
-  readonly #linked: LinkedPool;
-  readonly #paths: TunnelPaths;
   readonly #dialer: LinkDialer;
   readonly #pinned: readonly string[];
   readonly #stopSharing: () => void;
-  readonly #introduced: () => readonly Target[];
+  readonly #introduced: () => readonly Endpoint[];
   readonly #stopFollowing: () => void;
   readonly #scope: GossipScope;
   /** When the last check ran, and with which stored addresses. */
@@ -72,10 +68,9 @@ export class Links {
   #isStopped = false;
 
   constructor(options: LinksOptions) {
-    const { closedPool, gossip, through, clock, random, logger } = options;
+    const { closedPool, gossip, transport, through, clock, random, logger } = options;
     this.#options = options;
     this.#pinned = through.includes(closedPool.site) ? [] : through;
-    const server = new TunnelServer(options.rpc);
     const id = randomBytes(9).toString('base64url');
     const network = (this.#network = new Network({
       self: signMember(
@@ -83,26 +78,16 @@ export class Links {
         closedPool,
       ),
       pinned: this.#pinned,
-      serve: (stream, open) => server.serve(stream, open),
+      serve: (stream, open) => serveTunnel(transport, stream, open),
       clock,
       logger,
     }));
     this.#scope = new GossipScope({ closedPool, gossip, network });
-    const answers = (target: Target, signal: AbortSignal): Promise<boolean> =>
-      answersDirectly(closedPool, target, signal);
-    this.paths = this.#paths = new TunnelPaths({
-      network,
-      answers,
-      tunnelOf: server.tunnelOf,
-      // Two sites that only their relay cannot dial must find each other without it.
-      onDirect: (member) => {
-        if (member.dialsOut) this.#remember(member, member.rpc);
-      },
-      clock,
-      random,
+    // Two sites that only their relay cannot dial must find each other without it.
+    transport.paths.onDirect(({ id }) => {
+      const member = network.routes.best.get(id)?.member;
+      if (member?.dialsOut === true) this.#remember(member, member.rpc);
     });
-    const stop = (hasLeft: boolean): void => this.#stop(hasLeft);
-    this.pool = this.#linked = new LinkedPool({ ...options, network, paths: this.paths, stop });
     this.#dialer = new LinkDialer({
       targets: () => this.#targets(),
       connect: (target, signal) => this.#connect(target, signal),
@@ -116,23 +101,18 @@ export class Links {
     });
     const isAlive = (node: string): boolean =>
       gossip.members().some(({ name, status }) => name === node && status === 'alive');
-    const dialBack = new DialBack({ network, answers, isAlive, clock, random });
+    const dialBack = new DialBack({ network, answers: transport.answersDirectly, isAlive, clock, random });
     this.#introduced = introduceRelays(network, () => this.#schedule());
     this.#stopSharing = shareStatements(network, closedPool);
-    closedPool.linkService = {
-      accept: (socket, caller) => {
-        if (this.#isStopped) socket.destroy();
-        acceptLink(network, socket, caller, (member) => dialBack.guess(member)).catch(
-          (error: unknown) => logger.debug({ error: errorMessage(error) }, 'no link was made'),
-        );
-      },
-      isTunnel: (caller) => server.tunnelOf(caller) !== undefined,
-      seesOlder: () => network.self.seesOlder,
-      answer: (query) => this.#linked.answerQuery(query),
-    };
+    transport.accept(linkProtocol, (socket, caller) => {
+      if (this.#isStopped) socket.destroy();
+      acceptLink(network, socket, caller, (member) => dialBack.guess(member)).catch(
+        (error: unknown) => logger.debug({ error: errorMessage(error) }, 'no link was made'),
+      );
+    });
     this.#stopFollowing = followRoutes(network, closedPool, {
-      member: (member, route) => this.#linked.update(member, route),
-      address: (member, route) => this.#paths.update(member, route),
+      member: (member, route) => this.#reportMember(member, route),
+      address: (member, route) => transport.paths.update(asAnnounced(member), route && asTunnelRoute(network, route)),
       found: (site) => options.onRoute(site),
     });
     network.onRoutes(() => this.#schedule());
@@ -150,6 +130,7 @@ export class Links {
       if ('member' in event) this.#schedule();
     });
     closedPool.onChange(() => this.#schedule());
+this.#report();
     this.#schedule();
   }
 
@@ -158,7 +139,7 @@ export class Links {
   }
 
   /** Whether our last attempt at a link with this member has failed. It may have expelled or forgotten us. */
-  hasFailed(site: string, address: string): boolean {
+  hasFailed({ site, address }: Endpoint): boolean {
     return this.#dialer.failures.some((one) => one.site === site && one.address === address);
   }
 
@@ -168,12 +149,55 @@ export class Links {
     await this.#scope.join();
   }
 
+  /** Pings a member through a tunnel. Returns `undefined` if gossip can reach it. */
+  ping(...[node, address, timeoutMs]: Parameters<GossipPool['ping']>): Promise<PingResult> | undefined {
+    const { self, routes } = this.#network;
+    const isAsked = (member: Member): boolean =>
+      member.node === node && member.host === address.host && member.port === address.port;
+    const route = [...routes.best.values()].find(({ member }) => isAsked(member));
+    // Gossip would find this member itself, where a clone behind another router has our name and address.
+    if (!isAsked(self) && !this.#isApart(route)) return undefined;
+    const answers = route ? answersPing(this.#network, route, timeoutMs) : Promise.resolve(false);
+    return answers.then((tcp) => ({ udp: false, tcp }));
+  }
+
+  stop(hasLeft: boolean): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#dialer.stop();
+    this.#stopSharing();
+    this.#stopFollowing();
+    const { routes } = this.#network;
+    routes.self = signMember({ ...routes.self, hasLeft }, this.#options.closedPool);
+    this.#network.close('the syncer stops');
+  }
+
+  #report(): void {
+    this.#options.transport.paths.updateSelf(asAnnounced(this.#network.self));
+    this.#options.directory.reportLinks(this.status());
+  }
+
+  #reportMember(member: Member, route: MemberRoute | undefined): void {
+    const { directory } = this.#options;
+    if (member.node !== directory.node) directory.reportMember(member, route !== undefined);
+    else if (route !== undefined && this.#isApart(route)) {
+      // Unless it answers, it is this syncer before a crash. Gossip finds the namesakes that can be dialled.
+      void answersPing(this.#network, route, pingTimeoutMs).then((answers) => {
+        if (answers) directory.reportNamesake(member);
+      });
+    }
+  }
+
+  #isApart(route: MemberRoute | undefined): boolean {
+    return route !== undefined && (route.member.dialsOut || this.#network.self.dialsOut);
+  }
+
   /** No event tells of new stored addresses, or of a second route that makes a link unnecessary. */
   #isCheckDue(): boolean {
     const { closedPool, clock } = this.#options;
     return (
       this.#checked?.neighbours !== closedPool.neighbours ||
-      spareLinkOf(this.#network) !== undefined ||
+      findSpareLink(this.#network) !== undefined ||
       clock.monotonicMs() - this.#checked.atMs >= recheckMs
     );
   }
@@ -188,10 +212,11 @@ export class Links {
       const { closedPool, clock } = this.#options;
       this.#checked = { atMs: clock.monotonicMs(), neighbours: closedPool.neighbours };
       this.#judge();
-      spareLinkOf(this.#network)?.link.close('it is no longer needed');
+      findSpareLink(this.#network)?.link.close('it is no longer needed');
       this.#dialer.check();
       if (this.#dialer.hasTriedAll) this.#decide();
       this.#scope.blockOthers();
+this.#report();
     });
   }
 
@@ -211,8 +236,7 @@ export class Links {
         : 'other sites can connect to this syncer again';
       logger.info({ dialsOut }, text);
       closedPool.dialsOut = dialsOut;
-      this.#paths.moved();
-      this.#linked.report(self.node);
+      this.#report();
       this.#schedule();
       void this.#scope.join();
     }
@@ -245,15 +269,14 @@ export class Links {
     };
   }
 
-  #targets(): ReturnType<typeof targetsOf> {
+  #targets(): ReturnType<typeof chooseTargets> {
     const { roster, neighbours, expulsion } = this.#options.closedPool;
     if (!roster.isClosed || expulsion !== undefined) return [];
-    const alive = this.#linked.members().flatMap((member) => {
-      const tags = readTags(member);
-      if (member.status !== 'alive' || tags?.hasLinks !== true || tags.dialsOut === true) return [];
-      return { site: tags.cluster, address: rpcAddressOf(member, tags) };
-    });
-    return targetsOf(this.#network, {
+    const alive = this.#options.directory
+      .syncers()
+      .filter(({ status, info }) => status === 'alive' && info.hasLinks === true && info.dialsOut !== true)
+      .map((syncer) => ({ site: syncer.info.cluster, address: rpcAddressOf(syncer, syncer.info) }));
+    return chooseTargets(this.#network, {
       sites: roster.siteNames,
       pinned: this.#pinned,
       stored: neighbours.map(({ site, rpc: address }) => ({ site, address })),
@@ -261,17 +284,17 @@ export class Links {
     });
   }
 
-  async #connect(target: Target, signal: AbortSignal): Promise<void> {
-    const { closedPool } = this.#options;
+  async #connect(target: Endpoint, signal: AbortSignal): Promise<void> {
+    const { transport } = this.#options;
     const network = this.#network;
     const preferProxy = this.#needsProxy;
     let link: MemberLink;
     try {
-      link = await dialLink(network, closedPool, target, { signal, preferProxy });
+      link = await dialLink(network, transport, target, { signal, preferProxy });
     } catch (error) {
       if (error instanceof OlderVersionError) {
         this.#scope.older.add(target.address);
-        this.#paths.foundOlder(target);
+        transport.paths.foundOlder(target);
         this.#decide();
       }
       throw error;
@@ -283,23 +306,12 @@ export class Links {
 
   /** Stores an address that has worked, and that would otherwise be forgotten. */
   #remember({ site, host, port }: Member, rpc: string): void {
-    this.#options.closedPool.reached({ site, gossip: hostPort(host, port), rpc });
+    this.#options.directory.reportReached({ site, gossip: hostPort(host, port), rpc });
   }
 
   #maxWaitMs(): number {
     const { self, links } = this.#network;
     if (!links.some(({ peer, isOpen }) => isOpen && peer.relays)) return maxWaitMs.alone;
     return self.dialsOut ? maxWaitMs.edge : maxWaitMs.linked;
-  }
-
-  #stop(hasLeft: boolean): void {
-    if (this.#isStopped) return;
-    this.#isStopped = true;
-    this.#dialer.stop();
-    this.#stopSharing();
-    this.#stopFollowing();
-    const { routes } = this.#network;
-    routes.self = signMember({ ...routes.self, hasLeft }, this.#options.closedPool);
-    this.#network.close('the syncer stops');
   }
 }

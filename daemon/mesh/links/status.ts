@@ -1,47 +1,7 @@
-// What the links of this syncer show about who can connect to whom, for the status, `doctor` and `why`.
+// What the links of this syncer show about who can connect to whom, for the directory.
 
+import type { DialFailure, LinksStatus } from '../directory/types.ts';
 import type { Network } from './network.ts';
-
-export interface LinksStatus {
-  /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
-  readonly dialsOut: boolean;
-  readonly links: readonly OpenLink[];
-  /** The other sites to which there is a route over the links, by name. */
-  readonly sites: ReadonlyMap<string, RoutedSite>;
-  /** Why the last attempt failed, for each dialled address of a site without a route. */
-  readonly failures: readonly DialFailure[];
-}
-
-export interface OpenLink {
-  readonly site: string;
-  readonly node: string;
-  /** `out` if we have dialled. */
-  readonly direction: 'out' | 'in';
-  /** `host:port` that we have dialled, or from which the connection came. */
-  readonly address: string;
-  /** `host:port` of the HTTP proxy that we use for it. */
-  readonly proxy: string | undefined;
-  /** Whether that site passes on the traffic of others (`peers.relay`). */
-  readonly relays: boolean;
-  readonly sinceMs: number;
-}
-
-export interface RoutedSite {
-  /** Whether none of its syncers can be dialled. */
-  readonly dialsOut: boolean;
-  /**
-   * The sites between us and that site on the links, the nearest first; empty if it is at the other end of a link of ours.
-   * Streams take this route only if no direct connection is possible: `StreamStatus.relay` says whether they do.
-   */
-  readonly relays: readonly string[];
-}
-
-export interface DialFailure {
-  readonly site: string;
-  readonly address: string;
-  readonly reason: string;
-  readonly atMs: number;
-}
 
 export function statusOf(
   { self, links, routes }: Pick<Network, 'self' | 'links' | 'routes'>,
@@ -55,6 +15,7 @@ export function statusOf(
   });
   return {
     dialsOut: self.dialsOut,
+seesOlder: self.seesOlder,
     links: links
       .filter(({ isInUse }) => isInUse)
       .map(({ peer, direction, address, proxy, sinceMs }) => {

@@ -1,7 +1,7 @@
 // Decides which links a member needs: whom to dial, and what to close.
 
+import type { Endpoint } from '../transport/types.ts';
 import type { MemberLink, Network } from './network.ts';
-import type { Target } from './handshake.ts';
 import type { WantedTarget } from './link-dialer.ts';
 
 export interface Surroundings {
@@ -10,13 +10,13 @@ export interface Surroundings {
   /** The only sites to dial, if any (`peers.through`). */
   readonly pinned: readonly string[];
   /** Where members that can be dialled were last seen. */
-  readonly stored: readonly Target[];
+  readonly stored: readonly Endpoint[];
   /** The members that are alive, have links and can be dialled. */
-  readonly alive: readonly Target[];
+  readonly alive: readonly Endpoint[];
 }
 
 /** Returns the members without a route, the one to dial first at the top. */
-export function targetsOf(
+export function chooseTargets(
   { self, links, routes }: Pick<Network, 'self' | 'links' | 'routes'>,
   { sites, pinned, stored, alive }: Surroundings,
 ): readonly WantedTarget[] {
@@ -43,7 +43,7 @@ export function targetsOf(
 }
 
 /** Returns a link that a member that dials out can do without. Each costs it a few megabytes a day. */
-export function spareLinkOf({
+export function findSpareLink({
   self,
   links,
   routes,

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
+import { directoryWith } from '../directory/directory.fixture.ts';
+import type { GossipPool, PoolMember } from '../gossip/pool.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -31,8 +32,6 @@ const member = (name: string, status: PoolMember['status']): PoolMember => ({
 it('publishes no sample of a registry that does not answer: its replicas would seem to use another one', () => {
   const samples: (string | undefined)[] = [];
   const pool = {
-    node: 'a',
-    members: () => [],
     onEvent: () => () => undefined,
     setTags: (tags: Readonly<Record<string, string>>) => {
       samples.push(tags['syncer-holds']);
@@ -43,7 +42,9 @@ it('publishes no sample of a registry that does not answer: its replicas would s
   let sample = '';
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-    pool,
+directory: directoryWith({ node: 'a' }).directory,
+gossip: pool,
+ping: pool.ping,
     own: tagsOf('a'),
     registrySample: () => sample,
     joinAddresses: [],
@@ -65,19 +66,14 @@ it('publishes no sample of a registry that does not answer: its replicas would s
 
 it('stays connected to a site that gossip has not heard for a day, but not to one that left or was renamed', () => {
   let members: readonly PoolMember[] = ['a', 'b', 'c', 'd'].map((name) => member(name, 'alive'));
-  let tell: (event: PoolEvent) => void = () => undefined;
-  const pool = {
-    node: 'a',
-    members: () => members,
-    onEvent: (listener: typeof tell) => {
-      tell = listener;
-      return () => undefined;
-    },
-  } as Partial<GossipPool> as GossipPool;
+  const { directory, tell } = directoryWith({ node: 'a', members: () => members });
+const pool = { onEvent: () => () => undefined } as Partial<GossipPool> as GossipPool;
   const ended: string[] = [];
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-    pool,
+directory,
+gossip: pool,
+ping: pool.ping,
     own: tagsOf('a'),
     registrySample: () => '',
     joinAddresses: [],

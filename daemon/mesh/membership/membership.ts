@@ -1,6 +1,8 @@
 // Turns the members of the pool into the clusters to replicate with: joins, and tells replication where to connect.
 
 import { Emitter } from '../../../proto/emitter.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { MemberEvent } from '../directory/members.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -13,10 +15,10 @@ import { viewPool } from './peers.ts';
 import type { IdentityConflict, PeerCluster, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
-import { readTags, writeTags, type SyncerTags } from '../directory/tags.ts';
+import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
 /** The part of replication that membership controls. */
-export interface PeerConnector {
+interface PeerConnector {
   connect(peer: {
     readonly cluster: string;
     readonly addresses: readonly string[];
@@ -29,7 +31,9 @@ export interface PeerConnector {
 }
 
 export interface MembershipOptions {
-  readonly pool: GossipPool;
+  readonly directory: Directory;
+  readonly gossip: Pick<GossipPool, 'join' | 'setTags' | 'onEvent'>;
+  readonly ping: GossipPool['ping'];
   /** What we publish about ourselves in the pool. */
   readonly own: SyncerTags;
   /** A sample of what our registry holds. Empty while unknown. */
@@ -69,7 +73,8 @@ const sampleIntervalMs = 5_000;
 
 /** Returns the membership of one started pool. */
 export function createMembership(options: MembershipOptions): Membership {
-  const { pool, own, claim, connector, clock, logger } = options;
+  const { directory, gossip, ping, own, claim, connector, clock, logger } = options;
+  const { node, members: listMembers, onEvent } = directory;
   const pins = new Map<string, string>();
   const changes = new Emitter();
   /** The clusters that replication connects to, with the names of their syncers. */
@@ -77,7 +82,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const problems = boundedMap<string, RecentProblem>(maxProblems);
   const named = new Set<string>();
   const likeness = new RegistryComparer(clock);
-  const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
+  const self = { cluster: own.cluster, registry: own.registry, node };
   /** Our published sample. */
   let holds = '';
   let published = JSON.stringify(writeTags(own));
@@ -85,21 +90,22 @@ export function createMembership(options: MembershipOptions): Membership {
   let lastAddresses = new Map<string, string>();
   let sampleTimer: Timer | undefined;
   let view: PoolView = { peers: [], conflicts: [], replicas: [] };
-  let stopListening: (() => void) | undefined;
+  let stops: readonly (() => void)[] = [];
 
   const changed = changes.emit;
-  const joinLoop = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
+  const join: GossipPool['join'] = (addresses) => gossip.join(addresses);
+const joinLoop = createJoinLoop({ node, members: listMembers, join }, options.joinAddresses, { ...options, changed });
 
   const refresh = (): void => {
-    const members = pool.members();
+    const members = listMembers();
     lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
     likeness.see(members);
     view = viewPool(members, self, pins, likeness);
     const present = new Set<string>();
-    const clusterOf = new Map(members.map((member) => [member.name, readTags(member)?.cluster]));
+    const clusterOf = new Map(members.map((member) => [member.name, member.info?.cluster]));
     const clusters = new Set(clusterOf.values());
     for (const { cluster, addresses, tls, registry, presence, replicates } of view.peers) {
-      if (!replicates || presence === 'left') continue;
+      if (!replicates || presence === 'left' || !directory.admits(cluster)) continue;
       present.add(cluster);
       const syncers = members.filter(({ name }) => clusterOf.get(name) === cluster);
       connected.set(
@@ -112,12 +118,14 @@ export function createMembership(options: MembershipOptions): Membership {
     for (const [cluster, syncers] of connected) {
       if (present.has(cluster)) continue;
       const isRenamed = !clusters.has(cluster) && syncers.some((name) => clusterOf.has(name));
+// An expelled site is treated as if it had left: nobody waits for it.
+const isGone = isRenamed || !directory.admits(cluster);
       // Gossip forgets a member that it has not heard for a day. If only gossip is blocked, its stream still works,
       // and if the site was away, it may come back to its address.
-      if (!clusters.has(cluster) && !isRenamed) continue;
+      if (!clusters.has(cluster) && !isGone) continue;
       connected.delete(cluster);
       const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
-      connector.disconnect(cluster, left || isRenamed);
+      connector.disconnect(cluster, left || isGone);
     }
     options.followGoSites(view.peers.filter(({ replicates }) => !replicates));
     for (const conflict of view.conflicts) nameConflict(conflict);
@@ -154,7 +162,7 @@ export function createMembership(options: MembershipOptions): Membership {
     const tags = writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
     if (JSON.stringify(tags) === published) return;
     published = JSON.stringify(tags);
-    pool.setTags(tags).catch((error: unknown) => {
+    gossip.setTags(tags).catch((error: unknown) => {
       published = '';
       logger.debug({ error: String(error) }, 'the tags could not be renewed');
     });
@@ -169,37 +177,22 @@ export function createMembership(options: MembershipOptions): Membership {
     if (likeness.isDue) refresh();
   };
 
-  const take = (event: PoolEvent): void => {
-    switch (event.type) {
-      case 'user-event':
-      case 'namesake':
-        return;
-      case 'problem':
-        remember(event.problem);
-        break;
-      case 'evicted':
-        remember({ code: 'name-conflict', source: pool.node, detail: event.detail, count: 1 });
-        break;
-      case 'member-joined':
-      case 'member-failed':
-      case 'member-left':
-      case 'member-reaped':
-        logger.info(
-          { member: event.member.name, address: event.member.address, status: event.member.status },
-          `${event.type.replace('-', ' ')}: ${event.member.name}`,
-        );
-        refresh();
-        return;
-      case 'member-updated': {
-        const { name, address } = event.member;
-        const from = lastAddresses.get(name) ?? address;
-        if (from === address) logger.debug({ member: name }, `member updated: ${name}`);
-        else logger.info({ member: name, address, from }, `member moved to ${address}: ${name}`);
-        refresh();
-        return;
-      }
+  const takeMember = (event: MemberEvent): void => {
+    if (event.type === 'namesake') return;
+    const { name: member, address, status } = event.member;
+    const from = lastAddresses.get(member) ?? address;
+    if (event.type !== 'member-updated') {
+      logger.info({ member, address, status }, `${event.type.replace('-', ' ')}: ${member}`);
+    } else if (from === address) logger.debug({ member }, `member updated: ${member}`);
+    else logger.info({ member, address, from }, `member moved to ${address}: ${member}`);
+    refresh();
+  };
+
+  const takeProblem = (event: PoolEvent): void => {
+    if (event.type === 'problem') remember(event.problem);
+    if (event.type === 'evicted') {
+      remember({ code: 'name-conflict', source: node, detail: event.detail, count: 1 });
     }
-    changed();
   };
 
   const remember = (problem: PoolProblem): void => {
@@ -207,6 +200,7 @@ export function createMembership(options: MembershipOptions): Membership {
     const count = problem.count + (problems.get(key)?.count ?? 0);
     problems.set(key, { ...problem, count, lastMs: clock.nowMs() });
     logger.warn({ ...problem }, `gossip: ${problem.detail}`);
+changed();
   };
 
   return {
@@ -221,15 +215,15 @@ export function createMembership(options: MembershipOptions): Membership {
       return [...problems.values()].reverse().filter(({ lastMs }) => lastMs >= since);
     },
     start() {
-      stopListening = pool.onEvent(take);
+      stops = [onEvent(takeMember), directory.onAdmissions(refresh), gossip.onEvent(takeProblem)];
       refresh();
       joinLoop.start();
       sampleTimer = every(clock, sampleIntervalMs, sample);
       sample();
-      claim.start(pool, publish);
+      claim.start({ node, members: listMembers, onEvent, ping }, publish);
     },
     stop() {
-      stopListening?.();
+      for (const stop of stops) stop();
       joinLoop.stop();
       claim.stop();
       sampleTimer?.cancel();

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { registryIdentity } from '../../model/registry-identity.ts';
 import type { MemberStatus, PoolMember } from '../gossip/pool.ts';
 import { viewPool } from './peers.ts';
-import { readTags, registryIdentity, writeTags } from '../directory/tags.ts';
+import { readTags, writeTags } from '../directory/tags.ts';
 
 const own = { cluster: 'beijing', registry: 'aaa' };
 

@@ -3,13 +3,15 @@
 
 import type { ExportSource, StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { Caller } from '../transport/types.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
 import type { ExporterFrame, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
+import { refuseImpostor } from './grpc-service.ts';
+import { carrierOf, HeartbeatPolicy, type Carrier } from './heartbeat-policy.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { StreamStatus } from './stream-status.ts';
-import { detourOf, type Tunnel } from './paths.ts';
 import type { Mirror } from './mirror.ts';
 import { MirroredStreams } from './mirrored-streams.ts';
 import { newFigures } from './stream-figures.ts';
@@ -24,8 +26,6 @@ export interface ExportStreamsOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
-  /** Returns the error if the caller at an address may not represent a cluster. */
-  impostor?(address: string, cluster: string): StreamEnd | undefined;
   /** False while another syncer may own our cluster name. Default: true. */
   readonly mayExport?: (() => boolean) | undefined;
   /** How many streams share the heartbeats of this syncer. */
@@ -109,13 +109,14 @@ export class ExportStreams {
   /** Opens a session on a new stream. The caller must then call `start` and pass frames to it. */
   open(
     via: 'pull' | 'push',
-    address: string,
-    port: ExporterPort,
-    tunnel?: Tunnel,
+    importer: Pick<Caller, 'address'> & Partial<Caller>,
+port: ExporterPort,
   ): { readonly session: ExporterSession; readonly figures: StreamFigures } {
     const figures = newFigures();
     let stream: Stream | undefined;
-    const { mirror } = this.#options;
+    const { mirror, limits, streams } = this.#options;
+const { address } = importer.tunnel ?? importer;
+const carrier = carrierOf(importer.tunnel);
     const mirrored: MirroredStreams<ImporterFrame, ExporterFrame> | undefined =
       mirror &&
       new MirroredStreams({
@@ -126,7 +127,7 @@ export class ExportStreams {
       });
     const session: ExporterSession = new ExporterSession({
       ...this.#options,
-      limits: detourOf(tunnel, this.#options.limits)?.limits ?? this.#options.limits,
+      policy: new HeartbeatPolicy(carrier.liveness, limits, streams),
       mirrored,
       via,
       figures,
@@ -141,8 +142,8 @@ export class ExportStreams {
       },
       admit: (hello) => {
         const refusal =
-          this.#options.impostor?.(address, hello.cluster) ?? this.#rejectionOf(hello);
-        const way = { via, address: tunnel?.address ?? address, tunnel };
+          refuseImpostor(importer, hello.cluster) ?? this.#rejectionOf(hello);
+        const way = { via, address, ...carrier };
         if (refusal === undefined) stream = this.#take(hello, session, figures, way);
         return refusal;
       },
@@ -195,7 +196,7 @@ export class ExportStreams {
     hello: ImporterHello,
     session: ExporterSession,
     figures: StreamFigures,
-    { via, address, tunnel }: Pick<Stream, 'via' | 'address'> & { tunnel: Tunnel | undefined },
+    { via, address, liveness, through }: Pick<Stream, 'via' | 'address'> & Carrier,
   ): Stream {
     const { cluster, node } = hello;
     const key = `${cluster}/${node}`;
@@ -212,8 +213,8 @@ export class ExportStreams {
       session,
       via,
       address,
-      relay: tunnel?.relays[0],
-      isTunnelled: tunnel !== undefined,
+      relay: through,
+      isTunnelled: liveness === 'transport',
       state: 'connected',
       reason: '',
       sinceMs: this.#options.clock.nowMs(),

@@ -8,7 +8,8 @@ import type { ExporterContent, ImporterFrame, ImporterHello, StreamEnd } from '.
 import type { ExporterFrame, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
-import { helloTimeoutOf, ownVersions } from './limits.ts';
+import type { HeartbeatPolicy } from './heartbeat-policy.ts';
+import { ownVersions } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { OutgoingHeartbeats } from './outgoing-heartbeats.ts';
 import type { MirroredStreams } from './mirrored-streams.ts';
@@ -36,8 +37,7 @@ export interface ExporterSessionOptions {
   readonly versions?: VersionRange;
   readonly figures: StreamFigures;
   readonly port: ExporterPort;
-  /** How many streams share the heartbeats of this syncer. */
-  readonly streams: () => number;
+  readonly policy: HeartbeatPolicy;
   /** The streams of other sites inside this one. Only set if we mirror. */
   readonly mirrored?: MirroredStreams<ImporterFrame, ExporterFrame> | undefined;
   /** What we measured of the origin, if we mirror its export. */
@@ -82,8 +82,8 @@ export class ExporterSession {
 
   /** Waits for the importer's Hello. For a Push, announces ourselves first. */
   start(): void {
-    const { clock, limits, streams, via } = this.#options;
-    const timeoutMs = helloTimeoutOf(limits, streams());
+    const { clock, policy, via } = this.#options;
+    const timeoutMs = policy.helloTimeoutMs;
     this.#helloTimer = clock.after(timeoutMs, () => {
       this.#end({ code: 'protocol', reason: `no Hello within ${timeoutMs} ms` });
     });

@@ -6,6 +6,7 @@ import { Metadata, status } from '@grpc/grpc-js';
 import type { ServiceDefinition, StatusObject } from '@grpc/grpc-js';
 import { ReplicationServiceService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
+import type { Caller } from '../transport/types.ts';
 import type { StreamEnd } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
 
@@ -26,19 +27,6 @@ export const replicationService = {
   getGossipAddress: ReplicationServiceService.getGossipAddress,
 } as const satisfies ServiceDefinition;
 
-/**
- * Pings detect a frozen peer, whose kernel would still keep the TCP connection alive. An importer needs none, because it
- * misses the heartbeats sooner.
- */
-export const pingOptions = {
-  'grpc.keepalive_time_ms': 10_000,
-  'grpc.keepalive_timeout_ms': 5_000,
-  'grpc.keepalive_permit_without_calls': 1,
-} as const;
-
-/** In a large pool, pings would cost more than the heartbeats. There they only clear away dead connections. */
-export const rarePingOptions = { ...pingOptions, 'grpc.keepalive_time_ms': 300_000 } as const;
-
 /** Returns the channel options of both sides. README.md explains the sizes. */
 export function channelOptions(limits: ReplicationLimits): Record<string, number | string> {
   return {
@@ -53,6 +41,13 @@ export function channelOptions(limits: ReplicationLimits): Record<string, number
     // An IP address is not a valid server name (RFC 6066). `certificates.ts` checks who answers.
     'grpc.ssl_target_name_override': 'syncer',
   };
+}
+
+/** Returns the error if a caller has proven to be of another site than the one that it names. */
+export function refuseImpostor({ identity }: Partial<Caller>, claimed: string): StreamEnd | undefined {
+  if (identity?.site === undefined || identity.site === claimed) return undefined;
+  const reason = `the certificate is of '${identity.site}', and does not speak for '${claimed}'`;
+  return { code: 'wrong-cluster', reason };
 }
 
 /** The trailer that transfers the code of a refusal. */

@@ -1,4 +1,4 @@
-// The export that we receive from one peer, over all streams: which stream is in use, and whether
+// The export that we receive from one peer, over all sessions: which one is in use, and whether
 // the peer is connected, silent or has left.
 
 import type { ImportSink, StreamState } from '../../model/records.ts';
@@ -6,11 +6,11 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ExporterFrame, Follower, ImporterFrame, StreamEnd } from './frames.ts';
 import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
+import { carrierOf, HeartbeatPolicy, type Carrier } from './heartbeat-policy.ts';
 import { ImporterSession } from './importer-session.ts';
 import type { ImporterPort } from './importer-session.ts';
-import { quietIntervalOf, type ReplicationLimits } from './limits.ts';
+import type { ReplicationLimits } from './limits.ts';
 import type { StreamStatus } from './stream-status.ts';
-import type { Detour } from './paths.ts';
 import { MirroredStreams } from './mirrored-streams.ts';
 import type { BindingOptions, OpenedSession } from './stream-binding.ts';
 import { newFigures } from './stream-figures.ts';
@@ -26,8 +26,8 @@ export interface ImportStreamOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly logger: Logger;
-  /** The relay that is tried first, if any. */
-  readonly relay?: string | undefined;
+  /** The mirror that is tried first, if any. */
+  readonly mirror?: string | undefined;
   /** How many peers share the echoes of this syncer. */
   readonly streams: () => number;
   /** Returns whether we can rely on gossip to notice the failure of this member. */
@@ -48,7 +48,7 @@ export class ImportStream {
   wantedRegistry = '';
   readonly #options: ImportStreamOptions;
   #session: ImporterSession | undefined;
-  /** Streams with other sites inside the present one; `undefined` if the peer does not relay. */
+  /** Streams with other sites inside the present one; `undefined` if the peer is no mirror. */
   #mirrored: MirroredStreams<ExporterFrame, ImporterFrame> | undefined;
   #state: StreamState = 'connecting';
   #reason = '';
@@ -65,13 +65,13 @@ export class ImportStream {
   #node = '';
   #registryKind = '';
   /** Changes only when a stream connects, not with each attempt to reach a silent site. */
-  #detour: Omit<Detour, 'limits'> | undefined;
+  #carrier: Carrier;
   /** A refused export is asked for again and again, but logged only once. */
   #isRefused = false;
 
   constructor(options: ImportStreamOptions) {
     this.#options = options;
-    this.#detour = { relay: options.relay, isTunnelled: false };
+    this.#carrier = { ...carrierOf(), through: options.mirror };
     this.#sinceMs = options.clock.nowMs();
     this.#heardMs = options.clock.monotonicMs();
     this.#unsureTimeoutMs = options.limits.unsureAfterMs;
@@ -85,8 +85,8 @@ export class ImportStream {
       cluster: this.#options.sink.cluster,
       node: this.#node,
       registryKind: this.#registryKind,
-      relay: this.#detour?.relay,
-      isTunnelled: this.#detour?.isTunnelled === true,
+      relay: this.#carrier.through,
+      isTunnelled: this.#carrier.liveness === 'transport',
       via: this.#via,
       address: this.#address,
       state: this.#state,
@@ -110,14 +110,14 @@ export class ImportStream {
     via: 'pull' | 'push',
     address: string,
     port: ImporterPort,
-    detour?: Detour,
+    carrier = carrierOf(),
   ): ImporterSession | StreamEnd {
     const { clock, limits } = this.#options;
     const current = this.#session;
     if (current !== undefined) {
       const quietMs = clock.monotonicMs() - (current.heardMs ?? 0);
       const isAlive = quietMs < 2 * limits.heartbeatMs + limits.silentAfterMs / 5;
-      const isShorter = via === 'push' && this.#detour?.isTunnelled === true;
+      const isShorter = via === 'push' && this.#carrier.liveness === 'transport';
       if (current.isStreaming && isAlive && !isShorter) {
         const other = this.#via === 'pull' ? 'we pull it' : 'it is pushed to us';
         return {
@@ -131,9 +131,10 @@ export class ImportStream {
         return { code: 'duplicate', reason: `being connected through ${this.#address}` };
       }
     }
+    const policy = new HeartbeatPolicy(carrier.liveness, limits, this.#options.streams);
     const session: ImporterSession = new ImporterSession({
       ...this.#options,
-      limits: detour?.limits ?? limits,
+      policy,
       wantedRegistry: this.wantedRegistry,
       via,
       figures: this.figures,
@@ -145,10 +146,9 @@ export class ImportStream {
         },
       },
       intervalMs: () => {
-        // The heartbeats of a relay count for all the streams that it relays.
-        const isPlain = detour === undefined && this.#mirrored === undefined;
-        if (!isPlain || this.#options.isWatched?.(this.#node) !== true) return undefined;
-        return quietIntervalOf(limits, this.#options.streams());
+        // The heartbeats of a mirror count for all the streams inside.
+        const mayBeQuiet = this.#mirrored === undefined && this.#options.isWatched?.(this.#node) === true;
+        return mayBeQuiet ? policy.quietIntervalMs : undefined;
       },
       onSnapshot: (records) => {
         this.#isRefused = false;
@@ -166,7 +166,7 @@ export class ImportStream {
       onConnected: (hello) => {
         this.#node = hello.node;
         this.#registryKind = hello.registryKind;
-        this.#detour = detour;
+        this.#carrier = carrier;
         this.#mirrored = hello.relays ? this.#streamsInside(port) : undefined;
         this.#set('connected', '');
         this.#watchSilence();
@@ -297,8 +297,8 @@ export function openImport(
   via: 'pull' | 'push',
   address: string,
   port: ImporterPort,
-  detour?: Detour,
+  carrier?: Carrier,
 ): OpenedSession<ExporterFrame> | StreamEnd {
-  const session = stream.open(via, address, port, detour);
+  const session = stream.open(via, address, port, carrier);
   return 'code' in session ? session : { session, figures: stream.figures };
 }

@@ -8,14 +8,9 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';
 import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, Relayed, StreamEnd } from './frames.ts';
+import type { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { IncomingExport } from './incoming-export.ts';
-import {
-  canaryQuietMs,
-  helloTimeoutOf,
-  onGrid,
-  ownVersions,
-  heartbeatScheduleOf,
-} from './limits.ts';
+import { canaryQuietMs, ownVersions } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { QuietEchoes } from './quiet-echoes.ts';
 import type { StreamFigures } from './stream-figures.ts';
@@ -44,8 +39,7 @@ export interface ImporterSessionOptions {
   readonly versions?: VersionRange;
   readonly figures: StreamFigures;
   readonly port: ImporterPort;
-  /** How many streams share the echoes of this syncer. */
-  readonly streams: () => number;
+  readonly policy: HeartbeatPolicy;
   /** Returns the interval of heartbeats to ask for, if the stream may be quiet. */
   intervalMs?(): number | undefined;
   /** Called when the peer is the wanted one and the stream is in use. */
@@ -90,7 +84,7 @@ export class ImporterSession {
       end: (end) => this.#end(end),
       onDelta: () => this.#quiet?.receivedRecords(),
     });
-    if (options.limits.quietMs !== undefined) this.#quiet = new QuietEchoes(options.clock, true);
+    if (!options.policy.detectsSilence) this.#quiet = new QuietEchoes(options.clock, true);
     this.#state = options.via === 'push' ? 'announced' : 'greeting';
     this.#heardMs = options.clock.monotonicMs();
   }
@@ -115,7 +109,7 @@ export class ImporterSession {
     if (this.#state === 'greeting') this.#sendHello();
   }
 
-  /** The site that relays this stream was heard, and hears the peer: that counts as a heartbeat without changes. */
+  /** The site that mirrors this stream was heard, and hears the peer: that counts as a heartbeat without changes. */
   renew(): void {
     const { sink, clock } = this.#options;
     if (this.#state !== 'streaming' || this.#lastBeat === undefined) return;
@@ -247,7 +241,7 @@ export class ImporterSession {
   }
 
   #receiveHeartbeat(beat: HeartbeatContent): void {
-    const { sink, clock, limits, figures, port } = this.#options;
+    const { sink, clock, policy, figures, port } = this.#options;
     if (this.#endsRefusal()) return;
     const receivedAtMs = clock.nowMs();
     const { provenEqual: isEqual, wantsDigests } = this.#incoming.compare(beat);
@@ -259,11 +253,11 @@ export class ImporterSession {
     const { position, clockOffsetMs, roundTripMs } = beat;
     const health = withRepeated(beat.health, this.#lastBeat?.health);
     const measured = { clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
-    if (limits.quietMs === undefined) {
+    if (policy.detectsSilence) {
       if (beat.intervalMs === undefined) this.#quiet = undefined;
       else this.#quiet ??= new QuietEchoes(clock, false);
     }
-    const quietMs = this.#quiet && (limits.quietMs ?? canaryQuietMs);
+    const quietMs = this.#quiet && canaryQuietMs;
     const intervalMs = Math.min(beat.intervalMs ?? 0, this.#options.intervalMs?.() ?? 0);
     this.#allowPause(intervalMs);
     this.#lastBeat = { position, health, ...measured, quietMs, intervalMs };
@@ -295,12 +289,12 @@ export class ImporterSession {
   }
 
   #answer(echo: Echo): void {
-    const { clock, limits, port, streams } = this.#options;
+    const { clock, policy, port } = this.#options;
     const reported = [echo.report, echo.followers, echo.intervalMs];
     // The echo also tells the exporter that we are alive, so some are sent without any change.
     const atMs = clock.monotonicMs();
     const isDue =
-      atMs - (this.#echo?.atMs ?? -Infinity) >= heartbeatScheduleOf(limits, streams()).echoMs;
+      atMs - (this.#echo?.atMs ?? -Infinity) >= policy.echoMs;
     if (!isDue && !echo.provenEqual && isDeepStrictEqual(reported, this.#echo?.reported)) return;
     this.#echo = { reported, atMs };
     port.send(echo);
@@ -316,9 +310,8 @@ export class ImporterSession {
   }
 
   #awaitQuietBeat(quiet: QuietEchoes): void {
-    const { clock, limits, streams } = this.#options;
-    const { heartbeatMs, gridMs } = heartbeatScheduleOf(limits, streams());
-    this.#watch = clock.after(onGrid(heartbeatMs, gridMs, clock.nowMs()), () => {
+    const { clock, policy } = this.#options;
+    this.#watch = clock.after(policy.align(policy.heartbeatMs, clock.nowMs()), () => {
       this.#awaitQuietBeat(quiet);
       this.#onQuietBeat(quiet);
     });
@@ -357,19 +350,17 @@ export class ImporterSession {
   }
 
   #watchSilence(): void {
-    const { clock, limits, streams } = this.#options;
+    const { clock, policy } = this.#options;
     const limitMs =
       this.#state === 'streaming'
-        ? this.#pauseMs + limits.silentAfterMs
-        : helloTimeoutOf(limits, streams());
+        ? this.#pauseMs + policy.limits.silentAfterMs
+        : policy.helloTimeoutMs;
     const quietMs = clock.monotonicMs() - this.#heardMs;
     if (quietMs >= limitMs) {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
       return;
     }
-    const delayMs = onGrid(
-      limitMs - quietMs,
-      heartbeatScheduleOf(limits, streams()).gridMs,
+    const delayMs = policy.align(limitMs - quietMs,
       clock.nowMs(),
     );
     this.#watch = clock.after(delayMs, () => this.#watchSilence());
@@ -377,8 +368,8 @@ export class ImporterSession {
 
   #end(end: StreamEnd): void {
     if (this.#state === 'ended') return;
-    const { clock, limits } = this.#options;
-    if (limits.quietMs !== undefined) this.#heardMs = clock.monotonicMs();
+    const { clock, policy } = this.#options;
+if (!policy.detectsSilence) this.#heardMs = clock.monotonicMs();
     this.#state = 'ended';
     this.#watch?.cancel();
     this.#incoming.close();

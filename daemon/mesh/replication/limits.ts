@@ -3,11 +3,6 @@
 /** The replication versions that this program supports. */
 export const ownVersions = { min: 1, max: 1 } as const;
 
-/**
- * Maximum number of connections of the server. Beyond it, the host with the most connections loses one.
- */
-export const maxConnections = 1_024;
-
 export interface ReplicationLimits {
   /**
    * Records in one frame. Below 100, the cost per message dominates. Above 1,000, nothing is gained
@@ -29,7 +24,7 @@ export interface ReplicationLimits {
    * changes, but delays all of them except the first.
    */
   readonly coalesceMs: number;
-  /** Shortest interval between heartbeats (`heartbeatScheduleOf`). With a higher value, silence is noticed later. */
+  /** Shortest interval between heartbeats. With a higher value, silence is noticed later. */
   readonly heartbeatMs: number;
   /**
    * Most heartbeats, and most echoes, that one syncer sends while all its peers hear it often enough. Each costs both
@@ -64,11 +59,6 @@ export interface ReplicationLimits {
   readonly badSnapshots: number;
   /** The largest message. This limits the memory that a hostile message can take. */
   readonly messageBytes: number;
-  /**
-   * Only set in a tunnel (`tunnelLimits`): about how often the stream has a heartbeat while it is idle. With a higher
-   * value, its delay, clock offset and proof of equality are older.
-   */
-  readonly quietMs?: number;
 }
 
 export const defaultLimits: ReplicationLimits = {
@@ -90,45 +80,22 @@ export const defaultLimits: ReplicationLimits = {
 
 /** Returns whether a syncer with `streams` in each direction has too many for a heartbeat every `heartbeatMs`. */
 export function isLargePool(limits: ReplicationLimits, streams: number): boolean {
-  return sizeOf(limits, streams) > 1;
+  return relativePoolSize(limits, streams) > 1;
 }
 
 /** Returns the size of a pool as a multiple of the largest small one. */
-function sizeOf({ beatsPerSecond, heartbeatMs }: ReplicationLimits, streams: number): number {
+export function relativePoolSize({ beatsPerSecond, heartbeatMs }: ReplicationLimits, streams: number): number {
   return (streams * 1_000) / (beatsPerSecond * heartbeatMs);
 }
 
 /**
- * Returns how long to wait for a Hello. Hundreds of connections at once keep a small machine busy for seconds, and if they
- * were given up and opened again, it would stay busy.
+ * A quiet stream passes on one change of the canary in this time, and in a tunnel has about one heartbeat. With a higher
+ * value, its delay, clock offset and proof of equality are older.
  */
-export function helloTimeoutOf(limits: ReplicationLimits, streams: number): number {
-  const isCrowded = limits.quietMs === undefined && isLargePool(limits, streams);
-  return (isCrowded ? 4 : 1) * limits.helloTimeoutMs;
-}
-
-/** A quiet stream passes on one change of the canary in this time. */
 export const canaryQuietMs = 3_600_000;
 
 /** The quiet streams of a large pool send their heartbeats together, on multiples of this time. */
 export const quietGridMs = 5_000;
-
-/**
- * Returns the interval of heartbeats that an importer asks for while gossip watches the exporter: none in a small pool,
- * then 10, 20 and 30 s. With a higher value, a stalled stream of a living site is noticed later.
- */
-export function quietIntervalOf(limits: ReplicationLimits, streams: number): number | undefined {
-  if (!isLargePool(limits, streams)) return undefined;
-  return Math.min(3, Math.ceil(sizeOf(limits, streams)) - 1) * 2 * quietGridMs;
-}
-
-export interface HeartbeatSchedule {
-  readonly heartbeatMs: number;
-  /** After this long, a heartbeat is answered even if the answer contains nothing new. */
-  readonly echoMs: number;
-  /** Timers end on multiples of this time (`onGrid`); 0 if there are too few streams for that to matter. */
-  readonly gridMs: number;
-}
 
 /**
  * Waking up costs more than a heartbeat, so the streams of a large pool wake up together. With a higher value, more
@@ -137,51 +104,11 @@ export interface HeartbeatSchedule {
 export const largePoolGridMs = 200;
 
 /**
- * Returns how often the streams of one syncer that are not quiet send heartbeats and echoes, if it has `streams` in each direction. One
- * that stalls for 3 s, as a busy machine may, is still not called silent.
- */
-export function heartbeatScheduleOf(
-  { heartbeatMs, beatsPerSecond, silentAfterMs, deafAfterMs }: ReplicationLimits,
-  streams: number,
-): HeartbeatSchedule {
-  const shareMs = (streams / beatsPerSecond) * 1_000;
-  return {
-    heartbeatMs: Math.max(heartbeatMs, Math.min(shareMs, silentAfterMs * 0.4)),
-    echoMs: shareMs <= heartbeatMs ? 0 : Math.min(shareMs, deafAfterMs / 3),
-    gridMs: shareMs <= heartbeatMs ? 0 : largePoolGridMs,
-  };
-}
-
-/**
  * Shortens a delay so that it ends on the grid, if possible. It uses the wall clock, so that the heartbeats of other
  * sites tend to arrive at the same time.
  */
 export function onGrid(delayMs: number, gridMs: number, nowMs: number): number {
-  return gridMs === 0 || delayMs <= gridMs ? delayMs : delayMs - ((nowMs + delayMs) % gridMs);
-}
-
-/**
- * Returns the limits of a stream inside another one, which shows that both sides are alive. Its heartbeats only carry changes, comparisons and clocks. More of them cost a relay among hundreds of sites much of its processor.
- */
-export function mirroredLimits(limits: ReplicationLimits): ReplicationLimits {
-  const heartbeatMs = 10 * limits.heartbeatMs;
-  return {
-    ...limits,
-    heartbeatMs,
-    beatsPerSecond: 10,
-    digestEveryBeats: 1,
-    silentAfterMs: 15 * heartbeatMs,
-    deafAfterMs: 30 * heartbeatMs,
-  };
-}
-
-/**
- * Returns the limits of a stream in a tunnel, for both of its ends. A tunnel closes when the other end is gone, so the
- * stream is quiet: it has no regular heartbeats, and is never closed for silence.
- */
-export function tunnelLimits(limits: ReplicationLimits): ReplicationLimits {
-  // The Hello may cross two links with a round trip of 300 ms and 5 % loss each.
-  return { ...limits, helloTimeoutMs: 3 * limits.helloTimeoutMs, quietMs: canaryQuietMs };
+  return delayMs <= gridMs ? delayMs : delayMs - ((nowMs + delayMs) % gridMs);
 }
 
 /** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */

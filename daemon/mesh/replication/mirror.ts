@@ -5,7 +5,7 @@ import type { Clock } from '../../support/clock.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import type { Follower, ImporterFrame, StreamEnd } from './frames.ts';
-import { mirroredLimits } from './limits.ts';
+import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { newFigures } from './stream-figures.ts';
 import type { StreamFigures } from './stream-figures.ts';
@@ -62,8 +62,7 @@ export class Mirror {
       ...followed,
       figures,
       via: 'pull',
-      limits: mirroredLimits(this.#options.limits),
-      streams: () => this.#count,
+      policy: new HeartbeatPolicy('mirror', this.#options.limits, () => this.#count),
       admit: () => undefined,
       port: {
         send: (frame) => port.send(frame),

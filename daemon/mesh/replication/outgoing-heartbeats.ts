@@ -7,8 +7,7 @@ import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { ClockFilter, quietSamples, usualSamples } from './clock-filter.ts';
 import type { Echo, HeartbeatContent, StreamEnd } from './frames.ts';
-import { canaryQuietMs, heartbeatScheduleOf, onGrid } from './limits.ts';
-import type { ReplicationLimits } from './limits.ts';
+import type { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { QuietHeartbeats } from './quiet-heartbeats.ts';
 import type { StreamFigures } from './stream-figures.ts';
 import { withoutRepeated } from './unexported.ts';
@@ -17,11 +16,9 @@ interface OutgoingHeartbeatsOptions {
   /** The export as it is offered to this importer. */
   readonly source: ExportSource;
   readonly clock: Clock;
-  readonly limits: ReplicationLimits;
   readonly figures: StreamFigures;
-  /** How many streams share the heartbeats of this syncer. */
-  readonly streams: () => number;
-  /** What we measured of the origin, if we relay its export. */
+  readonly policy: HeartbeatPolicy;
+  /** What we measured of the origin, if we mirror its export. */
   readonly origin?: Pick<StreamFigures, 'roundTripMs' | 'clockOffsetMs'> | undefined;
 }
 
@@ -57,9 +54,9 @@ export class OutgoingHeartbeats {
   constructor(options: OutgoingHeartbeatsOptions, stream: HeartbeatStream) {
     this.#options = options;
     this.#stream = stream;
-    const { clock, limits, source } = options;
-    if (limits.quietMs !== undefined) {
-      this.#quiet = new QuietHeartbeats(clock, limits.quietMs, source.health);
+    const { clock, policy, source } = options;
+    if (!policy.detectsSilence) {
+      this.#quiet = new QuietHeartbeats(clock, source.health);
     }
   }
 
@@ -135,12 +132,12 @@ export class OutgoingHeartbeats {
 
   /** Makes the stream quiet, or regular again, as the importer asks. A stream in a tunnel is always quiet. */
   #followRhythm(intervalMs: number | undefined): void {
-    const { clock, limits, source } = this.#options;
-    if (limits.quietMs !== undefined || (intervalMs ?? this.#quiet) === undefined) return;
+    const { clock, policy, source } = this.#options;
+    if (!policy.detectsSilence || (intervalMs ?? this.#quiet) === undefined) return;
     if (intervalMs !== this.#quiet?.rhythm?.intervalMs) {
       if (intervalMs === undefined) this.#quiet = undefined;
       else {
-        this.#quiet ??= new QuietHeartbeats(clock, canaryQuietMs, source.health);
+        this.#quiet ??= new QuietHeartbeats(clock, source.health);
         const slot = bucketOf(`${source.cluster} ${this.#stream.peer}`);
         this.#quiet.rhythm = { intervalMs, slot };
       }
@@ -160,12 +157,12 @@ export class OutgoingHeartbeats {
   }
 
   #onBeat(): void {
-    const { clock, limits, figures } = this.#options;
+    const { clock, policy, figures } = this.#options;
     const unheardMs = clock.monotonicMs() - this.#stream.heardMs();
     const intervalMs = this.#quiet?.rhythm?.intervalMs ?? 0;
     this.#beat = undefined;
-    if (limits.quietMs !== undefined) figures.report = this.#quiet?.aged(figures.report);
-    else if (unheardMs > Math.max(limits.deafAfterMs, 1.5 * intervalMs)) {
+    if (!policy.detectsSilence) figures.report = this.#quiet?.aged(figures.report);
+    else if (unheardMs > Math.max(policy.limits.deafAfterMs, 1.5 * intervalMs)) {
       this.#stream.end({
         code: 'silent',
         reason: `nothing heard for ${Math.round(unheardMs / 1_000)} s`,
@@ -180,10 +177,9 @@ export class OutgoingHeartbeats {
   /** Sets the timer for the next heartbeat, unless it ends sooner anyway. */
   #awaitBeat(): void {
     if (this.#isStopped) return;
-    const { clock, limits, streams } = this.#options;
-    const { heartbeatMs, gridMs } = heartbeatScheduleOf(limits, streams());
+    const { clock, policy } = this.#options;
     const restMs = this.#quiet?.rhythm === undefined ? 0 : Math.ceil(this.#quiet.restMs);
-    const delayMs = restMs > 0 ? restMs : onGrid(heartbeatMs, gridMs, clock.nowMs());
+    const delayMs = restMs > 0 ? restMs : policy.align(policy.heartbeatMs, clock.nowMs());
     const atMs = clock.monotonicMs() + delayMs;
     if (this.#beat !== undefined && this.#beat.atMs <= atMs) return;
     this.#beat?.timer.cancel();
@@ -216,10 +212,10 @@ export class OutgoingHeartbeats {
 
   /** Returns what the importer compares with its own content, if it has been sent everything. */
   #proof(): Pick<HeartbeatContent, 'digests' | 'checksum'> {
-    const { source, limits } = this.#options;
+    const { source, policy } = this.#options;
     if (!this.#stream.hasSentAll()) return { digests: undefined };
     if (this.#quiet !== undefined) return this.#quiet.proofOf(source);
-    const isDue = this.#beats++ % limits.digestEveryBeats === 0;
+    const isDue = this.#beats++ % policy.limits.digestEveryBeats === 0;
     return { digests: isDue ? source.digests() : undefined };
   }
 }

@@ -1,14 +1,13 @@
-// The calls that we make to a peer: over which path, and through which relay.
+// The calls that we make to a peer, or to a mirror in its place.
 
 import { errorMessage } from '../../../proto/error-message.ts';
-import { readAddress } from '../../support/address.ts';
-import type { Certificates } from '../transport/certificates.ts';
+import type { Transport } from '../transport/transport.ts';
 import type { Dialer } from './dialer.ts';
 import type { ExportStreams } from './export-streams.ts';
 import type { StreamEnd } from './frames.ts';
+import { carrierOf } from './heartbeat-policy.ts';
 import { openImport, type ImportStream } from './import-stream.ts';
-import { mirroredLimits, type ReplicationLimits } from './limits.ts';
-import { detourOf, type Path, type Paths } from './paths.ts';
+import type { ReplicationLimits } from './limits.ts';
 import { isReachable, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
 
@@ -38,32 +37,31 @@ export interface PeerCallsOptions {
   readonly through: readonly string[];
   readonly peers: ReadonlyMap<string, Peer>;
   readonly exports: ExportStreams;
-  readonly certificates: Certificates;
+  readonly transport: Transport;
   readonly limits: ReplicationLimits;
-  readonly paths: () => Paths;
   readonly mayExport: (() => boolean) | undefined;
 }
 
 export function createPeerCalls(options: PeerCallsOptions) {
-  const { cluster, through, peers, exports, certificates, limits, paths, mayExport } = options;
+  const { cluster, through, peers, exports, transport, limits, mayExport } = options;
 
-  const clientOptions = (peer: ReplicationPeer, address: string): PeerClientOptions => ({
-    address,
-    credentials: certificates.client(peer.tls, readAddress(address).host, peer.cluster),
-    limits,
-  });
+  const call = <Result>({ cluster: site, tls }: ReplicationPeer, address: string, run: (client: PeerClientOptions) => Promise<Result>): Promise<Result> =>
+    transport.channel({ site, address, tls }, (channel) => run({ ...channel, limits }));
 
-  /** Follows a site through the relays, one after the other. Returns nothing if none of them passes it on. */
+  /** Pushing and mirrors only pay in place of a direct connection. */
+  const isDirect = ({ cluster: site }: ReplicationPeer, address: string): boolean =>
+    transport.paths.isDirect({ site, address });
+
+  /** Follows a site through the mirrors, one after the other. Returns nothing if none of them passes it on. */
   const followThrough = async (
     { stream }: Peer,
     signal: AbortSignal,
   ): Promise<StreamEnd | undefined> => {
     const ends: StreamEnd[] = [];
     for (const name of through) {
-      const detour = { limits: mirroredLimits(limits), relay: name, isTunnelled: false };
       const end = await peers
         .get(name)
-        ?.stream.follow((port) => openImport(stream, 'pull', name, port, detour));
+        ?.stream.follow((port) => openImport(stream, 'pull', name, port, { liveness: 'mirror', through: name }));
       ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
       if (end?.code === 'left' || signal.aborted) break;
     }
@@ -78,12 +76,12 @@ export function createPeerCalls(options: PeerCallsOptions) {
     const { stream, peer } = current;
     if (stream.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
     stream.wantedRegistry = peer.registry ?? '';
-    // Where a tunnel is needed anyway, it costs less than a stream inside the relay's, and hides the export from the relay.
-    const isMirrored = mirrorOf(peer) !== undefined && paths().isDirect(peer.cluster, address);
+    // Where a tunnel is needed anyway, it costs less than a stream inside the mirror's, and hides the export from it.
+    const isMirrored = mirrorOf(peer) !== undefined && isDirect(peer, address);
     const end = isMirrored ? await followThrough(current, signal) : undefined;
     if (end !== undefined) return end;
     try {
-      return await paths().use(peer.cluster, address, (path) => pullOver(current, address, path));
+      return await call(peer, address, (client) => pullOver(current, address, client));
     } catch (error) {
       const none = { code: 'lost', reason: errorMessage(error) } as const;
       stream.failed(none);
@@ -91,13 +89,13 @@ export function createPeerCalls(options: PeerCallsOptions) {
     }
   };
 
-  const pullOver = async (current: Peer, address: string, path: Path): Promise<StreamEnd> => {
+  const pullOver = async (current: Peer, address: string, client: PeerClientOptions): Promise<StreamEnd> => {
     const { stream, peer, puller } = current;
-    const { superseded, tunnel } = path;
+    const { superseded, tunnel } = client;
     superseded?.throwIfAborted();
     const { bytesIn } = stream.figures;
-    const end = await subscribe({ ...clientOptions(peer, path.address), path }, (port) =>
-      openImport(stream, 'pull', address, port, detourOf(tunnel, limits)),
+    const end = await subscribe(client, (port) =>
+      openImport(stream, 'pull', address, port, carrierOf(tunnel)),
     );
     const wasHeard = stream.figures.bytesIn > bytesIn;
     if (superseded?.aborted === true) puller.prefer(address);
@@ -105,22 +103,20 @@ export function createPeerCalls(options: PeerCallsOptions) {
       tunnel === undefined &&
       (end.code === 'silent' || (end.code === 'lost' && !wasHeard))
     ) {
-      paths().directFailed(peer.cluster, address);
+      transport.paths.directFailed({ site: peer.cluster, address });
     }
     return end;
   };
 
-  const bring = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
+  const pushTo = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
     if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
-    if (!paths().isDirect(peer.cluster, address)) {
+    if (!isDirect(peer, address)) {
       return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
     }
     if (exports.isImportedBy(peer.cluster)) {
       return { code: 'duplicate', reason: 'the export is pulled from us' };
     }
-    return paths().use(peer.cluster, address, (path) =>
-      push({ ...clientOptions(peer, address), path }, (port) =>
-        exports.open('push', address, port),
+    return call(peer, address, (client) => push(client, (port) => exports.open('push', { address }, port),
       ),
     );
   };
@@ -133,9 +129,7 @@ export function createPeerCalls(options: PeerCallsOptions) {
     const { addresses } = peer;
     const at = addresses.indexOf(stream.status.address);
     for (const address of [...addresses.slice(at + 1), ...addresses.slice(0, Math.max(0, at))]) {
-      const answers = paths().use(peer.cluster, address, (path) =>
-        isReachable(clientOptions(peer, path.address)),
-      );
+      const answers = call(peer, address, isReachable);
       if (!(await answers.catch(() => false))) continue;
       puller.prefer(address);
       stream.leave(`it is unsure of its registry, and ${address} may not be`);
@@ -146,14 +140,12 @@ export function createPeerCalls(options: PeerCallsOptions) {
   /** Makes a call to one member of a peer after the other, until one answers. */
   const ask = async <Answer>(
     peer: ReplicationPeer,
-    call: (client: PeerClientOptions) => Promise<Answer>,
+    question: (client: PeerClientOptions) => Promise<Answer>,
   ): Promise<Answer> => {
     let failure: unknown;
     for (const address of peer.addresses) {
       try {
-        return await paths().use(peer.cluster, address, (path) =>
-          call(clientOptions(peer, path.address)),
-        );
+        return await call(peer, address, question);
       } catch (error) {
         failure = error;
       }
@@ -161,5 +153,5 @@ export function createPeerCalls(options: PeerCallsOptions) {
     throw new Error(`no member of '${peer.cluster}' answered the look-up`, { cause: failure });
   };
 
-  return { mirrorOf, pull, bring, changeReplica, ask };
+  return { mirrorOf, pull, pushTo, changeReplica, ask };
 }

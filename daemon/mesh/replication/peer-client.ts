@@ -1,17 +1,14 @@
 // The streams that we open. Subscribe pulls a peer's export, and Push sends it ours.
 
 import { Client } from '@grpc/grpc-js';
-import type {
-  ChannelCredentials,
-  ChannelOptions,
-  MethodDefinition,
-  ServiceError,
-} from '@grpc/grpc-js';
+import type { ChannelOptions, MethodDefinition, ServiceError } from '@grpc/grpc-js';
 import type {
   MoveFacts,
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportRecord } from '../../model/records.ts';
+import { pingOptions } from '../transport/grpc-servers.ts';
+import type { Channel } from '../transport/types.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
 import {
@@ -20,22 +17,16 @@ import {
   encodeExporterFrame,
   encodeImporterFrame,
 } from './frame-codec.ts';
-import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
+import { channelOptions, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupRecord } from './lookup.ts';
 import type { LookupAnswer, LookupQuery } from './lookup.ts';
-import type { Path } from './paths.ts';
 import { runCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
 
-export interface PeerClientOptions {
-  /** `host:port`. */
-  readonly address: string;
-  readonly credentials: ChannelCredentials;
+export interface PeerClientOptions extends Channel {
   readonly limits: ReplicationLimits;
-  /** A stream ends when its path is superseded. */
-  readonly path?: Path;
 }
 
 /** How long a member has to accept a connection. */
@@ -61,7 +52,7 @@ export function subscribe(
     return runCall(
       call,
       { open, encode: encodeImporterFrame, decode: decodeExporterFrame },
-      options.path,
+      options,
     );
   });
 }
@@ -77,7 +68,7 @@ export function push(
     return runCall(
       call,
       { open, encode: encodeExporterFrame, decode: decodeImporterFrame },
-      options.path,
+      options,
     );
   });
 }

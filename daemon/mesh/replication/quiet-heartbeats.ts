@@ -1,4 +1,4 @@
-// Decides when the exporter of a quiet stream (`tunnelLimits`, `quietIntervalOf`) sends a heartbeat, and what the heartbeat carries.
+// Decides when the exporter of a quiet stream sends a heartbeat, and what the heartbeat carries.
 
 import { isDeepStrictEqual } from 'node:util';
 import { checksumOf } from '../../model/digest.ts';
@@ -6,11 +6,11 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { CanaryChange, ExportHealth, ExportSource } from '../../model/records.ts';
 import { ClockWatch, setByMs, type Clock } from '../../support/clock.ts';
 import type { Echo, HeartbeatContent } from './frames.ts';
-import { quietGridMs } from './limits.ts';
+import { canaryQuietMs, quietGridMs } from './limits.ts';
 
 /** The intervals between the heartbeats that measure the clocks, at the beginning and after a clock was set. */
 const measuringMs = [1_000, 4_000, 16_000, 32_000];
-/** The canary may change a little later than `quietMs`. Waiting for it saves a heartbeat. */
+/** The canary may change a little later than `canaryQuietMs`. Waiting for it saves a heartbeat. */
 const canaryShare = 1.25;
 /** The digests of all buckets take 2 KB. While they repair nothing, the pause between them grows from this. */
 const firstDigestPauseMs = 1_000;
@@ -28,7 +28,6 @@ export class QuietHeartbeats {
   /** `undefined` in a tunnel. */
   rhythm: Rhythm | undefined;
   readonly #clock: Clock;
-  readonly #quietMs: number;
   readonly #clockWatch: ClockWatch;
   #last: { readonly beat: HeartbeatContent; readonly atMs: number } | undefined;
   /** When the rhythm demands the next heartbeat, monotonic. */
@@ -47,9 +46,8 @@ export class QuietHeartbeats {
   readonly #askedMs = new Map<string, number>();
   #echo: { readonly report: ImportReport | undefined; readonly atMs: number } | undefined;
 
-  constructor(clock: Clock, quietMs: number, { canary }: ExportHealth) {
+  constructor(clock: Clock, { canary }: ExportHealth) {
     this.#clock = clock;
-    this.#quietMs = quietMs;
     this.#clockWatch = new ClockWatch(clock);
     this.#canary = canary;
     this.#seenCanaryMs = canary?.originTimeMs;
@@ -57,7 +55,7 @@ export class QuietHeartbeats {
 
   /**
    * Returns the health as this stream carries it. The canary and the requests for it change every few minutes in an idle
-   * pool. So a request stays valid for `quietMs`, and only one change of the canary is passed on in that time: at once
+   * pool. So a request stays valid for `canaryQuietMs`, and only one change of the canary is passed on in that time: at once
    * or never, because the importer measures the delay by it.
    */
   carried(health: ExportHealth): ExportHealth {
@@ -65,14 +63,14 @@ export class QuietHeartbeats {
     const { canary, unmeasured = [] } = health;
     if (canary?.originTimeMs !== this.#seenCanaryMs) {
       this.#seenCanaryMs = canary?.originTimeMs;
-      if (nowMs - this.#canaryPassedMs >= this.#quietMs) {
+      if (nowMs - this.#canaryPassedMs >= canaryQuietMs) {
         this.#canary = canary;
         this.#canaryPassedMs = nowMs;
       }
     }
     for (const cluster of unmeasured) this.#askedMs.set(cluster, nowMs);
     for (const [cluster, atMs] of this.#askedMs) {
-      if (nowMs - atMs > this.#quietMs) this.#askedMs.delete(cluster);
+      if (nowMs - atMs > canaryQuietMs) this.#askedMs.delete(cluster);
     }
     return { ...health, canary: this.#canary, unmeasured: [...this.#askedMs.keys()] };
   }
@@ -86,7 +84,7 @@ export class QuietHeartbeats {
   /** The time until the next heartbeat, unless the health changes. */
   get restMs(): number {
     if (this.#last === undefined || this.#isOutdated) return 0;
-    const intervalMs = this.#intervalsMs[0] ?? this.#quietMs * canaryShare;
+    const intervalMs = this.#intervalsMs[0] ?? canaryQuietMs * canaryShare;
     const dueMs = Math.min(this.#last.atMs + intervalMs, this.#dueMs, this.#digestsDueMs);
     return dueMs - this.#clock.monotonicMs();
   }
@@ -115,7 +113,7 @@ export class QuietHeartbeats {
     if (beat.digests === undefined) return;
     this.#wantsDigests = false;
     this.#digestsMs = atMs;
-    this.#digestPauseMs = Math.min(this.#quietMs, this.#digestPauseMs * 4 || firstDigestPauseMs);
+    this.#digestPauseMs = Math.min(canaryQuietMs, this.#digestPauseMs * 4 || firstDigestPauseMs);
   }
 
   /** Notes that records or a snapshot were sent. A heartbeat follows, with the new position and a proof. */

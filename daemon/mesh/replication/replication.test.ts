@@ -5,6 +5,7 @@ import type { ExportSource, ImportSink } from '../../model/records.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
+import { Transport } from '../transport/transport.ts';
 import { createReplication } from './replication.ts';
 
 const digests = (): number[] => Array.from({ length: 256 }, () => 0);
@@ -47,6 +48,7 @@ async function startSite(cluster: string, leads: () => boolean) {
     sinkFor,
     leads,
     lookup: { find: () => [], withholds: () => false },
+transport: new Transport({ clock: systemClock, random: seededRandom(1), logger: silentLogger }),
     listen: { host: '127.0.0.1', port: 0 },
     push: 'never',
     // With these limits, a single peer already makes a large pool.

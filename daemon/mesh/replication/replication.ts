@@ -1,6 +1,5 @@
 // Replication between clusters. Connects the server, the dialers and the streams.
 
-import type { ChannelCredentials, Server } from '@grpc/grpc-js';
 import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../proto/emitter.ts';
 import type {
@@ -12,25 +11,26 @@ import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import { plainCertificates, watchCertificates } from '../transport/certificates.ts';
-import type { CertificateFacts, Certificates, TlsFiles } from '../transport/certificates.ts';
+import type { Transport } from '../transport/transport.ts';
+import type { Caller } from '../transport/types.ts';
 import { Dialer } from './dialer.ts';
 import { ExportStreams } from './export-streams.ts';
 import type { ExporterFrame, StreamEnd } from './frames.ts';
+import { refuseImpostor } from './grpc-service.ts';
+import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { ImportStream, openImport } from './import-stream.ts';
 import type { ImporterPort } from './importer-session.ts';
-import { defaultLimits, heartbeatScheduleOf, isLargePool } from './limits.ts';
+import { defaultLimits, isLargePool } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
+import { serveReplication, serverOptions } from './server.ts';
 import type { StreamStatus } from './stream-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
-import { directPaths, type Paths } from './paths.ts';
 import { createPeerCalls, type Peer, type ReplicationPeer } from './peer-calls.ts';
 import { probeHeaders } from './probe.ts';
 import { askMoveFacts, lookupRecords, type PeerClientOptions } from './peer-client.ts';
 import { PushAcceptor } from './push-acceptor.ts';
 import { limitedEnd, Mirror } from './mirror.ts';
 import type { Followed } from './mirror.ts';
-import { startReplicationServer } from './server.ts';
 import type { OpenedSession } from './stream-binding.ts';
 import type { VersionRange } from './versions.ts';
 
@@ -59,15 +59,11 @@ export interface ReplicationOptions {
   readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
   /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
-  /** Adds further services to our port. */
-  readonly extend?: (server: Server) => void;
+  /** It listens from `start` until `stop`. */
+  readonly transport: Transport;
   readonly listen: { readonly host: string; readonly port: number };
-  /**
-   * The files for TLS. Without them, nothing is encrypted. They are watched, and may be replaced.
-   */
-  readonly tls?: TlsFiles | undefined;
-  /** The certificates of a closed pool, used instead of `tls`. */
-  readonly certificates?: Certificates | undefined;
+  /** Called when the import from a site has changed; without a status when it has ended for good. */
+  onImport?(site: string, status: StreamStatus | undefined): void;
   /**
    * Whether we open Push streams. `auto`: only to a peer that we can reach, but that has not connected to us within
    * `pushAfterMs`, because it probably cannot.
@@ -88,17 +84,11 @@ export interface Replication {
   connect(peer: ReplicationPeer): void;
   /** Ends replication with a peer. `left` means that it has announced leaving. */
   disconnect(cluster: string, left: boolean): void;
-  /** From now on, connections take these paths instead of always being direct. */
-  usePaths(paths: Paths): void;
   /** Skips the back-off of a peer that is not connected, because there is a new path to it. */
   hurry(cluster: string): void;
   /** Notes that the health of the export or a report of a sink may have changed. Quiet streams then pass that on. */
   readonly review: () => void;
   streams(): readonly StreamStatus[];
-  /** Our certificate. `undefined` without TLS. */
-  certificate(): CertificateFacts | undefined;
-  /** Returns the credentials for a syncer. Its cluster may not be known yet. */
-  readonly credentials: (host: string, tls: boolean, cluster?: string) => ChannelCredentials;
   /** Returns up to `limit` records of a peer's export. Rejects if no address answers. */
   lookup(
     cluster: string,
@@ -121,31 +111,17 @@ export interface Replication {
 const openStreams = 512;
 const tooMany = `${openStreams} syncers follow this one, which is the most: use relays (peers.through)`;
 const defaultPushAfterMs = 10_000;
-/** How long a stop waits for the goodbyes to be sent. */
-const goodbyeMs = 300;
 
-/** Creates replication without starting it. Throws `CertificateError` if the files of `tls` are unusable. */
+/** Creates replication without starting it. */
 export function createReplication(options: ReplicationOptions): Replication {
   const { cluster, node, registry = '', registryKind = '', source, clock, logger } = options;
   const limits: ReplicationLimits = { ...defaultLimits, ...options.limits };
-  const certificates =
-    options.certificates ??
-    (options.tls === undefined
-      ? plainCertificates()
-      : watchCertificates(options.tls, clock, logger));
-  /** Returns the error if a caller may not represent the cluster that it names. */
-  const impostor = (address: string, claimed: string): StreamEnd | undefined => {
-    const speaker = certificates.gate?.siteOf(address);
-    if (speaker === undefined || speaker === claimed) return undefined;
-    const reason = `the certificate is of '${speaker}', and does not speak for '${claimed}'`;
-    return { code: 'wrong-cluster', reason };
-  };
   const changes = new Emitter();
   const onChange = changes.emit;
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
-  const { mirrored, mayExport, through = [] } = options;
+  const { transport, mirrored, mayExport, through = [] } = options;
   const mirror = mirrored && new Mirror({ ...common, followed: (name) => followed(name) });
   const hurry = (name: string): void => {
     const known = peers.get(name);
@@ -155,21 +131,17 @@ export function createReplication(options: ReplicationOptions): Replication {
     ...common,
     source,
     mayExport,
-    impostor,
     mirror,
     onImporter: hurry,
     onEnded: (name) => peers.get(name)?.pusher?.resume(),
   });
   const peers = new Map<string, Peer>();
-  let paths = directPaths;
-  let servers: readonly Server[] = [];
-  let unlisten = (): void => undefined;
-  const parts = { cluster, through, peers, exports, certificates, limits, mayExport };
-  const calls = createPeerCalls({ ...parts, paths: () => paths });
+  const calls = createPeerCalls({ cluster, through, peers, exports, transport, limits, mayExport });
 
+  const usual = new HeartbeatPolicy('heartbeats', limits, streams);
   let reviewTimer: Timer | undefined;
   const review = (): void => {
-    reviewTimer ??= clock.after(heartbeatScheduleOf(limits, streams()).heartbeatMs, () => {
+    reviewTimer ??= clock.after(usual.heartbeatMs, () => {
       reviewTimer = undefined;
       exports.review();
       for (const { stream } of peers.values()) stream.review();
@@ -178,17 +150,17 @@ export function createReplication(options: ReplicationOptions): Replication {
 
   const openPushed = (
     announced: string,
-    address: string,
+    caller: Caller,
     port: ImporterPort,
   ): OpenedSession<ExporterFrame> | StreamEnd => {
-    const refusal = impostor(address, announced);
+    const refusal = refuseImpostor(caller, announced);
     if (refusal !== undefined) return refusal;
     const stream = peers.get(announced)?.stream;
     if (stream === undefined) {
       const reason = `'${announced}' is no cluster of this pool`;
       return { code: 'unknown-cluster', reason };
     }
-    return openImport(stream, 'push', address, port);
+    return openImport(stream, 'push', caller.address, port);
   };
 
   /** Returns the export of a site as we pass it on, or why we do not. */
@@ -206,12 +178,16 @@ export function createReplication(options: ReplicationOptions): Replication {
   const add = (peer: ReplicationPeer): void => {
     const log = logger.child({ peer: peer.cluster });
     const sink = options.sinkFor(peer.cluster);
-    const stream = new ImportStream({
+    const stream: ImportStream = new ImportStream({
       ...common,
       cluster,
       sink,
       logger,
-      relay: calls.mirrorOf(peer),
+      mirror: calls.mirrorOf(peer),
+      onChange: () => {
+options.onImport?.(peer.cluster, stream.status);
+onChange();
+},
       onUnsure: () => void calls.changeReplica(added),
       // The sites behind a mirror rely on its heartbeats for all others.
       isWatched: (name) =>
@@ -238,11 +214,12 @@ export function createReplication(options: ReplicationOptions): Replication {
         : new Dialer({
             ...dial,
             logger: log.child({ stream: 'push' }),
-            attempt: (address) => calls.bring(added.peer, address),
+            attempt: (address) => calls.pushTo(added.peer, address),
             isRedundant: () => exports.hasStreamTo(peer.cluster),
           });
     const added: Peer = { peer, stream, puller, pusher };
     peers.set(peer.cluster, added);
+    options.onImport?.(peer.cluster, stream.status);
     puller.start();
     if (mode === 'always') pusher?.start();
     else if (pusher !== undefined) {
@@ -266,27 +243,21 @@ export function createReplication(options: ReplicationOptions): Replication {
 
   return {
     async start() {
-      const started = await startReplicationServer({
-        ...options.listen,
-        credentials: certificates.server,
-        gate: certificates.gate,
-        limits,
-        isLargePool: () => isLargePool(limits, streams()),
+      serveReplication(transport, {
         lookup: options.lookup,
         moveFacts: options.moveFacts,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
-        extend: options.extend,
-        onSubscribe: (address, port) =>
+        onSubscribe: (caller, port) =>
           exports.openStreams < openStreams
-            ? exports.open('pull', address, port, paths.tunnelOf(address))
+            ? exports.open('pull', caller, port)
             : { code: 'duplicate', reason: tooMany },
-        onPush: (address, port) => {
+        onPush: (caller, port) => {
           const session = new PushAcceptor({
             clock,
             limits,
             port,
-            open: (announced, out) => openPushed(announced, address, out),
+            open: (announced, out) => openPushed(announced, caller, out),
           });
           return {
             session,
@@ -296,9 +267,11 @@ export function createReplication(options: ReplicationOptions): Replication {
           };
         },
       });
-      servers = started.servers;
-      unlisten = started.unlisten;
-      return { host: options.listen.host, port: started.port };
+      const port = await transport.listen(options.listen, {
+        options: serverOptions(limits),
+        isLargePool: () => isLargePool(limits, streams()),
+      });
+      return { host: options.listen.host, port };
     },
 
     connect(peer) {
@@ -321,20 +294,15 @@ export function createReplication(options: ReplicationOptions): Replication {
       remove(known);
       const reason = left ? 'the cluster has left the pool' : 'no longer replicated with';
       known.stream.close(left, reason);
+      options.onImport?.(name, undefined);
       exports.forget(name);
     },
-
-    usePaths: (given) => void (paths = given),
 
     hurry,
 
     review,
 
     streams: () => [...[...peers.values()].map(({ stream }) => stream.status), ...exports.statuses],
-
-    certificate: () => certificates.facts,
-
-    credentials: (host, tls, name) => certificates.client(tls, host, name),
 
     lookup: (name, query, limit, timeoutMs) =>
       ask(name, (client) => lookupRecords(client, query, limit, timeoutMs)),
@@ -351,22 +319,8 @@ export function createReplication(options: ReplicationOptions): Replication {
       }
       const reason = leaving ? 'the cluster leaves the pool' : 'this syncer restarts';
       exports.stop(leaving, reason, leaving ? awayForMs : undefined);
-      unlisten();
-      await Promise.all(servers.map(shutDown));
-      certificates.close();
+      await transport.close();
     },
   };
 }
 
-function shutDown(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => {
-      server.forceShutdown();
-      resolve();
-    }, goodbyeMs);
-    server.tryShutdown(() => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
-}

@@ -3,9 +3,9 @@
 import { status } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
+import type { Path } from '../transport/types.ts';
 import type { StreamEnd } from './frames.ts';
 import { endStatus, isClean, statusEnd } from './grpc-service.ts';
-import type { Path } from './paths.ts';
 import type { StreamFigures } from './stream-figures.ts';
 
 /** The common functions of both kinds of session. */

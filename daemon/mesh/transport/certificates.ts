@@ -2,7 +2,7 @@
 // connections use the new files. If they do not match each other, this is reported and the old certificates
 // stay in use.
 
-import { ChannelCredentials, ServerCredentials, type Server } from '@grpc/grpc-js';
+import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
@@ -12,6 +12,7 @@ import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readPem } from '../../support/pem-file.ts';
 import { trustSystemCas } from '../../support/system-ca.ts';
+import type { Trust } from './types.ts';
 
 export interface TlsFiles {
   /**
@@ -33,7 +34,7 @@ export class CertificateError extends Error {
   override readonly name = 'CertificateError';
 }
 
-export interface CertificateFacts {
+interface CertificateFacts {
   /** Subject and end of our certificate. `undefined` without one. */
   readonly subject: string | undefined;
   readonly validUntilMs: number | undefined;
@@ -43,29 +44,8 @@ export interface CertificateFacts {
   readonly loadError: string;
 }
 
-/** The same services several times, because a connection in a tunnel needs no pings, and one in a large pool few. */
-export interface Servers {
-  readonly direct: Server;
-  readonly tunnelled: Server;
-  /** Takes the place of `direct` for new connections while the pool is large. */
-  readonly inLargePool?: { readonly server: Server; readonly isInUse: () => boolean };
-}
-
-/** Listens instead of gRPC, and identifies the cluster behind each connection. */
-export interface Gate {
-  /** Passes permitted connections on to a server. Returns the port. */
-  listen(servers: Servers, at: { readonly host: string; readonly port: number }): Promise<number>;
-  /**
-   * Returns the cluster that the caller at `host:port` has proven to belong to, or `undefined` if no proof is needed.
-   */
-  siteOf(address: string): string | undefined;
-  close(): void;
-}
-
 export interface Certificates {
   readonly server: ServerCredentials;
-  /** Without it, gRPC listens itself, and we trust the cluster name that a caller gives. */
-  readonly gate?: Gate;
   /**
    * Returns the credentials for connecting to `host` of `cluster`. `tls` is what that peer
    * announces in the pool. Without `cluster`, any trusted certificate is accepted.
@@ -88,6 +68,25 @@ export function plainCertificates(): Certificates {
     facts: undefined,
     close: () => undefined,
   };
+}
+
+/** Returns those of a closed pool, whose gate deals with the TLS of callers. */
+export function poolCertificates(trust: Trust): Certificates {
+  return {
+    ...plainCertificates(),
+    // Until the pool is closed, some members know only plain connections.
+    client: (_tls, _host, site) => (trust.isClosed() ? credentialsFor(trust, site) : insecure()),
+  };
+}
+
+/**
+ * Returns the credentials for dialling a site, or any member. Only its roots are trusted: a name in a certificate would
+ * prove less.
+ */
+export function credentialsFor(pool: Pick<Trust, 'tls'>, site: string | undefined): ChannelCredentials {
+  return ChannelCredentials.createFromSecureContext(createSecureContext(pool.tls(site)), {
+    checkServerIdentity: () => undefined,
+  });
 }
 
 /**

@@ -1,24 +1,24 @@
 // Chooses between a direct connection and a tunnel for each member, and goes back to the direct one when it works again.
 
-import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { Emitter } from '../../../proto/emitter.ts';
 import { readAddress } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import { isInOwnSubnet } from '../../support/host-addresses.ts';
 import { forwardLocally } from './local-forward.ts';
 import type { Random } from '../../support/random.ts';
-import type { Path, Paths } from '../replication/paths.ts';
-import type { Target } from '../links/handshake.ts';
-import type { MemberRoute, Network } from '../links/network.ts';
+import type { Endpoint, Path, TunnelRoute } from './types.ts';
 
-export interface TunnelPathsOptions {
-  readonly network: Network;
-  answers(target: Target, signal: AbortSignal): Promise<boolean>;
-  readonly tunnelOf: Paths['tunnelOf'];
-  /** Called when a member that was reached through a tunnel has answered directly. */
-  onDirect(member: Member): void;
+export interface PathsOptions {
+  answers(endpoint: Endpoint, signal: AbortSignal): Promise<boolean>;
   readonly clock: Clock;
   readonly random: Random;
+}
+
+/** One run of a syncer, as it has announced itself on the links. */
+export interface Announced extends Endpoint {
+  readonly id: string;
+  readonly dialsOut: boolean;
 }
 
 /** A direct connection that has become possible is used this late. */
@@ -29,36 +29,43 @@ const edgeRetryMs = 600_000;
 const lingerMs = 2_000;
 
 /** What is known of one member, by its site and RPC address. */
-interface Destination extends Target {
+interface Destination extends Endpoint {
   /** As it was last announced. Missing if it never was, like an older version. */
-  member?: Member;
-  route?: MemberRoute | undefined;
+  member?: Announced;
+  route?: TunnelRoute | undefined;
   /** What the last direct attempt has shown. It is forgotten when the member or we have moved. */
   direct?: 'works' | 'fails' | undefined;
   /** Whether a direct attempt has ever worked. */
   wasReached?: boolean;
   /** The paths in use, with the route of each tunnel. */
-  readonly users: Map<AbortController, MemberRoute | undefined>;
+  readonly users: Map<AbortController, TunnelRoute | undefined>;
   probing?: AbortController | undefined;
 }
 
-export class TunnelPaths implements Paths {
-  readonly tunnelOf: Paths['tunnelOf'];
-  readonly #options: TunnelPathsOptions;
+export class Paths {
+  readonly #options: PathsOptions;
   readonly #destinations = new Map<string, Destination>();
+  readonly #directAnswers = new Emitter<[Announced]>();
+  /** Called when a member that was reached through a tunnel has answered directly. */
+  readonly onDirect = this.#directAnswers.on;
+  #self: Omit<Announced, 'id'> = { site: '', address: '', dialsOut: false };
 
-  constructor(options: TunnelPathsOptions) {
+  constructor(options: PathsOptions) {
     this.#options = options;
-    this.tunnelOf = options.tunnelOf;
   }
 
-  async use<Result>(
-    site: string,
-    address: string,
-    run: (path: Path) => Promise<Result>,
-  ): Promise<Result> {
-    const { network, clock } = this.#options;
-    const destination = this.#find(site, address);
+  /** Returns a syncer of a site that the links lead to, with its route if it needs a tunnel. Throws if there is none. */
+  best(site: string): { readonly address: string; readonly route?: TunnelRoute | undefined } {
+    const found = [...this.#destinations.values()].find((one) => one.site === site && one.route);
+    if (found === undefined) throw new Error(`no relay of ours hears '${site}'`);
+    return { address: found.address, route: this.#routeOfTunnel(found) };
+  }
+
+  /** Calls `run` with the best path to a syncer. Rejects at once if there is none. */
+  async use<Result>(endpoint: Endpoint, run: (path: Path) => Promise<Result>): Promise<Result> {
+    const { clock } = this.#options;
+    const { address } = endpoint;
+    const destination = this.#find(endpoint);
     const route = this.#routeOfTunnel(destination);
     const obstacle = route === undefined ? this.#obstacle(destination) : undefined;
     if (obstacle !== undefined) throw new Error(obstacle);
@@ -68,13 +75,13 @@ export class TunnelPaths implements Paths {
     let close = (): void => undefined;
     try {
       if (route === undefined) return await run({ address, superseded: user.signal });
-      const stream = network.openTunnel(route, 'rpc');
+      const stream = route.open();
       close = () => void stream.destroy();
       const local = await forwardLocally(stream);
       close = () => local.close();
       return await run({
         address: local.address,
-        tunnel: { address, relays: route.relays.map((relay) => relay.site) },
+        tunnel: { address, relays: route.relays },
         superseded: user.signal,
         failure: () => stream.failure,
       });
@@ -85,18 +92,20 @@ export class TunnelPaths implements Paths {
     }
   }
 
-  isDirect(site: string, address: string): boolean {
-    const destination = this.#find(site, address);
+  /** Whether `use` would dial the syncer directly. */
+isDirect(endpoint: Endpoint): boolean {
+const destination = this.#find(endpoint);
     return (this.#routeOfTunnel(destination) ?? this.#obstacle(destination)) === undefined;
   }
 
-  directFailed(site: string, address: string): void {
-    this.#find(site, address).direct = 'fails';
+  /** Reports that a direct connection does not work, so that a tunnel is used until one does. */
+directFailed(endpoint: Endpoint): void {
+this.#find(endpoint).direct = 'fails';
   }
 
   /** Takes the route to a member, or its loss. */
-  update(member: Member, route: MemberRoute | undefined): void {
-    const destination = this.#find(member.site, member.rpc);
+  update(member: Announced, route: TunnelRoute | undefined): void {
+    const destination = this.#find(member);
     const before = destination.member;
     const isSame = before?.id === member.id && before.dialsOut === member.dialsOut;
     // Without a route, the direct attempts go on and show again whether they fail.
@@ -107,19 +116,22 @@ export class TunnelPaths implements Paths {
   }
 
   /** A version without links has answered, so whatever was announced of that address is outdated. */
-  foundOlder({ site, address }: Target): void {
-    delete this.#find(site, address).member;
+  foundOlder(endpoint: Endpoint): void {
+delete this.#find(endpoint).member;
   }
 
-  /** Chooses all paths again, because this member has begun or ceased to dial out. */
-  moved(): void {
+  /** Takes what this member announces. If it has begun or ceased to dial out, all paths are chosen again. */
+updateSelf(self: Announced): void {
+const hasSwitched = self.dialsOut !== this.#self.dialsOut;
+this.#self = self;
+if (!hasSwitched) return;
     for (const destination of this.#destinations.values()) {
       this.#forget(destination);
       this.#reconsider(destination);
     }
   }
 
-  #find(site: string, address: string): Destination {
+  #find({ site, address }: Endpoint): Destination {
     const key = `${site} ${address}`;
     const destination = this.#destinations.get(key) ?? { site, address, users: new Map() };
     this.#destinations.set(key, destination);
@@ -133,15 +145,15 @@ export class TunnelPaths implements Paths {
   }
 
   /** Returns nothing if no tunnel is needed, or none is possible. */
-  #routeOfTunnel({ site, route, direct }: Destination): MemberRoute | undefined {
-    const { self } = this.#options.network;
+  #routeOfTunnel({ site, member, route, direct }: Destination): TunnelRoute | undefined {
+    const self = this.#self;
     if (route === undefined || site === self.site || direct === 'works') return undefined;
-    return direct === 'fails' || self.dialsOut || route.member.dialsOut ? route : undefined;
+    return direct === 'fails' || self.dialsOut || member?.dialsOut === true ? route : undefined;
   }
 
   /** Returns why a direct attempt at a member without a route is pointless, if it is. */
   #obstacle({ site, member, wasReached }: Destination): string | undefined {
-    const { self } = this.#options.network;
+    const self = this.#self;
     if (member === undefined || site === self.site || wasReached === true) return undefined;
     if (member.dialsOut) return `'${site}' dials out, and no relay of ours hears it`;
     // Also without any link: a direct stream would win against the next link, and be ended by it a moment later.
@@ -151,7 +163,7 @@ export class TunnelPaths implements Paths {
   #reconsider(destination: Destination): void {
     const best = this.#routeOfTunnel(destination);
     for (const [user, used] of destination.users) {
-      if (best !== undefined && !isSameWay(best, used)) user.abort('another route is better');
+      if (best !== undefined && best.id !== used?.id) user.abort('another route is better');
       // A tunnel without a route breaks by itself, and says why.
       else if (best === undefined && used !== undefined && destination.route !== undefined) {
         user.abort('a direct connection is possible');
@@ -177,8 +189,8 @@ export class TunnelPaths implements Paths {
    * be another subnet, which their relay cannot reach either: one attempt shows it.
    */
   #mayProbe({ address, member, direct, wasReached }: Destination): boolean {
-    const { self } = this.#options.network;
-    if (address === self.rpc) return false;
+    const self = this.#self;
+    if (address === self.address) return false;
     if (!self.dialsOut || wasReached === true || isInOwnSubnet(readAddress(address).host))
       return true;
     return member?.dialsOut === true && direct === undefined;
@@ -197,13 +209,8 @@ export class TunnelPaths implements Paths {
     signal.throwIfAborted();
     destination.direct = 'works';
     destination.wasReached = true;
-    if (destination.member !== undefined) this.#options.onDirect(destination.member);
+    if (destination.member !== undefined) this.#directAnswers.emit(destination.member);
     this.#reconsider(destination);
   }
 }
 
-function isSameWay(one: MemberRoute, other: MemberRoute | undefined): boolean {
-  const idsOf = ({ member, relays }: MemberRoute): string =>
-    [member, ...relays].map(({ id }) => id).join();
-  return one.link === other?.link && idsOf(one) === idsOf(other);
-}

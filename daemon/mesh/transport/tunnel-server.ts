@@ -1,11 +1,9 @@
 // Connects the tunnels that end at this member with its own RPC port, where they are checked like any other caller.
 
 import { connect } from 'node:net';
-import { pipeline } from 'node:stream';
-import type { Open } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { pipeline, type Duplex } from 'node:stream';
 import { isWildcard, plainAddress } from '../../support/address.ts';
-import type { Tunnel } from '../replication/paths.ts';
-import type { TunnelStream } from '../links/tunnels.ts';
+import type { Tunnel } from './types.ts';
 
 export class TunnelServer {
   readonly #rpc: { readonly host: string; readonly port: number };
@@ -21,18 +19,15 @@ export class TunnelServer {
   readonly tunnelOf = (caller: string): Tunnel | undefined =>
     this.#tunnels.get(plainAddress(caller));
 
-  /** Returns false for an unknown service. A tunnel leads to nothing else in this network. */
-  serve(stream: TunnelStream, { service, from, relays }: Open): boolean {
-    if (service === 'ping') stream.end().resume();
+  serve(stream: Duplex, tunnel: Tunnel): void {
     // Not before there is something to send: a replica takes a silent caller for a liveness probe.
-    else if (service === 'rpc') stream.once('readable', () => this.#connect(stream, from, relays));
-    return service === 'ping' || service === 'rpc';
+    stream.once('readable', () => this.#connect(stream, tunnel));
   }
 
-  #connect(stream: TunnelStream, address: string, relays: readonly string[]): void {
+  #connect(stream: Duplex, tunnel: Tunnel): void {
     const socket = connect({ ...this.#rpc, noDelay: true }, () => {
       const caller = `${socket.localAddress ?? ''}:${socket.localPort ?? 0}`;
-      this.#tunnels.set(caller, { address, relays });
+      this.#tunnels.set(caller, tunnel);
       socket.once('close', () => this.#tunnels.delete(caller));
       pipeline(stream, socket, stream, () => undefined);
     });

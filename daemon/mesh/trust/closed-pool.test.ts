@@ -17,7 +17,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   pool.onChange(() => (changes += 1));
   const unblock = blockWrites(join(dataDir, 'pool.json'));
   const neighbours = [{ site: 'b', gossip: '10.0.0.2:1', rpc: '10.0.0.2:2' }];
-  pool.see(neighbours, undefined);
+  pool.neighbours = neighbours;
   const key = { number: 9, key: Buffer.alloc(32, 1).toString('base64') };
   pool.learn({ statements: [], keys: [key] });
   expect(changes).toBe(1);

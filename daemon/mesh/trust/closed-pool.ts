@@ -1,5 +1,5 @@
 // This syncer as a member of a closed pool: its key and certificate, the other members, and its statements to them.
-// Invitations are in `inviter.ts`, networking is in `gate.ts` and `exchange.ts`.
+// Invitations are in `inviter.ts`, networking is in `pool-service.ts` and `exchange.ts`.
 
 import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
@@ -10,8 +10,6 @@ import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
-import type { LinkService } from './link-service.ts';
-import { updatedNeighbours, withReached } from '../directory/neighbours.ts';
 import {
   poolText,
   readPool,
@@ -51,8 +49,6 @@ export class ClosedPool {
   readonly sinceStart: Statement[] = [];
   /** Missing until the daemon has started. */
   siteService: SiteService | undefined;
-  /** Set before `located` resolves. */
-  linkService: LinkService | undefined;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
@@ -129,8 +125,15 @@ export class ClosedPool {
     return this.#keys;
   }
 
+  /** Where the other members were last seen. The directory keeps it up to date. */
   get neighbours(): readonly Neighbour[] {
     return this.#neighbours;
+  }
+
+  set neighbours(neighbours: readonly Neighbour[]) {
+    if (JSON.stringify(neighbours) === JSON.stringify(this.#neighbours)) return;
+    this.#neighbours = neighbours;
+    this.#save();
   }
 
   /** Whether other sites could not dial this syncer when they last tried. */
@@ -247,27 +250,10 @@ export class ClosedPool {
     this.#sign(signStatement<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
   }
 
-  /** Remembers the addresses of the other members, and how they reach this member. `edges` are sites that dial out. */
-  see(
-    neighbours: readonly Neighbour[],
-    own: Neighbour | undefined,
-    edges: readonly string[] = [],
-  ): void {
+  /** Takes the addresses at which the other members reach this one. */
+  locate(own: Neighbour): void {
     this.#own = own;
-    if (own !== undefined) this.#located.resolve(undefined);
-    const { expelledSites: expelled } = this.roster;
-    this.#store(updatedNeighbours(this.#neighbours, { neighbours, own, edges, expelled }));
-  }
-
-  /** Keeps an address that has worked, although its site announces another one, or dials out. */
-  reached(neighbour: Neighbour): void {
-    this.#store(withReached(this.#neighbours, neighbour));
-  }
-
-  #store(neighbours: readonly Neighbour[]): void {
-    if (JSON.stringify(neighbours) === JSON.stringify(this.#neighbours)) return;
-    this.#neighbours = neighbours;
-    this.#save();
+    this.#located.resolve(undefined);
   }
 
   onChange(listener: (change: PoolChange) => void): () => void {

@@ -6,23 +6,19 @@ import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import type { Paths } from '../replication/paths.ts';
+import { credentialsFor } from '../transport/certificates.ts';
+import type { Paths } from '../transport/paths.ts';
+import type { Endpoint, Path } from '../transport/types.ts';
 import { callPool } from './call.ts';
-import { credentialsFor } from './certificates.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { expulsionTrailer } from './pool-service.ts';
 import { signedTexts } from './statement.ts';
 
-/** Where another member answers. */
-export interface ExchangePeer {
-  readonly site: string;
-  /** `host:port` of its RPC. */
-  readonly address: string;
-}
-
-export interface ExchangeParts {
+export interface ExchangeOptions {
   /** Members to which these have no direct path are only asked by `broadcast`. */
-  readonly pathsTo: (peer: ExchangePeer) => Paths;
+  readonly paths: Pick<Paths, 'use' | 'isDirect'>;
+  /** Whether a member is dialled in any case: one that refuses a link may have expelled or forgotten us. */
+  isUnlinked(member: Endpoint): boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -49,7 +45,7 @@ export const catchUpTimeoutMs = 5_000;
  * be restored from a backup. Ends when two sites have answered, because one of them may be the expelled site.
  */
 export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
-  const members = pool.neighbours.filter(({ site }) => pool.roster.rootsOf(site).length > 0);
+  const members = pool.neighbours.filter(({ site }) => pool.roster.has(site));
   // The only other member would not report its own expulsion, but it knows whether the pool has been closed since.
   if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
   const answers: Knowledge[] = [];
@@ -81,23 +77,25 @@ function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
 
 export function startExchange(
   pool: ClosedPool,
-  acquaintances: () => readonly ExchangePeer[],
-  { pathsTo, clock, random, logger }: ExchangeParts,
+  acquaintances: () => readonly Endpoint[],
+  options: ExchangeOptions,
 ): Exchange {
+const { paths, clock, random, logger } = options;
   let timer: Timer | undefined;
-  const known = (): readonly ExchangePeer[] =>
-    acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
+  const known = (): readonly Endpoint[] =>
+    acquaintances().filter(({ site }) => pool.roster.has(site));
 
-  const isDirect = (peer: ExchangePeer): boolean => pathsTo(peer).isDirect(peer.site, peer.address);
+  const isDirect = (peer: Endpoint): boolean => options.isUnlinked(peer) || paths.isDirect(peer);
 
   /** `isPush` is true if the member does not know everything that we know. */
-  const ask = async ({ site, address }: ExchangePeer, isPush: boolean): Promise<boolean> => {
+  const ask = async (peer: Endpoint, isPush: boolean): Promise<boolean> => {
+const { site, address } = peer;
     try {
-      const call = (question: Knowledge): Promise<Knowledge> =>
-        pathsTo({ site, address }).use(site, address, (path) => {
-          const credentials = credentialsFor(pool, site);
-          return callPool('exchange', question, { address: path.address, credentials, timeoutMs });
-        });
+      const call = (question: Knowledge): Promise<Knowledge> => {
+        const credentials = credentialsFor(pool, site);
+        const over = (path: Path): Promise<Knowledge> => callPool('exchange', question, { ...path, credentials, timeoutMs });
+        return options.isUnlinked(peer) ? over({ address }) : paths.use(peer, over);
+      };
       const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
       pool.inviter.caughtUp();
@@ -115,9 +113,9 @@ export function startExchange(
       return false;
     }
   };
-  const randomPeers = (count: number): readonly ExchangePeer[] => {
+  const randomPeers = (count: number): readonly Endpoint[] => {
     const left = [...known()];
-    const chosen: ExchangePeer[] = [];
+    const chosen: Endpoint[] = [];
     while (left.length > 0 && chosen.length < count) {
       chosen.push(...left.splice(Math.floor(random.next() * left.length), 1));
     }

@@ -1,4 +1,3 @@
-import { Server } from '@grpc/grpc-js';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,35 +6,29 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 
 import { describeError, SyncerError } from '../../../proto/errors.ts';
 import { createTranslator, locales } from '../../../proto/translate.ts';
 import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
 import { startProxy, useProxyVariables, useTestNames } from '../../support/proxy/proxy.fixture.ts';
 import type { TestProxy } from '../../support/proxy/proxy.fixture.ts';
+import type { Transport } from '../transport/transport.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { readCode } from './code.ts';
 import { createPool } from './enrolment.ts';
 import { findInviter, withShellProxy } from './find-inviter.ts';
-import { createGate } from '../transport/gate.ts';
+import { transportOf } from './transport.fixture.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'syncer-inviter-'));
-const server = new Server();
 let pool: ClosedPool;
-let gate: ReturnType<typeof createGate>;
+let transport: Transport;
 let port: number;
 let proxy: TestProxy;
 
 beforeAll(async () => {
   createPool({ dataDir, site: 'hub', node: 'hub' }, { isClosed: true, neighbours: [] }, Date.now());
   pool = new ClosedPool(dataDir, systemClock);
-  const tokens = { list: '', learn: () => undefined, onChange: () => () => undefined };
-  gate = createGate(pool, { clock: systemClock, logger: silentLogger, greets: false, tokens });
-  port = await gate.listen(
-    { direct: server, tunnelled: new Server() },
-    { host: '127.0.0.1', port: 0 },
-  );
+transport = transportOf(pool);
+port = await transport.listen({ host: '127.0.0.1', port: 0 });
 });
-afterAll(() => {
-  gate.close();
-  server.forceShutdown();
+afterAll(async () => {
+await transport.close();
   rmSync(dataDir, { recursive: true });
 });
 beforeEach(async () => {

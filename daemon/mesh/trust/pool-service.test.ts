@@ -1,6 +1,6 @@
 // Joins pools and leaves them, all in this process.
 
-import { ChannelCredentials, Server } from '@grpc/grpc-js';
+import { ChannelCredentials } from '@grpc/grpc-js';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -11,22 +11,22 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { SyncerError } from '../../../proto/errors.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
+import { credentialsFor } from '../transport/certificates.ts';
+import type { Transport } from '../transport/transport.ts';
 import { callPool } from './call.ts';
-import { credentialsFor } from './certificates.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
-import { createGate } from '../transport/gate.ts';
 import { joinPool, previewInvitation, type AdoptSettings } from './join.ts';
 import { shareTokens, type TokenList } from './shared-tokens.ts';
 import { makeSiteKey } from './site-key.ts';
 import { consentText } from './statement.ts';
+import { transportOf } from './transport.fixture.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'syncer-gate-'));
 const day = 86_400_000;
-const servers = { direct: new Server(), tunnelled: new Server() };
 const ours = tokensOf('a');
 let pool: ClosedPool;
-let gate: ReturnType<typeof createGate>;
+let transport: Transport;
 let address = '';
 /** How far the clock of the inviter is ahead. */
 let aheadMs = 0;
@@ -63,13 +63,12 @@ function tokensOf(...all: string[]): TokenList & { tell(name: string): void } {
 beforeAll(async () => {
   const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + aheadMs };
   pool = new ClosedPool(newPool('beijing'), clock);
-  pool.see([], { site: 'beijing', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
-  gate = createGate(pool, { clock, logger: silentLogger, greets: false, tokens: ours });
-  address = `127.0.0.1:${await gate.listen(servers, { host: '127.0.0.1', port: 0 })}`;
+  pool.locate({ site: 'beijing', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
+  transport = transportOf(pool, { clock, tokens: ours });
+  address = `127.0.0.1:${await transport.listen({ host: '127.0.0.1', port: 0 })}`;
 });
-afterAll(() => {
-  gate.close();
-  for (const server of Object.values(servers)) server.forceShutdown();
+afterAll(async () => {
+await transport.close();
   rmSync(directory, { recursive: true });
 });
 
@@ -132,7 +131,6 @@ it('sends nothing to another pool at the address, and reports a wrong clock', as
   expect(await failing(enter(code, 'xian'))).toBe('invite.other-site');
   aheadMs = 30 * day;
   // News makes the gate use the renewed certificate, which has the wrong time.
-  pool.see([{ site: 'shanghai', gossip: '', rpc: '' }], undefined);
   pool.learn({
     statements: [],
     keys: [{ number: 7, key: Buffer.alloc(32, 1).toString('base64') }],
@@ -215,19 +213,13 @@ it('gives the settings of the site only to a machine that uses up an invitation 
 
 it('gives its keys to nobody without a certificate, even while the pool is still open', async () => {
   const closing = new ClosedPool(newPool('nanjing', false), systemClock);
-  const inner = new Server();
-  const parts = { clock: systemClock, logger: silentLogger, tokens: tokensOf('b') };
-  const open = createGate(closing, { ...parts, greets: false });
-  const port = await open.listen(
-    { direct: inner, tunnelled: new Server() },
-    { host: '127.0.0.1', port: 0 },
-  );
+const open = transportOf(closing);
+const port = await open.listen({ host: '127.0.0.1', port: 0 });
   const to = { credentials: ChannelCredentials.createInsecure(), timeoutMs: 60_000 };
   const question = { statements: [], keys: [], digest: '' };
   const asked = callPool('exchange', question, { address: `127.0.0.1:${port}`, ...to });
   await expect(asked).rejects.toThrow(/no certificate of this pool/);
-  open.close();
-  inner.forceShutdown();
+  await open.close();
 });
 
 it('closes connections without TLS', async () => {

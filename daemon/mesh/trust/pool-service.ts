@@ -4,22 +4,11 @@ import { Metadata, type Server, type ServiceError } from '@grpc/grpc-js';
 import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
-import {
-  PoolServiceService,
-  type HandOverRequest,
-  type JoinRequest,
-  type JoinResponse,
-  type Knowledge,
-  type PreviewRequest,
-  type PreviewResponse,
-  type QueryRequest,
-  type QueryResponse,
-  type ReadinessRequest,
-  type SiteTokens,
-} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { PoolServiceService, type HandOverRequest, type JoinRequest, type JoinResponse, type Knowledge, type PreviewRequest, type PreviewResponse, type ReadinessRequest, type SiteTokens } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Logger } from '../../support/logger.ts';
 import { endStatus, replicationService } from '../replication/grpc-service.ts';
-import type { Caller } from './caller.ts';
+import type { Transport } from '../transport/transport.ts';
+import type { Identity } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 import type { StandbyService } from './site-service.ts';
@@ -27,16 +16,25 @@ import type { StandbyService } from './site-service.ts';
 /** The trailer that tells an expelled site who expelled it. */
 export const expulsionTrailer = 'syncer-expulsion-bin';
 
-export interface PoolServiceParts {
+interface PoolServiceOptions {
   readonly pool: ClosedPool;
-  /** By the `host:port` of their connections. */
-  readonly callers: ReadonlyMap<string, Caller>;
+  readonly transport: Transport;
   readonly tokens: TokenList;
   readonly logger: Logger;
 }
 
+/** `mesh/member-calls.ts` answers queries. */
+const { query: _, ...memberMethods } = PoolServiceService;
+
+export function servePool(options: PoolServiceOptions): void {
+  options.transport.serve({
+    members: (server) => serveMembers(server, options),
+    outsiders: (server) => serveOutsiders(server, options),
+  });
+}
+
 /** Accepts invitations, and tells all other callers why they are refused. */
-export function serveOutsiders(server: Server, { pool, callers, logger }: PoolServiceParts): void {
+function serveOutsiders(server: Server, { pool, transport, logger }: PoolServiceOptions): void {
   server.addService(PoolServiceService, {
     join: ((call, callback) => {
       const { site } = call.request;
@@ -60,17 +58,17 @@ export function serveOutsiders(server: Server, { pool, callers, logger }: PoolSe
     }) satisfies handleUnaryCall<PreviewRequest, PreviewResponse>,
     exchange: ((call, callback) => {
       pool.recall(call.request.statements.slice(0, 1));
-      callback(refusal(pool, callers.get(call.getPeer())));
+      callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
     }) satisfies handleUnaryCall<Knowledge, Knowledge>,
     shareTokens: ((call, callback) => {
-      callback(refusal(pool, callers.get(call.getPeer())));
+      callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
     }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
   });
   const refuse = (call: {
     getPeer(): string;
     emit(name: 'error', error: unknown): unknown;
   }): void => {
-    const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+    const reason = transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
     call.emit('error', endStatus({ code: 'unknown-cluster', reason }));
   };
   const { subscribe, push, lookup } = replicationService;
@@ -80,21 +78,21 @@ export function serveOutsiders(server: Server, { pool, callers, logger }: PoolSe
       subscribe: refuse as UntypedHandleCall,
       push: refuse as UntypedHandleCall,
       lookup: ((call, callback) => {
-        const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+        const reason = transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
         callback(endStatus({ code: 'unknown-cluster', reason }));
       }) satisfies handleUnaryCall<unknown, unknown>,
     },
   );
 }
 
-export function serveMembers(server: Server, { pool, callers, tokens }: PoolServiceParts): void {
+function serveMembers(server: Server, { pool, transport, tokens }: PoolServiceOptions): void {
   /** Answers only the syncers of this site. */
   const withinSite =
     <Request, Response>(
       answer: (request: Request) => Response | Promise<Response>,
     ): handleUnaryCall<Request, Response> =>
     (call, callback) => {
-      if (callers.get(call.getPeer())?.site !== pool.site) {
+      if (transport.callerAt(call.getPeer()).identity?.site !== pool.site) {
         callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
         return;
       }
@@ -110,13 +108,13 @@ export function serveMembers(server: Server, { pool, callers, tokens }: PoolServ
     return pool.siteService.standby;
   };
 
-  server.addService(PoolServiceService, {
+  server.addService(memberMethods, {
     join: ((_call, callback) => {
       callback(toServiceError(new Error('a member needs no invitation')));
     }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
     exchange: ((call, callback) => {
       const { request } = call;
-      const caller = callers.get(call.getPeer());
+      const caller = transport.callerAt(call.getPeer()).identity;
       // While the pool is being closed, some callers have no certificate yet. They must not get its keys.
       if (caller?.site === undefined) {
         callback(refusal(pool, caller));
@@ -128,18 +126,6 @@ export function serveMembers(server: Server, { pool, callers, tokens }: PoolServ
       if (isSame) pool.inviter.caughtUp();
       callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
     }) satisfies handleUnaryCall<Knowledge, Knowledge>,
-    query: ((call, callback) => {
-      const caller = callers.get(call.getPeer());
-      const from = caller && pool.roster.admissionOf(caller.root)?.node;
-      if (from === undefined || pool.linkService === undefined) {
-        callback(refusal(pool, caller));
-        return;
-      }
-      pool.linkService.answer({ ...call.request, from }).then(
-        (payload) => callback(null, { payload: payload && Buffer.from(payload) }),
-        (error: unknown) => callback(toServiceError(error)),
-      );
-    }) satisfies handleUnaryCall<QueryRequest, QueryResponse>,
     shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
     reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
     handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),
@@ -151,7 +137,7 @@ function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':'));
 }
 
-function refusal({ roster }: ClosedPool, caller: Caller | undefined): ServiceError {
+function refusal({ roster }: ClosedPool, caller: Identity | undefined): ServiceError {
   const metadata = new Metadata();
   const proof = caller === undefined ? undefined : roster.expelled.get(caller.root);
   if (proof !== undefined) {

@@ -27,6 +27,7 @@ export class Roster {
   #list: MemberList;
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
+#names: ReadonlySet<string> = new Set();
 
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
@@ -51,7 +52,7 @@ export class Roster {
   /** Sites whose roots were all expelled. */
   get expelledSites(): readonly string[] {
     const names = [...this.expelled.keys()].flatMap((root) => this.admissionOf(root)?.site ?? []);
-    return [...new Set(names)].filter((name) => this.rootsOf(name).length === 0);
+    return [...new Set(names)].filter((name) => !this.has(name));
   }
 
   get sites(): readonly RosterSite[] {
@@ -65,8 +66,13 @@ export class Roster {
 
   /** In the order in which we have learnt of them. */
   get siteNames(): readonly string[] {
-    return [...new Set(this.#sites.values())];
+    return [...this.#names];
   }
+
+  /** Whether a site of this name is a member. */
+  has(site: string): boolean {
+return this.#names.has(site);
+}
 
   /** Returns the site that a root represents; `undefined` if there is none. */
   siteOf(root: RootId): string | undefined {
@@ -112,6 +118,7 @@ export class Roster {
     if (taken.length === 0) return taken;
     this.#list = evaluateStatements(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
+this.#names = new Set(this.#sites.values());
     return taken;
   }
 

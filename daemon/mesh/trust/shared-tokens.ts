@@ -4,8 +4,8 @@ import { hash } from 'node:crypto';
 import type { SiteTokens } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import { credentialsFor } from '../transport/certificates.ts';
 import { callPool } from './call.ts';
-import { credentialsFor } from './certificates.ts';
 import type { ClosedPool } from './closed-pool.ts';
 
 /** The tokens of this syncer. */

@@ -1,6 +1,6 @@
 // The input and output of a self-check. Each check is one file under `checks/`.
 
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { RegistryAccess } from '../../registry/access.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
@@ -11,7 +11,6 @@ import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
-import type { Routes } from '../../mesh/directory/routes.ts';
 import type { OtherSite, SiteProbes } from './site-probe.ts';
 import type { HostPort } from '../../config/values.ts';
 
@@ -99,7 +98,7 @@ export interface CheckContext {
         readonly routes?: Routes;
         /** `peers.through`. */
         readonly through?: readonly string[];
-        readonly members: readonly PoolMember[];
+        readonly members: readonly Member[];
         /** Absent if the daemon runs without a pool. */
         readonly pool?: Pick<PoolView, 'conflicts' | 'doubles'>;
         /** `undefined` outside cluster mode. */

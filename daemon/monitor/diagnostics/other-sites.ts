@@ -1,31 +1,23 @@
 // The other sites that the self-checks try, with and without a running daemon.
 
-import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../../config/schema.ts';
 import { splitAddress } from '../../config/addresses.ts';
+import { storedAddresses } from '../../mesh/directory/address-book.ts';
+import type { SiteAddresses } from '../../mesh/directory/addresses.ts';
+import type { MemberCalls } from '../../mesh/member-calls.ts';
+import { credentialsFor, watchCertificates, type Certificates } from '../../mesh/transport/certificates.ts';
 import type { OtherSites } from './check.ts';
 import { probeTimeoutMs, type OtherSite, type SiteProbes } from './site-probe.ts';
 import { goClient } from '../../mesh/go-syncer/rpc.ts';
-import type { GossipPool } from '../../mesh/gossip/pool.ts';
 import { hasLeft } from '../health/peer-conditions.ts';
-import {
-  readKnownSites,
-  sitesInPool,
-  writeKnownSites,
-  type KnownSites,
-} from '../../mesh/membership/known-sites.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
-import { credentialsFor } from '../../mesh/trust/certificates.ts';
 import { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
-import { watchCertificates, type Certificates } from '../../mesh/transport/certificates.ts';
 import { probeRpc } from '../../mesh/replication/probe.ts';
 import { hostPort } from '../../support/address.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
-import { compareStrings } from '../../support/compare-strings.ts';
+import type { Clock } from '../../support/clock.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import { silentLogger, type Logger } from '../../support/logger.ts';
-import type { PeerStatus, SyncEngine } from '../../sync/types.ts';
+import { silentLogger } from '../../support/logger.ts';
+import type { PeerStatus } from '../../sync/types.ts';
 
 type Credentials = (
   host: string,
@@ -33,86 +25,18 @@ type Credentials = (
   cluster: string,
 ) => ReturnType<Certificates['client']>;
 
-export interface SiteWatchOptions {
-  readonly config: Config;
-  readonly pool: Pick<GossipPool, 'node' | 'members' | 'onEvent' | 'ping'>;
-  readonly engine: Pick<SyncEngine, 'status'>;
+interface RunningDaemon extends Pick<MemberCalls, 'ping'> {
+  readonly addresses: SiteAddresses;
+  readonly peers: readonly PeerStatus[];
   readonly credentials: Credentials;
-  readonly roster: () => Pick<Pool, 'standing' | 'sites' | 'expelled'>;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
-export interface SiteWatch {
-  current(): OtherSites;
-  stop(): void;
-}
-
-/** Changes of the pool come in bursts, and are stored together. */
-const storeAfterMs = 2_000;
-
-/** Stores the addresses of the other sites whenever they change. */
-export function watchOtherSites(parts: SiteWatchOptions): SiteWatch {
-  const { config, pool, engine, clock, logger } = parts;
-  let stored = readKnownSites(config.dataDir);
-  let timer: Timer | undefined;
-
-  const known = (): KnownSites => {
-    const { peers, retired = [] } = engine.status();
-    const inPool = sitesInPool(pool.members(), pool.node);
-    const { standing, sites, expelled } = parts.roster();
-    const closed = new Set([config.clusterName, ...retired, ...expelled]);
-    // After a restart, gossip lists only those that answer, and the engine only those with copies.
-    const isAlone = [...inPool.keys()].every((name) => name === config.clusterName);
-    const earlier = isAlone ? stored.keys() : [];
-    const names = new Set([
-      ...(standing === 'closed' ? sites : [...inPool.keys(), ...earlier]),
-      ...peers.map(({ cluster }) => cluster),
-    ]);
-    const open = [...names].filter((name) => !closed.has(name)).sort(compareStrings);
-    return new Map(open.map((name) => [name, inPool.get(name) ?? stored.get(name) ?? []]));
-  };
-  const store = (): void => {
-    timer = undefined;
-    const now = known();
-    if (JSON.stringify([...now]) === JSON.stringify([...stored])) return;
-    stored = now;
-    try {
-      writeKnownSites(config.dataDir, now);
-    } catch (error) {
-      logger.debug({ error: String(error) }, 'the addresses of the other sites were not stored');
-    }
-  };
-  const storeSoon = (): void => void (timer ??= clock.after(storeAfterMs, store));
-  const stopListening = pool.onEvent((event) => {
-    if (!('member' in event)) return;
-    const { name, address, port } = event.member;
-    const dialsOut = readTags(event.member)?.dialsOut === true;
-    const isStored = (): boolean =>
-      [...stored.values()]
-        .flat()
-        .some(
-          (one) =>
-            one.node === name &&
-            one.gossip === hostPort(address, port) &&
-            (one.dialsOut === 'there') === dialsOut,
-        );
-    // Tags change all the time.
-    if (event.type !== 'member-updated' || !isStored()) storeSoon();
-  });
-  storeSoon();
-
+/** Returns the sites that a running daemon knows. */
+export function runningSites(config: Config, clock: Clock, daemon: RunningDaemon): OtherSites {
   return {
-    current: () => ({
-      sites: sitesOf(config, known(), engine.status().peers),
-      rpc: rpcProbe(parts.credentials, clock),
-      ping: (node, address) => pool.ping(node, splitAddress(address), probeTimeoutMs),
-    }),
-    stop() {
-      stopListening();
-      timer?.cancel();
-      store();
-    },
+    sites: sitesOf(config, daemon.addresses, daemon.peers),
+    rpc: rpcProbe(daemon.credentials, clock),
+    ping: (node, address) => daemon.ping(node, splitAddress(address), probeTimeoutMs),
   };
 }
 
@@ -134,7 +58,7 @@ export function rememberedSites(config: Config, clock: Clock): OtherSites {
     return certificates.client(tls, host, cluster);
   };
   return {
-    sites: sitesOf(config, readKnownSites(config.dataDir), []),
+    sites: sitesOf(config, storedAddresses(config.dataDir), []),
     rpc: rpcProbe(credentials, clock),
   };
 }
@@ -158,7 +82,7 @@ function rpcProbe(credentials: Credentials, clock: Clock): SiteProbes['rpc'] {
 
 function sitesOf(
   config: Config,
-  known: KnownSites,
+  known: SiteAddresses,
   peers: readonly PeerStatus[],
 ): readonly OtherSite[] {
   const addresses = new Map(known);

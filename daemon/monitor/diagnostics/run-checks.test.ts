@@ -1,4 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import type { Member } from '../../mesh/directory/types.ts';
 import { verbatim } from '../../model/reason.ts';
 import { createServer as createHttp, type Server } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
@@ -11,7 +12,6 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/health.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import { systemClock } from '../../support/clock.ts';
 import { openSqlite } from '../../support/sqlite/open.ts';
 import type { CheckContext, CheckResult } from './check.ts';
@@ -124,7 +124,7 @@ describe('the self-checks', () => {
     expect((await check('ports', { bind: rpc, rpc, running })).status).toBe('ok');
     // The system has chosen the ports.
     const any = { host: '127.0.0.1', port: 0 };
-    const own: PoolMember = {
+    const own: Member = {
       name: 'n',
       address: '127.0.0.1',
       port: rpc.port,

@@ -4,8 +4,8 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 import { routeText } from '../../../proto/site-state.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
-import type { DialFailure } from '../../mesh/links/status.ts';
-import { isLinked, type Routes } from '../../mesh/directory/routes.ts';
+import { isLinked } from '../../mesh/directory/routes.ts';
+import type { DialFailure, Routes } from '../../mesh/directory/types.ts';
 import { skipped } from './check.ts';
 import { joined, type OtherSite, type SiteFinding } from './site-probe.ts';
 

@@ -1,9 +1,10 @@
 // Turns measurements into conditions. A pure function of the status of sync, the members of the pool, and the
 // state of joining. Missing measurements count neither as good nor as bad.
 
-import type { PoolMember, PoolProblem } from '../../mesh/gossip/pool.ts';
+import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import { textOfProblem } from '../../config/problems.ts';
+import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { StorageState } from './storage-conditions.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
@@ -25,7 +26,6 @@ import {
   withRouteRemedy,
   type PrivateCopies,
 } from './route-conditions.ts';
-import type { Routes } from '../../mesh/directory/routes.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
@@ -50,7 +50,7 @@ export interface HealthInput {
   readonly refusedThere?: readonly string[];
   readonly exportStatuses?: readonly ReportedExport[];
   /** `undefined` if the daemon runs without a pool. */
-  readonly members: readonly PoolMember[] | undefined;
+  readonly members: readonly Member[] | undefined;
   readonly join: JoinState | undefined;
   readonly view: PoolView | undefined;
   readonly routes?: Routes;
@@ -70,7 +70,7 @@ export interface HealthInput {
   /** The name by which a closed pool knows this site. */
   readonly poolSite?: string | undefined;
   /** Problems of the pool in the last minutes. */
-  readonly troubles: readonly (PoolProblem & { readonly lastMs: number })[];
+  readonly troubles: readonly RecentProblem[];
 }
 
 /** Below this share of leases renewed in time, copies are about to expire. */

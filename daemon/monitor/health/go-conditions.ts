@@ -1,6 +1,5 @@
 // What a person has to know about the Go syncers in the pool.
 
-import { readTags } from '../../mesh/directory/tags.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
@@ -20,7 +19,7 @@ export function goConditions({
     ({ cluster, replicates }) => !replicates && !sites.some((site) => site.cluster === cluster),
   );
   const namesakes = members.filter((member) => {
-    const tags = readTags(member);
+    const tags = member.info;
     return member.status === 'alive' && tags?.api === 0 && tags.cluster === sync.cluster;
   });
   // A Go syncer reads the mapping of a site by the beginning of its keys.

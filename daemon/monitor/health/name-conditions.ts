@@ -1,7 +1,6 @@
 // Conditions of names. A closed pool knows each site by the name that it joined with, and refuses it under another one.
 // Services that are apart at home may get one name here.
 
-import { readTags } from '../../mesh/directory/tags.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 
@@ -26,7 +25,7 @@ export function refusedPeerNames({
   if (pool?.standing !== 'closed' || pool.sites === undefined) return [];
   const known = new Set([...pool.sites, ...pool.expelled, sync.cluster]);
   return members.flatMap((member) => {
-    const cluster = readTags(member)?.cluster;
+    const cluster = member.info?.cluster;
     const isRunning = member.status === 'alive' && nowMs - member.sinceMs >= admissionDelayMs;
     if (cluster === undefined || known.has(cluster) || !isRunning) return [];
     known.add(cluster);

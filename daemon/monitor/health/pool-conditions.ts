@@ -1,6 +1,6 @@
 // Problems of the pool: joining, names, members of our own cluster, invalid data from others.
 
-import type { JoinFailure } from '../../mesh/gossip/pool.ts';
+import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
@@ -57,7 +57,7 @@ function joinConditions({ join, members, node, pool, routes }: HealthInput): rea
   return [];
 }
 
-function joinFailure(failure: JoinFailure): Condition {
+function joinFailure(failure: JoinState['failures'][number]): Condition {
   return condition(`join-${failure.reason}`, {
     subject: failure.address,
     values: { address: failure.address, detail: failure.detail },

@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import type { GossipPool } from '../../mesh/gossip/pool.ts';
+import type { MemberCalls } from '../../mesh/member-calls.ts';
 import { identityOf, type Alert } from './alerts.ts';
 
 const receiptShape = z.object({
@@ -29,7 +29,7 @@ export function digestOf(alert: Alert): string {
 
 /** `others` returns the node names of the other replicas. */
 export function gossipReceipts(
-  pool: Pick<GossipPool, 'query' | 'answer'>,
+  pool: Pick<MemberCalls, 'query' | 'answer'>,
   others: () => readonly string[],
 ): Receipts {
   return {

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { SyncerError } from '../../../proto/errors.ts';
+import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { serveMetrics } from './metrics-server.ts';
 import type { MetricsServer } from './metrics-server.ts';
 import { condition } from '../health/condition.ts';
-import { routesOf } from '../../mesh/directory/routes.ts';
 import { createMetrics } from './metrics.ts';
 
 const status: SyncStatus = {
@@ -119,12 +119,11 @@ describe('metrics', () => {
       sinceMs: 0,
     } as const;
     const sites = new Map([[peer, { dialsOut: true, relays: ['hub'] }]]);
-    const routes = routesOf({
-      cluster: 'east',
-      members: [],
+    const routes = directoryWith({
+site: 'east',
       links: { dialsOut: true, links: [link], sites, failures: [] },
       imports: [{ cluster: peer, relay: 'hub', via: 'pull' }],
-    });
+    }).directory.routes();
     const edge = createMetrics({
       version: '1',
       members: () => [],

@@ -2,16 +2,16 @@
 // cost nothing in between. A figure that was not measured is missing, never 0.
 
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { Condition } from '../health/condition.ts';
-import { noRoutes, type Routes } from '../../mesh/directory/routes.ts';
+import { noRoutes } from '../../mesh/directory/routes.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 
 /** Where the figures come from. */
 export interface MetricsSource {
   readonly version: string;
   readonly status: () => SyncStatus;
-  readonly members: () => readonly PoolMember[];
+  readonly members: () => readonly Member[];
   readonly routes?: () => Routes;
   readonly conditions: () => readonly Condition[];
 }

@@ -1,20 +1,18 @@
 // The process of played-edges.ts. Its first message is the order, and it answers each message with its counts. An edge has
-// the product's links, gate and replication, but no gossip, sync engine or registry.
+// the product's links, transport and replication, but no gossip, sync engine or registry.
 
 import { Buffer } from 'node:buffer';
+import { asAnnounced, asTunnelRoute, serveTunnel } from '../../../daemon/mesh/links/tunnel-services.ts';
+import { canaryQuietMs } from '../../../daemon/mesh/replication/limits.ts';
+import { transportOf } from '../../../daemon/mesh/trust/transport.fixture.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { dialLink } from '../../../daemon/mesh/links/handshake.ts';
 import { signMember } from '../../../daemon/mesh/links/member-record.ts';
 import { Network, type MemberRoute } from '../../../daemon/mesh/links/network.ts';
-import { TunnelPaths } from '../../../daemon/mesh/transport/paths.ts';
-import { TunnelServer } from '../../../daemon/mesh/transport/tunnel-server.ts';
 import { TunnelStream } from '../../../daemon/mesh/links/tunnels.ts';
 import { writeTags } from '../../../daemon/mesh/directory/tags.ts';
-import { defaultLimits, tunnelLimits } from '../../../daemon/mesh/replication/limits.ts';
 import type { Replication } from '../../../daemon/mesh/replication/replication.ts';
-import { poolCertificates } from '../../../daemon/mesh/trust/certificates.ts';
 import { ClosedPool } from '../../../daemon/mesh/trust/closed-pool.ts';
-import { createGate } from '../../../daemon/mesh/transport/gate.ts';
 import { Roster } from '../../../daemon/mesh/trust/roster.ts';
 import { readSiteKey } from '../../../daemon/mesh/trust/site-key.ts';
 import { systemClock as clock } from '../../../daemon/support/clock.ts';
@@ -29,9 +27,7 @@ import { ports, type Membership } from './pool.ts';
 const playedService = 'played';
 /** About the size of a heartbeat, and of its echo, within TLS. */
 const heartbeat = Buffer.alloc(150);
-const { quietMs = 0 } = tunnelLimits(defaultLimits);
 
-const tokens = { list: '', learn: () => undefined, onChange: () => () => undefined };
 const replications: Replication[] = [];
 /** The ends that were accepted, so a tunnel only counts if the hub has passed it on. */
 const tunnels = new Set<TunnelStream>();
@@ -60,40 +56,29 @@ async function play({ content, secret }: Membership, index: number, host: string
     clock,
   );
   const source = generateExport(site, index, { services: 1, instancesPerService: 2 });
-  const gate = createGate(pool, { clock, logger, greets: false, tokens });
-  const { replication, port } = await startSite(
+  const transport = transportOf(pool);
+  const { replication } = await startSite(
     { source, sinks: new Map() },
-    { node: site, push: 'never', certificates: poolCertificates(pool, gate) },
+    { node: site, push: 'never', transport },
   );
   replications.push(replication);
 
-  const server = new TunnelServer({ host: '127.0.0.1', port });
-  const { tunnelOf } = server;
   const network = new Network({
     self: signMember(memberOf(site, host), pool),
     pinned: [],
     serve: (stream, open) =>
-      open.service === playedService ? acceptTunnel(stream) : server.serve(stream, open),
+      open.service === playedService ? acceptTunnel(stream) : serveTunnel(transport, stream, open),
     clock,
     logger,
   });
-  pool.linkService = {
-    accept: (socket) => void socket.destroy(),
-    isTunnel: (caller) => tunnelOf(caller) !== undefined,
-    seesOlder: () => false,
-    answer: () => Promise.resolve(undefined),
-  };
-  const answers = (): Promise<boolean> => Promise.resolve(false);
-  const onDirect = (): void => undefined;
-  const paths = new TunnelPaths({ network, answers, onDirect, tunnelOf, clock, random });
-  replication.usePaths(paths);
+transport.paths.updateSelf(asAnnounced(network.self));
   network.onRoutes((changes) => {
     for (const { before, now } of changes) {
       const member = (now ?? before)?.member;
       if (member === undefined) continue;
       // Its roster has only the real daemons.
       if (roster.rootsOf(member.site).length > 0) {
-        paths.update(member, now);
+        transport.paths.update(asAnnounced(member), now && asTunnelRoute(network, now));
         replication.connect({ cluster: member.site, addresses: [member.rpc], tls: true });
       } else if (before === undefined && now !== undefined) holdTunnel(now);
     }
@@ -101,7 +86,7 @@ async function play({ content, secret }: Membership, index: number, host: string
 
   const [{ site: hub, rpc: address } = { site: '', rpc: '' }] = content.neighbours;
   const options = { signal: new AbortController().signal, preferProxy: false };
-  const dial = (): Promise<unknown> => dialLink(network, pool, { site: hub, address }, options);
+  const dial = (): Promise<unknown> => dialLink(network, transport, { site: hub, address }, options);
   network.onLink(({ link }) => {
     if (link.state !== 'suspended') return;
     interruptions++;
@@ -132,9 +117,9 @@ function holdTunnel({ member, link }: MemberRoute): void {
   const beat = (): void => {
     if (!stream.writable) return;
     stream.write(heartbeat);
-    clock.after(quietMs, beat);
+    clock.after(canaryQuietMs, beat);
   };
-  clock.after(random.next() * quietMs, beat);
+  clock.after(random.next() * canaryQuietMs, beat);
 }
 
 function acceptTunnel(stream: TunnelStream): boolean {

@@ -5,15 +5,12 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import {
-  defaultLimits,
-  quietGridMs,
-  quietIntervalOf,
-} from '../../../daemon/mesh/replication/limits.ts';
+import { HeartbeatPolicy } from '../../../daemon/mesh/replication/heartbeat-policy.ts';
+import { defaultLimits, quietGridMs } from '../../../daemon/mesh/replication/limits.ts';
 
 const host = '127.0.0.1';
 const sites = Number(process.argv[2]);
-const intervalMs = quietIntervalOf(defaultLimits, sites) ?? defaultLimits.heartbeatMs;
+const intervalMs = new HeartbeatPolicy('heartbeats', defaultLimits, () => sites).quietIntervalMs ?? defaultLimits.heartbeatMs;
 const tickMs = Math.min(intervalMs, quietGridMs);
 const frame = Buffer.alloc(120);
 const [ping, ack] = [Buffer.alloc(40), Buffer.alloc(150)];

@@ -1,6 +1,8 @@
 // A stream between an export and an import in memory: frames take their time, go through the codec,
 // and the whole may be cut at any moment. It is opened again by itself, as a dialer would.
 
+import { carrierOf } from '../../../daemon/mesh/replication/heartbeat-policy.ts';
+import type { ImporterPort } from '../../../daemon/mesh/replication/importer-session.ts';
 import type { ExportSource, ImportSink } from '../../../daemon/model/records.ts';
 import { silentLogger, type Logger } from '../../../daemon/support/logger.ts';
 import {
@@ -27,6 +29,7 @@ export interface MemoryStreamOptions {
   /** Default: `clock`. */
   readonly importerClock?: Clock;
   readonly limits?: Partial<ReplicationLimits>;
+  readonly inTunnel?: boolean;
   /** How many streams both ends seem to have. */
   readonly streams?: number;
   /** Whether gossip lists the exporter as alive. Default: false. */
@@ -103,6 +106,8 @@ export class MemoryStream {
 
   #open(): void {
     const { clock, delayMs } = this.#options;
+    const address = 'memory';
+const tunnel = this.#options.inTunnel === true ? { address, relays: [] } : undefined;
     let isOpen = true;
     const over = (end: StreamEnd): void => {
       if (!isOpen) return;
@@ -119,7 +124,7 @@ export class MemoryStream {
         if (isOpen) run();
       });
     };
-    const exporter = this.exportStreams.open('pull', 'memory', {
+    const exporter = this.exportStreams.open('pull', { address, tunnel }, {
       send: (frame) => {
         const encoded = this.#count(encodeExporterFrame(frame));
         const tampered =
@@ -145,14 +150,15 @@ export class MemoryStream {
       // The end arrives behind what was sent before it.
       end: (end) => later(() => over(end)),
     });
-    const importer = this.importStream.open('pull', 'memory', {
+    const port: ImporterPort = {
       send: (frame) => {
         const encoded = this.#count(encodeImporterFrame(frame));
         if (frame.type === 'echo') this.echoes++;
         later(() => exporter.session.receive(decodeImporterFrame(encoded)));
       },
       end: over,
-    });
+};
+const importer = this.importStream.open('pull', address, port, carrierOf(tunnel));
     this.#cut = () => over({ code: 'lost', reason: 'cut' });
     if (!('receive' in importer)) {
       over(importer);

@@ -5,6 +5,7 @@ import type {
   Replication,
   ReplicationOptions,
 } from '../../../daemon/mesh/replication/replication.ts';
+import { Transport, type TransportOptions } from '../../../daemon/mesh/transport/transport.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
@@ -31,7 +32,7 @@ export function newState(cluster: string): SiteState {
 
 export async function startSite(
   state: SiteState,
-  options: Partial<ReplicationOptions> = {},
+  { tls, ...options }: Partial<ReplicationOptions> & Pick<TransportOptions, 'tls'> = {},
 ): Promise<Site> {
   const { source, sinks } = state;
   const sink = (cluster: string): MemoryImport => {
@@ -39,6 +40,7 @@ export async function startSite(
     sinks.set(cluster, known);
     return known;
   };
+const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
   const replication = createReplication({
     cluster: source.cluster,
     node: `${source.cluster}-1`,
@@ -50,9 +52,8 @@ export async function startSite(
       withholds: (service) => service === 'kept back',
     },
     listen: { host: '127.0.0.1', port: 0 },
-    clock: systemClock,
-    random: systemRandom,
-    logger: silentLogger,
+    transport: options.transport ?? new Transport({ tls, clock, random, logger }),
+clock, random, logger,
     ...options,
   });
   const { port } = await replication.start();

@@ -3,6 +3,7 @@
 import { fixtureBackend } from '../../../daemon/api/control/backend.fixture.ts';
 import type { ControlBackend } from '../../../daemon/api/control/ports.ts';
 import { createSiteViews } from '../../../daemon/api/control/site-views.ts';
+import { directoryWith } from '../../../daemon/mesh/directory/directory.fixture.ts';
 import type { JoinState } from '../../../daemon/mesh/membership/join-loop.ts';
 import type { CheckContext } from '../../../daemon/monitor/diagnostics/check.ts';
 import { createAuth } from '../../../daemon/api/auth/auth.ts';
@@ -68,16 +69,20 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
     auth: createAuth(folder, clock, base.logger),
     sites: createSiteViews({
       engine,
-      // It expects the sites of the pool from the time when it is made.
-      clock: { ...clock, nowMs: () => startedMs },
-      expected: () => poolAdmin.view().sites,
-      onAdmitted: () => undefined,
-      members,
-      routeFacts: () => ({
-        cluster: ownCluster,
-        links: standing === 'closed' ? linksOf(situation) : undefined,
-        imports: importStatuses(),
-      }),
+      clock,
+      // A scenario changes without events, so each request gets a new one.
+      get directory() {
+        return directoryWith({
+          site: ownCluster,
+          node,
+          // It expects the sites of the pool from the time when it is made.
+          clock: { ...clock, nowMs: () => startedMs },
+          members,
+          admitted: standing === 'closed' ? poolAdmin.view().sites : undefined,
+          links: standing === 'closed' ? linksOf(situation) : undefined,
+          imports: importStatuses(),
+        }).directory;
+      },
       mayProbe: () => false,
     }),
     heldSources: heldSourcesOf(situation, engine.incidents),

@@ -1,9 +1,9 @@
 // The other sites of a scenario as the engine, replication, the links and gossip would know them.
 
 import type { ControlBackend, ExportStatus } from '../../../daemon/api/control/ports.ts';
-import type { PoolMember } from '../../../daemon/mesh/gossip/pool.ts';
-import type { LinksStatus } from '../../../daemon/mesh/links/status.ts';
+import { withInfo } from '../../../daemon/mesh/directory/members.ts';
 import { writeTags } from '../../../daemon/mesh/directory/tags.ts';
+import type { LinksStatus, Member } from '../../../daemon/mesh/directory/types.ts';
 import type { LagFigures } from '../../../daemon/model/import-report.ts';
 import type { PeerStatus } from '../../../daemon/sync/types.ts';
 import { coverageAt } from './services.ts';
@@ -128,7 +128,7 @@ export function linksOf({ scenario, sites, startMs }: Situation): LinksStatus {
 }
 
 /** `own` is the number of syncers at our own site. */
-export function membersOf({ sites, startMs }: Situation, own: number): readonly PoolMember[] {
+export function membersOf({ sites, startMs }: Situation, own: number): readonly Member[] {
   const ours = Array.from({ length: own }, (_, at) => ({
     node: `${ownCluster}-${at + 1}`,
     status: 'alive' as const,
@@ -138,7 +138,7 @@ export function membersOf({ sites, startMs }: Situation, own: number): readonly 
     replicas.map((replica) => ({ ...replica, cluster: name })),
   );
   const tags = { rpcPort: 30_191, clusterPort: 30_192, tls: true, api: 1, hasLinks: true, version };
-  return [...ours, ...others].map(({ node, status, cluster }, at) => ({
+  return [...ours, ...others].map(({ node, status, cluster }, at) => withInfo({
     name: node,
     address: `10.${20 + Math.floor(at / 200)}.0.${(at % 200) + 10}`,
     port: 30_190,

@@ -2,11 +2,11 @@
 
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
-import type { GossipPool, KeyOperation } from '../../../mesh/gossip/pool.ts';
+import type { KeyOperation } from '../../../mesh/member-calls.ts';
 import { because } from '../../../model/reason.ts';
 import { longestAbsenceMs } from '../../../model/records.ts';
 import { replicasOf, viewCluster } from '../cluster-view.ts';
-import type { ControlBackend } from '../ports.ts';
+import type { ControlBackend, PoolAccess } from '../ports.ts';
 import { runQuery } from '../query.ts';
 import { type Serve } from '../serve.ts';
 import { listMembers } from '../state-view.ts';
@@ -121,7 +121,7 @@ function absenceOf(forMs: number | undefined): number | undefined {
   throw wrongArgument('for_ms', String(forMs), '1s … 365d');
 }
 
-function poolOf(backend: ControlBackend): GossipPool {
+function poolOf(backend: ControlBackend): PoolAccess {
   if (backend.pool === undefined) throw new SyncerError('control.no-pool');
   return backend.pool;
 }

@@ -4,7 +4,6 @@ import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { fail, ok, type Check, type CheckContext } from '../check.ts';
 import { type HostPort } from '../../../config/values.ts';
-import { readTags } from '../../../mesh/directory/tags.ts';
 import { isWildcard } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
 
@@ -49,7 +48,7 @@ export function boundAddresses({ bind, rpc, running }: CheckContext): {
   if (own === undefined) return { bind, rpc };
   return {
     bind: { host: bind.host, port: bind.port || own.port },
-    rpc: { host: rpc.host, port: rpc.port || (readTags(own)?.rpcPort ?? 0) },
+    rpc: { host: rpc.host, port: rpc.port || (own.info?.rpcPort ?? 0) },
   };
 }
 
@@ -57,7 +56,7 @@ export function boundAddresses({ bind, rpc, running }: CheckContext): {
 export function needsNoPort({ running }: CheckContext): boolean {
   if (running?.routes?.dialsOut !== true) return false;
   const { node, members, sync } = running;
-  return !members.some((one) => one.name !== node && readTags(one)?.cluster === sync.cluster);
+  return !members.some((one) => one.name !== node && one.info?.cluster === sync.cluster);
 }
 
 async function problemAt(

@@ -2,8 +2,9 @@
 
 import { textOf } from '../../../../proto/health.ts';
 import { ownRouteText } from '../../../../proto/site-state.ts';
+import type { Routes } from '../../../mesh/directory/types.ts';
 import type { SyncStatus } from '../../../sync/types.ts';
-import { isLinked, noRoutes, type Routes } from '../../../mesh/directory/routes.ts';
+import { isLinked, noRoutes } from '../../../mesh/directory/routes.ts';
 import { ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
 import { joined } from '../site-probe.ts';
 import { failureTexts } from '../site-route.ts';

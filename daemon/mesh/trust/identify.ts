@@ -1,20 +1,23 @@
 // Identifies the other end of a connection by its certificate.
 
 import type { TLSSocket } from 'node:tls';
+import type { Clock } from '../../support/clock.ts';
+import type { Identity, Trust } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
-import type { RootId } from './site-key.ts';
 
-export interface Caller {
-  /** The root that signed the certificate; empty if none was shown. */
-  readonly root: RootId;
-  /** `undefined` if it belongs to no site of the pool. */
-  readonly site: string | undefined;
-  /** Why not. */
-  readonly refused: string | undefined;
+/** Returns what the transport needs of a closed pool. */
+export function trustIn(pool: ClosedPool, clock: Clock): Trust {
+  return {
+    isClosed: () => pool.roster.isClosed,
+    tls: (site) => pool.tls(site),
+    identify: (socket) => identify(pool, socket, clock.nowMs()),
+    siteOf: (root) => pool.roster.siteOf(root),
+    onChange: (listener) => pool.onChange(listener),
+  };
 }
 
 /** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
-export function identifyCaller(pool: ClosedPool, socket: TLSSocket, nowMs: number): Caller {
+function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number): Identity {
   const certificate = socket.getPeerX509Certificate();
   const root = certificate?.issuer.replace(/^CN=/, '') ?? '';
   const known = pool.roster.rootOf(root);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { updatedNeighbours, withReached } from './neighbours.ts';
+import { updatedNeighbours, withReached } from './addresses.ts';
 
 const at = (site: string, host: string) => ({ site, gossip: `${host}:1`, rpc: `${host}:2` });
 const nothing = { neighbours: [], edges: [], expelled: [], own: undefined };

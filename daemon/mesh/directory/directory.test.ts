@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { PoolEvent, PoolMember } from '../gossip/pool.ts';
-import { createSyncerHosts } from './syncer-hosts.ts';
-import { withDialsOut, writeTags } from '../directory/tags.ts';
+import type { PoolMember } from '../gossip/pool.ts';
+import { directoryWith } from './directory.fixture.ts';
+import { withDialsOut, writeTags } from './tags.ts';
 
 const member = (cluster: string, address: string): PoolMember => {
   const tags = writeTags({ cluster, rpcPort: 1, tls: false, clusterPort: 0, api: 1, registry: '' });
@@ -11,21 +11,15 @@ const member = (cluster: string, address: string): PoolMember => {
 it('finds the hosts of a site, and reads the members again only after an event', () => {
   const members = [member('west', '10.0.0.1'), member('east', '10.1.0.1')];
   let reads = 0;
-  let tell: (event: PoolEvent) => void = () => undefined;
-  const hostsOf = createSyncerHosts(
-    {
-      node: 'own',
-      members() {
-        reads += 1;
-        return members;
-      },
-      onEvent(listener) {
-        tell = listener;
-        return () => undefined;
-      },
+  const { directory, tell } = directoryWith({
+    members() {
+      reads += 1;
+      return members;
     },
-    [{ cluster: 'west', address: { host: '10.0.0.9' } }],
-  );
+    named: [{ cluster: 'west', address: { host: '10.0.0.9' } }],
+  });
+  const hostsOf = (site: string) => directory.hostsOf(site);
+  reads = 0;
   expect(hostsOf('west')).toEqual(['10.0.0.1', '10.0.0.9']);
   expect(hostsOf('north')).toEqual([]);
   expect(reads).toBe(1);
@@ -46,12 +40,8 @@ it('leaves out private addresses that may lead to a machine of our own', () => {
     member('hub', '10.1.0.1'),
   ];
   const hostsFrom = (self: PoolMember): readonly string[] => {
-    const pool = {
-      node: self.name,
-      members: () => [self, ...others],
-      onEvent: () => () => undefined,
-    };
-    return ['edge', 'walled', 'twin', 'hub'].flatMap(createSyncerHosts(pool, []));
+    const { directory } = directoryWith({ node: self.name, members: () => [self, ...others] });
+return ['edge', 'walled', 'twin', 'hub'].flatMap((site) => directory.hostsOf(site));
   };
   expect(hostsFrom(own)).toEqual(['203.0.113.9', '192.168.7.1', '10.1.0.1']);
   expect(hostsFrom(edge(own))).toEqual(['203.0.113.9', '10.1.0.1']);

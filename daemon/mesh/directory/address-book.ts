@@ -1,0 +1,110 @@
+// Stores where the directory has last seen the other sites: in `pool.json`, for finding a closed pool after a start, and
+// in `sites.json`, for `syncer doctor`.
+
+import { isDeepStrictEqual } from 'node:util';
+import { readJson, writeJson } from '../../store/data-dir/json.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { ClosedPool } from '../trust/closed-pool.ts';
+import { asNeighbour, listAddresses, updatedNeighbours, type SiteAddresses } from './addresses.ts';
+import type { Directory } from './directory.ts';
+import type { Syncer } from './types.ts';
+
+export interface AddressBookOptions {
+  readonly directory: Directory;
+  readonly closedPool: ClosedPool | undefined;
+  readonly dataDir: string;
+  /** Returns the sites that the engine follows, and those that an operator has retired. */
+  followed(): { readonly peers: readonly { readonly cluster: string }[]; readonly retired?: readonly string[] | undefined };
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Changes of the pool come in bursts, and are stored together. */
+const storeAfterMs = 2_000;
+
+export function storedAddresses(dataDir: string): SiteAddresses {
+  return new Map(readJson(dataDir, 'sites.json')?.sites);
+}
+
+export class AddressBook {
+  readonly #options: AddressBookOptions;
+  readonly #stops: readonly (() => void)[];
+  #stored: SiteAddresses;
+  #timer: Timer | undefined;
+
+  constructor(options: AddressBookOptions) {
+    const { directory, dataDir, clock } = options;
+    this.#options = options;
+    this.#stored = storedAddresses(dataDir);
+    const storeSoon = (): void => void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
+    this.#stops = [directory.onEvent(storeSoon), directory.onAdmissions(storeSoon)];
+    this.#storeNeighbours();
+    storeSoon();
+  }
+
+  /** Returns the present or last known addresses of each site that still matters. */
+  current(): SiteAddresses {
+    const { directory } = this.#options;
+    const { peers, retired = [] } = this.#options.followed();
+    const sites = directory.sites();
+    const weDialOut = directory.routes().dialsOut === true;
+    const listed = [...sites.values()].flatMap(({ name, admission, syncers }) =>
+      admission.state === 'admitted' || listAddresses(syncers, weDialOut).length > 0 ? name : [],
+    );
+    // After a restart, gossip lists only those that answer, and the engine only those with copies.
+    const inPool = (listed.length > 0 ? listed : [...this.#stored.keys()]).filter((name) => directory.admits(name));
+    const isClosed = (name: string): boolean =>
+      name === directory.site || retired.includes(name) || sites.get(name)?.admission.state === 'expelled';
+    const names = [...new Set([...inPool, ...peers.map(({ cluster }) => cluster)])];
+    return new Map(
+      names.filter((name) => !isClosed(name)).sort(compareStrings).map((name) => {
+        const present = listAddresses(sites.get(name)?.syncers ?? [], weDialOut);
+        return [name, present.length > 0 ? present : (this.#stored.get(name) ?? [])];
+      }),
+    );
+  }
+
+  /** Must be called before gossip leaves, which then forgets its members. */
+  stop(): void {
+    for (const stop of this.#stops) stop();
+    this.#timer?.cancel();
+    this.#store();
+  }
+
+  #store(): void {
+    const { dataDir, logger } = this.#options;
+    this.#timer = undefined;
+    this.#storeNeighbours();
+    const now = this.current();
+    if (isDeepStrictEqual(now, this.#stored)) return;
+    this.#stored = now;
+    try {
+      writeJson(dataDir, 'sites.json', { sites: [...now].map(([name, all]) => [name, [...all]]) });
+    } catch (error) {
+      logger.debug({ error: String(error) }, 'the addresses of the other sites were not stored');
+    }
+  }
+
+  /** The private addresses of sites that dial out are not stored: a start would wait for them. */
+  #storeNeighbours(): void {
+    const { directory, closedPool } = this.#options;
+    if (closedPool === undefined) return;
+    const { site, node } = directory;
+    const kindOf = ({ name, status, info }: Syncer) => {
+      if (name === node) return 'self';
+      if (status === 'left') return 'left';
+      return info.dialsOut === true && info.cluster !== site ? 'edges' : 'dialled';
+    };
+    const { self = [], edges = [], dialled = [] } = Object.groupBy(directory.syncers(), kindOf);
+    const [own] = self.map((syncer) => asNeighbour(syncer, site));
+    if (own !== undefined) closedPool.locate(own);
+    closedPool.neighbours = updatedNeighbours(closedPool.neighbours, {
+      neighbours: dialled.map((syncer) => asNeighbour(syncer, site)),
+      edges: edges.map(({ info }) => info.cluster),
+      expelled: closedPool.roster.expelledSites,
+      own,
+    });
+  }
+}

@@ -1,0 +1,95 @@
+// Where the syncers of the other sites are, and which of their addresses are worth keeping.
+
+import { privateNetworkOf } from '../../model/network.ts';
+import type { ContentOf } from '../../store/data-dir/json.ts';
+import { hostPort } from '../../support/address.ts';
+import type { Neighbour } from '../trust/pool-file.ts';
+import { rpcAddressOf } from './tags.ts';
+import type { Syncer } from './types.ts';
+
+export type SyncerAddress = ContentOf<'sites.json'>['sites'][number][1][number];
+export type SiteAddresses = ReadonlyMap<string, readonly SyncerAddress[]>;
+
+interface Sighting {
+  /** The members that can be dialled, at their present addresses. */
+  readonly neighbours: readonly Neighbour[];
+  /** Sites that dial out. */
+  readonly edges: readonly string[];
+  readonly expelled: readonly string[];
+  readonly own: Neighbour | undefined;
+}
+
+/** Returns the list to store. A site that is away keeps its addresses, and every site the one that has worked. */
+export function updatedNeighbours(
+  stored: readonly Neighbour[],
+  { neighbours, edges, expelled, own }: Sighting,
+): readonly Neighbour[] {
+  const seen = new Set([...neighbours.map(({ site }) => site), ...edges]);
+  const kept = stored.filter(
+    ({ site, rpc, isReached }) =>
+      !expelled.includes(site) && rpc !== own?.rpc && (isReached === true || !seen.has(site)),
+  );
+  return [...neighbours, ...kept];
+}
+
+/** Returns the list with an address that has worked, in place of the last such address of its site. */
+export function withReached(
+  stored: readonly Neighbour[],
+  reached: Neighbour,
+): readonly Neighbour[] {
+  const isSame = ({ site, rpc }: Neighbour): boolean =>
+    site === reached.site && rpc === reached.rpc;
+  const others = stored.filter(
+    (one) => !isSame(one) && !(one.site === reached.site && one.isReached === true),
+  );
+  // The gossip address from an invitation is better than the announced one.
+  return [...others, { ...(stored.find(isSame) ?? reached), isReached: true }];
+}
+
+/** Returns where a syncer of `ownSite` dials another one. */
+export function asNeighbour(syncer: Syncer, ownSite: string): Neighbour {
+  const { address, port, info } = syncer;
+  // The replicas of a site may share one advertised address.
+  const rpc = info.cluster === ownSite ? hostPort(address, info.rpcPort) : rpcAddressOf(syncer, info);
+  return { site: info.cluster, gossip: hostPort(address, port), rpc };
+}
+
+/** Returns the addresses of a site. Syncers that have left count only if it has no others. */
+export function listAddresses(syncers: readonly Syncer[], weDialOut: boolean): SyncerAddress[] {
+  const all = syncers.filter(({ info }) => info.claim !== 'duplicate');
+  const present = all.filter(({ status }) => status !== 'left');
+  const isRunning = present.some(({ status }) => status === 'alive');
+  // A Go syncer that was replaced stays in the list as a failed member.
+  const isCurrent = ({ status, info }: Syncer): boolean => info.api > 0 || status === 'alive' || !isRunning;
+  return (present.length > 0 ? present : all).filter(isCurrent).map(({ name, address, port, info }) => ({
+    node: name,
+    gossip: hostPort(address, port),
+    rpc: rpcAddressOf({ address }, info),
+    tls: info.tls,
+    ...(info.api === 0 && { isGoSyncer: true }),
+    ...(weDialOut && { dialsOut: 'here' }),
+    ...(info.dialsOut === true && { dialsOut: 'there' }),
+  }));
+}
+
+/**
+ * Returns the hosts of each site. It leaves out the private address of a site that dials out, and of any site if we dial
+ * out from the same private network: that may well lead to a machine of our own.
+ */
+export function routableHosts(
+  syncers: readonly Syncer[],
+  ownNode: string,
+  named: readonly { readonly cluster: string; readonly address: { readonly host: string } }[],
+): ReadonlyMap<string, readonly string[]> {
+  const own = syncers.find(({ name }) => name === ownNode);
+  const ownNetwork = own?.info.dialsOut === true ? privateNetworkOf(own.address) : undefined;
+  const hosts = new Map<string, readonly string[]>();
+  const add = (site: string, host: string): unknown => hosts.set(site, [...(hosts.get(site) ?? []), host]);
+  for (const { address, info } of syncers) {
+    const network = privateNetworkOf(address);
+    const isRoutable = network === undefined || (info.dialsOut !== true && network !== ownNetwork);
+    if (isRoutable) add(info.cluster, address);
+  }
+  for (const { cluster, address } of named) add(cluster, address.host);
+  return hosts;
+}

@@ -1,0 +1,225 @@
+// Which sites exist, where they are, how they are reached, and what each has announced. Gossip, the roster, the links
+// and replication report into it, and everything else only reads it.
+
+import { Emitter } from '../../../proto/emitter.ts';
+import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
+import type { ClosedPool } from '../trust/closed-pool.ts';
+import type { Neighbour } from '../trust/pool-file.ts';
+import { asPoolMember, eventOf, mergeMember, withInfo } from './members.ts';
+import type { LinkedMember, MemberEvent } from './members.ts';
+import { routableHosts, withReached } from './addresses.ts';
+import { routesFrom } from './routes.ts';
+import type { Admission, ImportPath, LinksStatus, Member, Routes, SiteEntry, Syncer } from './types.ts';
+
+export interface DirectoryOptions {
+  readonly site: string;
+  readonly node: string;
+  readonly closedPool?: ClosedPool | undefined;
+  /** Sites outside the pool (`peers.static`). */
+  readonly named?: readonly { readonly cluster: string; readonly address: { readonly host: string } }[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class Directory {
+  readonly site: string;
+  readonly node: string;
+  readonly #options: DirectoryOptions;
+  readonly #startedMs: number;
+  /** Of the sites that were admitted while this syncer ran. */
+  readonly #admittedMs = new Map<string, number>();
+  /** By name. */
+  readonly #linked = new Map<string, LinkedMember>();
+  /** Each member as the last event has described it. */
+  readonly #announced = new Map<string, PoolMember>();
+  readonly #imports = new Map<string, ImportPath>();
+  readonly #events = new Emitter<[MemberEvent]>();
+  readonly #admissionChanges = new Emitter();
+  readonly onAdmissions = this.#admissionChanges.on;
+  #gossiped: () => readonly PoolMember[] = () => [];
+  #links: LinksStatus | undefined;
+  /** Asked for every endpoint that might be probed, so it is kept until a member changes. */
+  #hosts: ReadonlyMap<string, readonly string[]> | undefined;
+
+  constructor(options: DirectoryOptions) {
+    const { site, node, closedPool, clock } = options;
+    this.site = site;
+    this.node = node;
+    this.#options = options;
+    this.#startedMs = clock.nowMs();
+    closedPool?.onChange(({ added }) => {
+      for (const one of added) if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
+      this.#admissionChanges.emit();
+    });
+  }
+
+  /** Returns all members, including this one. */
+  readonly members = (): readonly Member[] => {
+    const gossiped = new Map(this.#gossiped().map((member) => [member.name, member]));
+    return [...new Set([...gossiped.keys(), ...this.#linked.keys()])]
+      .flatMap((name) => this.#merge(name, gossiped.get(name)) ?? [])
+      .map(withInfo);
+  };
+
+  /** The same without plain serf agents. */
+  syncers(): readonly Syncer[] {
+    return this.members().filter((member): member is Syncer => member.info !== undefined);
+  }
+
+  /** Returns every other site of which anything is known. */
+  sites(): ReadonlyMap<string, SiteEntry> {
+    const bySite = Map.groupBy(this.syncers(), ({ info }) => info.cluster);
+    const routeTo = routesFrom(this.site, this.#links);
+    const admissions = this.#admissions();
+    const state = this.#options.closedPool?.roster.isClosed === true ? 'refused' : 'open';
+    const sources = [bySite, this.#imports, this.#links?.sites, admissions];
+    const names = new Set(sources.flatMap((source) => [...(source?.keys() ?? [])]));
+    names.delete(this.site);
+    const entryOf = (name: string, syncers = bySite.get(name) ?? []): SiteEntry => ({
+      name,
+      admission: admissions.get(name) ?? { state, sinceMs: this.#startedMs },
+      syncers,
+      route: routeTo(name, syncers, this.#imports.get(name)),
+    });
+    return new Map([...names].map((name) => [name, entryOf(name)]));
+  }
+
+  routes(): Routes {
+    const { dialsOut, links } = this.#links ?? {};
+    return {
+      dialsOut,
+      links,
+      uplink: links?.find(({ site, direction }) => direction === 'out' && site !== this.site),
+      sites: new Map([...this.sites()].map(([name, { route }]) => [name, route])),
+    };
+  }
+
+  /** Whether we may exchange instances with a site. */
+  admits(site: string): boolean {
+    const { roster } = this.#options.closedPool ?? {};
+    return roster?.isClosed !== true || roster.has(site);
+  }
+
+  /** The other sites that ought to be heard: those of a closed pool, unless it has expelled us. */
+  get expected(): readonly string[] {
+    const { roster, site, expulsion } = this.#options.closedPool ?? {};
+    if (roster?.isClosed !== true || expulsion !== undefined) return [];
+    return roster.siteNames.filter((name) => name !== site);
+  }
+
+  /** Whether gossip may have a syncer of a version without links. */
+  get seesOlder(): boolean {
+    return this.#links?.seesOlder !== false;
+  }
+
+  /** Returns the hosts of a site's syncers that certainly lead to that site. */
+  hostsOf(site: string): readonly string[] {
+    this.#hosts ??= routableHosts(this.syncers(), this.node, this.#options.named ?? []);
+    return this.#hosts.get(site) ?? [];
+  }
+
+  /** A listener that throws keeps no other one from the event. */
+  readonly onEvent = (listener: (event: MemberEvent) => void): (() => void) =>
+    this.#events.on((event) => {
+      try {
+        listener(event);
+      } catch (error) {
+        this.#options.logger.error({ err: error }, `handling ${event.type} has failed`);
+      }
+    });
+
+  /** Gossip reports from now on. */
+  follow(gossip: Pick<GossipPool, 'members' | 'onEvent'>): void {
+    this.#gossiped = () => gossip.members();
+    this.#hosts = undefined;
+    for (const member of this.members()) this.#announced.set(member.name, member);
+    gossip.onEvent((event) => this.#receive(event));
+  }
+
+  /** Takes what another member has announced over the links, or the loss of the route to it. */
+  reportMember(member: MemberRecord, hasRoute: boolean): void {
+    const status = member.hasLeft ? 'left' : hasRoute ? 'alive' : 'failed';
+    const before = this.#linked.get(member.node);
+    const sinceMs = before?.status === status ? before.sinceMs : this.#options.clock.nowMs();
+    this.#linked.set(member.node, { member, status, sinceMs });
+    this.#announce(member.node);
+  }
+
+  /** Takes a running member that has our name. */
+  reportNamesake(member: MemberRecord): void {
+    const other = asPoolMember({ member, status: 'alive', sinceMs: this.#options.clock.nowMs() });
+    this.#events.emit({ type: 'namesake', other });
+  }
+
+  reportLinks(links: LinksStatus): void {
+    this.#links = links;
+    // Whether we dial out is a part of our own entry.
+    this.#announce(this.node);
+  }
+
+  /** Takes an address that has worked, although its site announces another one, or dials out. */
+  reportReached(neighbour: Neighbour): void {
+    const { closedPool } = this.#options;
+    if (closedPool) closedPool.neighbours = withReached(closedPool.neighbours, neighbour);
+  }
+
+  reportImport(site: string, path: ImportPath | undefined): void {
+    if (path === undefined) this.#imports.delete(site);
+    else this.#imports.set(site, path);
+  }
+
+  /** Takes an operator's word that a member which the links have lost is gone. `prune` also removes it from the list. */
+  reportGone(node: string, prune: boolean): void {
+    const linked = this.#linked.get(node);
+    if (linked === undefined || linked.status === 'alive') return;
+    if (prune) this.#linked.delete(node);
+    else this.#linked.set(node, { ...linked, status: 'left' });
+    this.#announce(node);
+  }
+
+  #admissions(): ReadonlyMap<string, Admission> {
+    const { roster } = this.#options.closedPool ?? {};
+    const admissions = new Map<string, Admission>();
+    if (roster?.isClosed !== true) return admissions;
+    for (const [root, { atMs: sinceMs }] of roster.expelled) {
+      const site = roster.admissionOf(root)?.site;
+      if (site !== undefined) admissions.set(site, { state: 'expelled', sinceMs });
+    }
+    for (const site of roster.siteNames) {
+      const sinceMs = this.#admittedMs.get(site) ?? this.#startedMs;
+      admissions.set(site, { state: 'admitted', sinceMs });
+    }
+    return admissions;
+  }
+
+  #merge(name: string, gossiped: PoolMember | undefined): PoolMember | undefined {
+    const { node, site, closedPool } = this.#options;
+    const self = { site: closedPool?.site ?? site, node, dialsOut: this.#links?.dialsOut === true };
+    return mergeMember(gossiped, this.#linked.get(name), self);
+  }
+
+  #receive(event: PoolEvent): void {
+    if (event.type === 'namesake') this.#events.emit(event);
+    if (!('member' in event)) return;
+    const { name } = event.member;
+    if (event.type === 'member-reaped' && this.#linked.get(name)?.status !== 'alive') {
+      this.#linked.delete(name);
+    }
+    this.#announce(name);
+  }
+
+  /** Tells the listeners of a member if it has changed. */
+  #announce(name: string): void {
+    const gossiped = this.#gossiped().find((member) => member.name === name);
+    const now = this.#merge(name, gossiped);
+    const event = eventOf(this.#announced.get(name), now);
+    if (now === undefined) this.#announced.delete(name);
+    else this.#announced.set(name, now);
+    if (event === undefined) return;
+    this.#hosts = undefined;
+    this.#events.emit(event);
+  }
+}

@@ -1,0 +1,89 @@
+// How often a stream has heartbeats, and what their absence means. Both ends choose it when the stream opens.
+
+import type { Tunnel } from '../transport/types.ts';
+import { isLargePool, largePoolGridMs, onGrid, quietGridMs, relativePoolSize } from './limits.ts';
+import type { ReplicationLimits } from './limits.ts';
+
+/** What shows that the other end is alive: the stream's own heartbeats, those of a mirror, or an open tunnel. */
+export type Liveness = 'heartbeats' | 'mirror' | 'transport';
+
+/** All that a stream knows of its way. */
+export interface Carrier {
+  readonly liveness: Liveness;
+  /** The mirror or the nearest relay, for display. */
+  readonly through?: string | undefined;
+}
+
+export function carrierOf(tunnel?: Tunnel): Carrier {
+  return tunnel ? { liveness: 'transport', through: tunnel.relays[0] } : { liveness: 'heartbeats' };
+}
+
+export class HeartbeatPolicy {
+  /** Otherwise the stream is always quiet, and is never closed for silence. */
+  readonly detectsSilence: boolean;
+  readonly limits: ReplicationLimits;
+  readonly #liveness: Liveness;
+  readonly #streams: () => number;
+
+  /** `streams` returns how many streams in each direction share the heartbeats of this syncer. */
+  constructor(liveness: Liveness, limits: ReplicationLimits, streams: () => number) {
+    this.detectsSilence = liveness !== 'transport';
+    this.limits = liveness === 'mirror' ? mirrored(limits) : limits;
+    this.#liveness = liveness;
+    this.#streams = streams;
+  }
+
+  get helloTimeoutMs(): number {
+    // The Hello may cross two links with a round trip of 300 ms and 5 % loss each.
+    if (this.#liveness === 'transport') return 3 * this.limits.helloTimeoutMs;
+    // Hundreds of connections at once keep a small machine busy for seconds. If they were opened again, it would stay busy.
+    return (this.#isLargePool ? 4 : 1) * this.limits.helloTimeoutMs;
+  }
+
+  /** The interval of a stream that is not quiet. One that stalls for 3 s, as a busy machine may, is not yet silent. */
+  get heartbeatMs(): number {
+    const { heartbeatMs, silentAfterMs } = this.limits;
+    return Math.max(heartbeatMs, Math.min(this.#shareMs, silentAfterMs * 0.4));
+  }
+
+  /** After this long, a heartbeat is answered even if the answer contains nothing new. */
+  get echoMs(): number {
+    return this.#isLargePool ? Math.min(this.#shareMs, this.limits.deafAfterMs / 3) : 0;
+  }
+
+  /**
+   * The interval that an importer asks for while gossip watches the exporter: none in a small pool, then 10, 20 and 30 s.
+   * With a higher value, a stalled stream of a living site is noticed later.
+   */
+  get quietIntervalMs(): number | undefined {
+    if (this.#liveness !== 'heartbeats' || !this.#isLargePool) return undefined;
+    const size = Math.ceil(relativePoolSize(this.limits, this.#streams()));
+    return Math.min(3, size - 1) * 2 * quietGridMs;
+  }
+
+  /** Shortens a delay so that the streams of a large pool wake up together. */
+  align(delayMs: number, nowMs: number): number {
+    return this.#isLargePool ? onGrid(delayMs, largePoolGridMs, nowMs) : delayMs;
+  }
+
+  get #isLargePool(): boolean {
+    return isLargePool(this.limits, this.#streams());
+  }
+
+  get #shareMs(): number {
+    return (this.#streams() / this.limits.beatsPerSecond) * 1_000;
+  }
+}
+
+/** These heartbeats only carry changes, comparisons and clocks. More of them would occupy a mirror of hundreds of sites. */
+function mirrored(limits: ReplicationLimits): ReplicationLimits {
+  const heartbeatMs = 10 * limits.heartbeatMs;
+  return {
+    ...limits,
+    heartbeatMs,
+    beatsPerSecond: 10,
+    digestEveryBeats: 1,
+    silentAfterMs: 15 * heartbeatMs,
+    deafAfterMs: 30 * heartbeatMs,
+  };
+}

@@ -1,0 +1,159 @@
+// Opens connections to other sites and accepts theirs, on one port: directly, through a proxy or in a tunnel.
+
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { createServer, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { readAddress } from '../../support/address.ts';
+import type { Clock } from '../../support/clock.ts';
+import { ConnectionLimiter } from '../../support/connection-limiter.ts';
+import { dial, type DialOptions } from '../../support/dial.ts';
+import { listenOn } from '../../support/listen.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import { plainCertificates, poolCertificates, watchCertificates } from './certificates.ts';
+import type { Certificates, TlsFiles } from './certificates.ts';
+import { Gate, remoteAddressOf, type GateOptions } from './gate.ts';
+import { GrpcServers, type ServerTuning, type Services } from './grpc-servers.ts';
+import { Paths } from './paths.ts';
+import { answersDirectly, secure } from './tls-client.ts';
+import { TunnelServer } from './tunnel-server.ts';
+import type { Caller, Channel, Endpoint, Identity, Trust, Tunnel } from './types.ts';
+
+export interface TransportOptions {
+  /** Only in a closed pool. */
+  readonly closed?: Pick<GateOptions, 'trust' | 'protocols' | 'greets'> | undefined;
+  /** In any other pool. Without them, nothing is encrypted. */
+  readonly tls?: TlsFiles | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export interface ConnectOptions extends DialOptions {
+  /** Dials this `host:port`, and never uses a tunnel. */
+  readonly at?: string;
+}
+
+export interface Connection {
+  /** Its `alpnProtocol` is another one if the other end does not know the protocol. */
+  readonly socket: TLSSocket;
+  readonly peer: Identity;
+  /** `host:port` of the HTTP proxy, if one is used. */
+  readonly proxy: string | undefined;
+}
+
+/** It also gets callers that are no members, so that it can tell them why they are refused. */
+type Handler = (socket: TLSSocket, caller: Identity) => void;
+
+/** Beyond this many connections, the host with the most of them loses one. */
+const maxConnections = 1_024;
+
+export class Transport {
+  /** The links report their routes to it. Without any, every path is direct. */
+  readonly paths: Paths;
+  readonly #options: TransportOptions;
+  readonly #certificates: Certificates;
+  readonly #servers: GrpcServers;
+  // We listen ourselves, because gRPC would accept any number of connections.
+  readonly #listener = createServer({ noDelay: true });
+  /** By protocol. The port opens before all handlers are known. */
+  readonly #handlers: ReadonlyMap<unknown, PromiseWithResolvers<Handler>>;
+  #gate: Gate | undefined;
+  #tunnels: TunnelServer | undefined;
+
+  /** Throws `CertificateError` if the files of `tls` are unusable. */
+  constructor(options: TransportOptions) {
+    const { closed, tls, clock, random, logger } = options;
+    this.#options = options;
+    if (closed !== undefined) this.#certificates = poolCertificates(closed.trust);
+    else this.#certificates = tls ? watchCertificates(tls, clock, logger) : plainCertificates();
+    this.#servers = new GrpcServers(this.#certificates.server);
+    this.#handlers = new Map(closed?.protocols.map((name) => [name, Promise.withResolvers<Handler>()]));
+    this.paths = new Paths({ answers: this.answersDirectly, clock, random });
+  }
+
+  /** Returns the port. Rejects with `listen.…`. */
+  async listen(at: { readonly host: string; readonly port: number }, tuning: ServerTuning = {}): Promise<number> {
+    const { closed, clock, logger } = this.#options;
+    const plain = (socket: Socket): void =>
+      this.#servers.serve(socket, this.callerAt(remoteAddressOf(socket)), tuning);
+    const secured = (socket: TLSSocket, identity: Identity): void => {
+      const handler = this.#handlers.get(socket.alpnProtocol);
+      if (handler === undefined) plain(socket);
+      else void handler.promise.then((handle) => handle(socket, identity));
+    };
+    const { port } = await listenOn(this.#listener, at, '--rpc-addr');
+    const gate = (this.#gate = closed && new Gate({ ...closed, clock, logger }, { plain, secured }));
+    const limiter = new ConnectionLimiter(maxConnections);
+    this.#listener.on('connection', (socket) => {
+      socket.on('error', () => socket.destroy());
+      if (!limiter.take(socket)) return;
+      if (gate === undefined) plain(socket);
+      else gate.admit(socket);
+    });
+    this.#tunnels = new TunnelServer({ host: at.host, port });
+    return port;
+  }
+
+  /** Opens a stream with mutual TLS to a site of the closed pool, on the best path. */
+  async connect(site: string, protocol: string, options: ConnectOptions): Promise<Connection> {
+    const { at, signal } = options;
+    const { address, route } = at === undefined ? this.paths.best(site) : { address: at };
+    const { socket, proxy } = route ? { socket: route.open() } : await dial(address, options);
+    const secured = await secure(socket, this.#trust.tls(site), protocol, signal);
+    return { socket: secured, peer: this.#trust.identify(secured), proxy };
+  }
+
+  /** Takes the streams of one of the offered protocols, on whichever path they come. */
+  accept(protocol: string, handler: Handler): void {
+    const slot = this.#handlers.get(protocol);
+    if (slot === undefined) throw new Error(`the port does not offer '${protocol}'`);
+    slot.resolve(handler);
+  }
+
+  /** `connect` for gRPC, to one syncer of a site. `tls` is what that site announces. Rejects at once without a path. */
+  channel<Result>(to: Endpoint & { readonly tls: boolean }, run: (channel: Channel) => Promise<Result>): Promise<Result> {
+    const { site, address, tls } = to;
+    return this.paths.use(to, (path) =>
+      run({ ...path, credentials: this.credentials(readAddress(address).host, tls, site) }),
+    );
+  }
+
+  /** `accept` for gRPC. */
+  serve(services: Services): void {
+    this.#servers.add(services);
+  }
+
+  /** Returns who has made a gRPC call, given its `getPeer()`. */
+  callerAt(address: string): Caller {
+    const identity = this.#gate?.identityOf(address);
+    return { address, identity, tunnel: this.#tunnels?.tunnelOf(address) };
+  }
+
+  /** Takes a tunnel that ends here. It is checked like any other connection. */
+  acceptTunnel(stream: Duplex, tunnel: Tunnel): void {
+    this.#tunnels?.serve(stream, tunnel);
+  }
+
+  /** Returns the credentials for a direct gRPC call to a syncer, whose site may not be known yet. */
+  readonly credentials = (host: string, tls: boolean, site?: string): ChannelCredentials =>
+    this.#certificates.client(tls, host, site);
+
+  /** Whether a member of the closed pool answers without a proxy or a tunnel. Never rejects. */
+  readonly answersDirectly = ({ site, address }: Endpoint, signal: AbortSignal): Promise<boolean> =>
+    answersDirectly(address, this.#trust.tls(site), signal);
+
+  /** Frees the port at once, and gives open calls a moment to end. */
+  async close(): Promise<void> {
+    this.#listener.close();
+    this.#certificates.close();
+    this.#gate?.close();
+    await this.#servers.shutDown();
+  }
+
+  get #trust(): Trust {
+    if (this.#options.closed === undefined) throw new Error('this needs a closed pool');
+    return this.#options.closed.trust;
+  }
+}
