@@ -12,7 +12,7 @@ import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
-import { awaitingReplicas } from '../ha/standalone-start.ts';
+import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';

@@ -7,7 +7,7 @@ import type { Store } from '../store/ports.ts';
 import { openLocalHistory } from '../store/site-history.ts';
 import { StandaloneRole } from '../sync/role-standalone.ts';
 import type { Coordinator } from './coordinator.ts';
-import { serveOverrides } from './standalone-overrides.ts';
+import { serveOverrides } from './single-syncer-overrides.ts';
 
 export function createStandalone(store: Store): Coordinator {
   forgetEtcd(store);

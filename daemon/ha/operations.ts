@@ -13,7 +13,7 @@ import { forgetAdmission } from './etcd-member/admission.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
-import { forgetStandalone } from './standalone.ts';
+import { forgetStandalone } from './single-syncer-watch.ts';
 import {
   diagnoseCluster,
   faultToleranceOf,

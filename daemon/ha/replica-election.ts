@@ -13,7 +13,7 @@ import { createConfirmation } from './failure-detector/confirmation.ts';
 import { watchLiveness, type LivenessWatch } from './failure-detector/liveness.ts';
 import type { GoMembers } from './go-members.ts';
 import { isStandalone, type ReplicaPeers } from './replica-peers.ts';
-import { watchStandalone, type StandaloneWatch } from './standalone.ts';
+import { watchStandalone, type StandaloneWatch } from './single-syncer-watch.ts';
 
 interface ElectionDependencies extends Pick<
   CoordinatorContext,

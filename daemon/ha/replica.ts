@@ -27,8 +27,8 @@ import { createElection, isReachable, type ReplicaElection } from './replica-ele
 import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
 import { followRetireEvents } from './replica-retire-events.ts';
 import { shareRules } from './site-rules.ts';
-import { followStandaloneOverrides } from './standalone-overrides.ts';
-import { answerStartingSingle } from './standalone-start.ts';
+import { followStandaloneOverrides } from './single-syncer-overrides.ts';
+import { answerStartingSingle } from './single-syncer-start.ts';
 
 export interface ReplicaOptions extends ReplicaIdentity {
   readonly dataDir: string;

@@ -15,7 +15,7 @@ import type { Config } from '../../config/schema.ts';
 import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import { serviceTitle } from '../../model/service.ts';
-import { dubboGroupKey } from '../../registry/codec/dubbo.ts';
+import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { Steps } from '../../support/steps.ts';
 import { choiceFor, compileRules, verdictOn, type RuleVerdict } from '../../sync/rules/rules.ts';

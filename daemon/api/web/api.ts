@@ -14,7 +14,7 @@ import type { Access } from '../auth/auth.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import { begin, sendJson } from './responses.ts';
 import { readBody, readBytes } from './body.ts';
-import { relay } from './relay.ts';
+import { relay } from './proxy.ts';
 
 /** Size limit of a request body, the same as in the control API. */
 const maxBodyBytes = 4 * 1024 * 1024;
@@ -31,7 +31,7 @@ export interface Api {
     name: string,
     visitor: Principal,
   ): Promise<void>;
-  /** Answers a request from the command line on another machine (relay.ts). */
+  /** Answers a request from the command line on another machine (proxy.ts). */
   relay(
     request: IncomingMessage,
     response: ServerResponse,

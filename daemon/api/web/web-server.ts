@@ -38,7 +38,7 @@ import {
   type ListenAddress,
 } from './origin.ts';
 import { findPage, readPage, type PageFiles } from './page-files.ts';
-import { isRelayed } from './relay.ts';
+import { isRelayed } from './proxy.ts';
 import { createSessions } from './sessions.ts';
 
 export interface WebServerSettings {

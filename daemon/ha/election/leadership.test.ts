@@ -10,7 +10,7 @@ import { standaloneKey } from '../keys.ts';
 import { Leadership } from './leadership.ts';
 import type { WritePermit } from './permits.ts';
 import type { Verdict } from '../failure-detector/confirmation.ts';
-import { standaloneWrite } from '../standalone.ts';
+import { standaloneWrite } from '../single-syncer-watch.ts';
 
 interface Replica {
   readonly node: string;

@@ -15,7 +15,7 @@ import type { MappingChange } from '../../store/sqlite/operations.ts';
 import { heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
 import type { HeldRemoval, Mapping } from '../../store/ports.ts';
 import { clusterKey, leaderKey } from '../keys.ts';
-import { standaloneWrite } from '../standalone.ts';
+import { standaloneWrite } from '../single-syncer-watch.ts';
 
 export interface MigrationStore {
   /** Rejects with `cluster.*` or `store.*` errors. */

@@ -6,7 +6,7 @@ import { because } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
 import { targetOf } from './consumer-view.ts';
-import { dubboRoutesKey } from './dubbo.ts';
+import { dubboRoutesKey } from './dubbo/metadata.ts';
 import { lostNames } from './virtual-addresses.ts';
 
 const none: readonly ViewDifference[] = [];

@@ -3,7 +3,7 @@
 import type { ConsumerView, Defect, Target } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance, ServiceKey, StringMap } from '../../model/service.ts';
-import { dubboRoleOf } from './dubbo.ts';
+import { dubboRoleOf } from './dubbo/metadata.ts';
 import { endpointPartsOf, portlessScheme, type Dial } from './endpoints.ts';
 import { defaultKey } from './service-ids.ts';
 

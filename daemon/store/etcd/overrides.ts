@@ -145,7 +145,7 @@ export class EtcdOverrides implements OverrideStore {
     throw new Error(this.#map.error || 'it is slow');
   }
 
-  /** Takes over an override of a single syncer (ha/standalone-overrides.ts). Without a `value`, it has ended there. */
+  /** Takes over an override of a single syncer (ha/single-syncer-overrides.ts). Without a `value`, it has ended there. */
   adopt(name: string, value: string | undefined): void {
     if (this.#overrides.get(name) === value) return;
     this.#write(name, value);

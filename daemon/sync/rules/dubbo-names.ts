@@ -3,7 +3,7 @@
 
 import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import type { Service } from '../../model/service.ts';
-import { dubboServiceKey } from '../../registry/codec/dubbo.ts';
+import { dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 
 export type Named = Pick<Service, 'name'> & Partial<Pick<Service, 'properties'>>;
 

@@ -17,7 +17,7 @@ import type {
   UnreachablePolicy,
 } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
-import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo.ts';
+import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, offeredToOf } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';

@@ -14,7 +14,7 @@ import {
   listIn,
   statuses,
 } from '../../codec/instance-fields.ts';
-import { interfaceIn, withDubboDefaults } from '../../codec/dubbo.ts';
+import { interfaceIn, withDubboDefaults } from '../../codec/dubbo/metadata.ts';
 import { mainEndpointOf, sameEndpoints } from '../../codec/endpoints.ts';
 import {
   isMarkForPolarisSync,

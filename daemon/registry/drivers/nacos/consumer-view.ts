@@ -4,7 +4,7 @@ import type { ConsumerView, Defect, Target } from '../../../model/consumer-view.
 import { because } from '../../../model/reason.ts';
 import type { Instance, Service, StringMap } from '../../../model/service.ts';
 import { httpTargetAt, keyValues, missingKeys, viewOf } from '../../codec/consumer-view.ts';
-import { dubboGroupKey, dubboServiceKey, interfaceIn } from '../../codec/dubbo.ts';
+import { dubboGroupKey, dubboServiceKey, interfaceIn } from '../../codec/dubbo/metadata.ts';
 import { mainEndpointOf } from '../../codec/endpoints.ts';
 import { encodeInstance, normaliseInstance, weightOf } from './codec.ts';
 import type { DubboLevels } from './dubbo-levels.ts';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { UnexportedService } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Group } from '../../assemble.ts';
-import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import { isServing } from './codec.ts';
 import { hasStamp } from './metadata-keys.ts';
 import { defaultGroup, providersPrefix } from './service-id.ts';

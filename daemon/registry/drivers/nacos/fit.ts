@@ -3,7 +3,7 @@
 import type { Instance, StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { isReadByConsumers } from '../../codec/consumer-view.ts';
-import { dubboRoleOf, interfaceIn } from '../../codec/dubbo.ts';
+import { dubboRoleOf, interfaceIn } from '../../codec/dubbo/metadata.ts';
 import { mainEndpointOf, endpointPartsOf } from '../../codec/endpoints.ts';
 import { dialOf } from './endpoints.ts';
 import { lengthOf, propertiesToMetadata } from './metadata-keys.ts';

@@ -1,7 +1,7 @@
 // The content of a service in the metadata of its copies. Pure.
 
 import type { StringMap } from '../../../model/service.ts';
-import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo.ts';
+import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
 import { contentKeys, lengthOf, metadataLimit, originClusterIn } from './metadata-keys.ts';
 import { defaultGroup, identityKeys, providersPrefix } from './service-id.ts';

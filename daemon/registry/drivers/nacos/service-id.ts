@@ -2,7 +2,7 @@
 // look like `orders`, or `orders:shop::1.2.3:production` (registry/codec/service-ids.ts).
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
-import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo.ts';
+import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 import type { ServiceLocation } from './wire.ts';
 

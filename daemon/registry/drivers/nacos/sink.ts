@@ -2,7 +2,7 @@
 
 import type { Service } from '../../../model/service.ts';
 import type { DriverContext, ImpliedServices, Put, Replicas, Sink } from '../../assemble.ts';
-import { dubboServiceKey } from '../../codec/dubbo.ts';
+import { dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { failedAs, tooLarge, type Failed } from '../../write-failure.ts';

@@ -10,7 +10,7 @@ import {
   targetOf,
   viewOf,
 } from '../../codec/consumer-view.ts';
-import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { defaultKey } from '../../codec/service-ids.ts';
 import type { Level } from './dubbo/levels.ts';

@@ -1,7 +1,7 @@
 // Dubbo's consumers at interface level: ephemeral nodes in `/dubbo/<interface>/consumers`. Other layouts record none.
 
 import type { Service } from '../../../model/service.ts';
-import { interfaceIn } from '../../codec/dubbo.ts';
+import { interfaceIn } from '../../codec/dubbo/metadata.ts';
 import type { Consumer } from '../../driver.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
 import type { Context } from './context.ts';

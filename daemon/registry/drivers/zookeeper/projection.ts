@@ -3,7 +3,7 @@
 // whole service. So a copy is only in a folder while all nodes there have its class.
 
 import type { Instance, Service } from '../../../model/service.ts';
-import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import type { Content, Payload, Roots } from './content.ts';
 import type { Levels } from './dubbo/levels.ts';
 import { writeDubboApplication } from './layouts/dubbo-application.ts';

@@ -3,7 +3,7 @@
 // registries store them as the origin of a copy.
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
-import { dubboServiceKey } from '../../codec/dubbo.ts';
+import { dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 

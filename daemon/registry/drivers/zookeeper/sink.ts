@@ -4,7 +4,7 @@
 import type { Instance, Service } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import type { Put, Sink, Written } from '../../assemble.ts';
-import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import {
   conflict,
   done,

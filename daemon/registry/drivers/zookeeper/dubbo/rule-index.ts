@@ -1,7 +1,7 @@
 // The rules of Dubbo at this site, and what they make of a provider.
 
 import type { Instance, StringMap } from '../../../../model/service.ts';
-import { dubboRoutesKey } from '../../../codec/dubbo.ts';
+import { dubboRoutesKey } from '../../../codec/dubbo/metadata.ts';
 import { isEnabled, readProvider, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
 import type { Native } from '../layouts/native.ts';
 import type { DubboRule, Override } from './rules.ts';

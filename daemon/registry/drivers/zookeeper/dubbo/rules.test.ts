@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { compareView } from '../../../codec/compare-view.ts';
-import { dubboRoutesKey } from '../../../codec/dubbo.ts';
+import { dubboRoutesKey } from '../../../codec/dubbo/metadata.ts';
 import { consumerViewOf } from '../consumer-view.ts';
 import { FakeServer } from '../fake-server.fixture.ts';
 import { orderApi, plain, providers, syncerAt, url } from '../site.fixture.ts';

@@ -7,7 +7,7 @@ import type { Instance, StringMap } from '../../../../model/service.ts';
 import { stampKeys, withoutStamp } from '../../../../model/stamp.ts';
 import { bracketed } from '../../../../support/address.ts';
 import { endpointPartsOf } from '../../../codec/endpoints.ts';
-import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo.ts';
+import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo/metadata.ts';
 import { markForNacosSync } from '../../../codec/other-tools.ts';
 import { nodeName } from '../records.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';

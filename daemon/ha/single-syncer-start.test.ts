@@ -4,7 +4,7 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import { silentLogger as logger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import type { Coordinator, CoordinatorContext } from './coordinator.ts';
-import { answerStartingSingle, awaitingReplicas } from './standalone-start.ts';
+import { answerStartingSingle, awaitingReplicas } from './single-syncer-start.ts';
 
 function createSite() {
   const clock = new VirtualClock();

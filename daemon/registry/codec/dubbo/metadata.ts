@@ -1,6 +1,6 @@
 // The metadata keys that Dubbo writes to registries.
 
-import type { StringMap } from '../../model/service.ts';
+import type { StringMap } from '../../../model/service.ts';
 
 /** Property of a service whose providers speak Dubbo: `interface:version:group`, the name that its consumers ask for. */
 export const dubboServiceKey = 'dubbo-service';

@@ -11,7 +11,7 @@ import {
   decideStandaloneRecord,
   watchStandalone,
   type PoolSyncer,
-} from './standalone.ts';
+} from './single-syncer-watch.ts';
 
 const alone = (status: string): PoolSyncer => ({ name: 'one', status, isSingle: true });
 const replica = (name: string, status = 'alive'): PoolSyncer => ({ name, status, isSingle: false });
