@@ -216,7 +216,7 @@ function outwardLink(
   return reported ?? { state: 'connected' };
 }
 
-interface Facts {
+interface OwnSiteFacts {
   readonly out: Outward | undefined;
   readonly conditions: readonly Condition[];
   readonly isAllPaused: boolean;
@@ -224,7 +224,7 @@ interface Facts {
   readonly hasUnexported: boolean;
 }
 
-function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
+function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   const has = (code: string) => facts.conditions.find((one) => one.code === code);
   if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
   if (has('peer-foreign-version') !== undefined) return { kind: 'foreign' };

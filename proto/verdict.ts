@@ -26,7 +26,7 @@ export interface Action {
   readonly site: string;
 }
 
-export interface Verdict {
+export interface StatusVerdict {
   readonly tone: SiteTone;
   readonly headline: Text;
   /** Whole sentences. */
@@ -35,7 +35,7 @@ export interface Verdict {
 }
 
 /** Returns the verdict: first what stops this site, then what waits for a person, then what mends itself. */
-export function verdictOf(state: State, sites = siteStates(state)): Verdict {
+export function verdictOf(state: State, sites = siteStates(state)): StatusVerdict {
   const conditions = state.summary?.conditions ?? [];
   const find = (code: string) => conditions.find((one) => one.code === code);
   if (state.summary === undefined || state.summary.overall === 'starting') {
@@ -108,7 +108,7 @@ function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
   return sites.filter(({ tone }) => tone !== 'off');
 }
 
-function about(condition: Condition, tone: SiteTone, headline: Text): Verdict {
+function about(condition: Condition, tone: SiteTone, headline: Text): StatusVerdict {
   const action = actionOf(condition);
   const detail = [
     ...(condition.text === undefined ? [] : [condition.text]),
@@ -140,7 +140,7 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
-export function heldVerdict(peers: readonly Peer[]): Verdict {
+export function heldVerdict(peers: readonly Peer[]): StatusVerdict {
   const holding = peers.filter(({ held }) => held > 0);
   const count = holding.reduce((sum, { held }) => sum + held, 0);
   const values = { count, sites: holding.length, site: holding[0]?.cluster ?? '' };
@@ -152,7 +152,10 @@ export function heldVerdict(peers: readonly Peer[]): Verdict {
   };
 }
 
-function sitesVerdict(sites: readonly SiteState[], conditions: readonly Condition[]): Verdict {
+function sitesVerdict(
+  sites: readonly SiteState[],
+  conditions: readonly Condition[],
+): StatusVerdict {
   const expected = expectedSites(sites);
   const good = expected.filter(({ kind }) => kind === 'in-sync');
   const counts = { good: good.length, total: expected.length };
@@ -209,7 +212,7 @@ function troubleVerdict(
   troubled: readonly SiteState[],
   counts: Readonly<Record<'good' | 'total', number>>,
   conditions: readonly Condition[],
-): Verdict {
+): StatusVerdict {
   const { name: site, tone, kind } = worst;
   const cause = conditions.find(
     ({ subject, code }) => (subject === site || subject === '') && causes[kind]?.includes(code),

@@ -119,7 +119,7 @@ it('counts from the daemon’s clock if it is on another machine', async () => {
     const message = firstMessage(Buffer.from(body as Uint8Array)) ?? Buffer.alloc(0);
     const path = new URL(url).pathname;
     const frames = [];
-    for await (const part of client.relay(path, message, signal ?? new AbortController().signal)) {
+    for await (const part of client.proxy(path, message, signal ?? new AbortController().signal)) {
       frames.push(messageFrame(part));
     }
     const headers = { 'content-type': webContentType };

@@ -8,6 +8,6 @@ export const leaderKey = `${ownPrefix}leader`;
 /** The cluster that the etcd serves. */
 export const clusterKey = `${ownPrefix}cluster`;
 /** The syncer in single mode that runs beside the replicas, or was running when last seen. */
-export const standaloneKey = `${ownPrefix}single`;
+export const singleSyncerKey = `${ownPrefix}single`;
 /** No term can be won unless this guard holds. */
-export const noStandalone: EtcdGuard = { key: standaloneKey, createdRevision: 0 };
+export const noSingleSyncer: EtcdGuard = { key: singleSyncerKey, createdRevision: 0 };

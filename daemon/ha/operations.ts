@@ -13,7 +13,7 @@ import { forgetAdmission } from './etcd-member/admission.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
-import { forgetStandalone } from './single-syncer-watch.ts';
+import { forgetSingleSyncer } from './single-syncer-watch.ts';
 import {
   diagnoseCluster,
   faultToleranceOf,
@@ -243,7 +243,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
 
   const remove: ClusterOperations['remove'] = async (name, rejoin) => {
     const etcd = options.etcd();
-    if (!rejoin && etcd !== undefined && (await tryForgetStandalone(etcd, name))) return;
+    if (!rejoin && etcd !== undefined && (await tryForgetSingleSyncer(etcd, name))) return;
     if (!options.ownsEtcd) throw new SyncerError('cluster.foreign-etcd');
     if (etcd === undefined)
       throw new SyncerError('cluster.etcd-away', { reason: options.startupDetail() });
@@ -267,12 +267,12 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
   };
 
   /** Handles a syncer in single mode that stopped without leaving: a person confirms that it is gone. */
-  const tryForgetStandalone = async (etcd: EtcdClient, name: string): Promise<boolean> => {
+  const tryForgetSingleSyncer = async (etcd: EtcdClient, name: string): Promise<boolean> => {
     if (options.single() !== name) return false;
     if (options.replicas().some((one) => one.name === name && one.status === 'alive')) {
       throw new SyncerError('cluster.still-alive', { node: name });
     }
-    const isGone = await forgetStandalone(etcd, name).catch((cause: unknown) => {
+    const isGone = await forgetSingleSyncer(etcd, name).catch((cause: unknown) => {
       throw new SyncerError('cluster.etcd-away', { reason: errorMessage(cause) }, cause);
     });
     if (!isGone) return false;

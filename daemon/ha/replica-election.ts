@@ -12,8 +12,8 @@ import { isServed, watchRegistryHealth, type RegistryHealth } from './election/r
 import { createConfirmation } from './failure-detector/confirmation.ts';
 import { watchLiveness, type LivenessWatch } from './failure-detector/liveness.ts';
 import type { GoMembers } from './go-members.ts';
-import { isStandalone, type ReplicaPeers } from './replica-peers.ts';
-import { watchStandalone, type StandaloneWatch } from './single-syncer-watch.ts';
+import { isSingleSyncer, type ReplicaPeers } from './replica-peers.ts';
+import { watchSingleSyncer, type SingleSyncerWatch } from './single-syncer-watch.ts';
 
 interface ElectionDependencies extends Pick<
   CoordinatorContext,
@@ -34,7 +34,7 @@ interface ElectionDependencies extends Pick<
 
 export interface ReplicaElection {
   readonly leadership: Leadership;
-  readonly standalone: StandaloneWatch;
+  readonly singleSyncer: SingleSyncerWatch;
   readonly registryHealth: RegistryHealth;
   /** Resolves when this replica has ended its writes for a single syncer that the pool shows. */
   giveWay(): Promise<unknown>;
@@ -72,7 +72,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
     isEligible: () =>
       engine.viewed &&
       isReachable(engine.condition) &&
-      standalone.node === undefined &&
+      singleSyncer.node === undefined &&
       deps.goMembers?.mayLead() !== false &&
       deps.isCurrent(),
     newestEpoch: () => engine.newestEpoch,
@@ -87,7 +87,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
     },
     signal,
   );
-  const standalone = watchStandalone(
+  const singleSyncer = watchSingleSyncer(
     {
       etcd,
       clock,
@@ -96,7 +96,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
         peers.all.map((member) => ({
           name: member.name,
           status: member.status,
-          isSingle: isStandalone(member),
+          isSingle: isSingleSyncer(member),
         })),
       changed: () => poolChanged(),
     },
@@ -119,8 +119,8 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
   let logged = '';
   let handedOver: Promise<unknown> = Promise.resolve();
   const poolChanged = (): void => {
-    const single = standalone.node ?? '';
-    standalone.check();
+    const single = singleSyncer.node ?? '';
+    singleSyncer.check();
     if (single !== logged) {
       logger.info(
         { single },
@@ -137,7 +137,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
 
   return {
     leadership,
-    standalone,
+    singleSyncer,
     registryHealth,
     giveWay: () => (leadership.leads ? leadership.handOver() : handedOver),
     start() {

@@ -31,11 +31,11 @@ export class ReplicaPeers {
     return this.#mesh.membership.view.replicas;
   }
   get aliveReplicas(): readonly PoolMember[] {
-    return this.all.filter((member) => member.status === 'alive' && !isStandalone(member));
+    return this.all.filter((member) => member.status === 'alive' && !isSingleSyncer(member));
   }
   /** The syncer that runs in single mode while a cluster is formed or dissolved. */
-  get standalone(): string | undefined {
-    return this.all.find((member) => member.status === 'alive' && isStandalone(member))?.name;
+  get singleSyncer(): string | undefined {
+    return this.all.find((member) => member.status === 'alive' && isSingleSyncer(member))?.name;
   }
 
   /** Whether gossip reports the leader as failed, or the stream of its export has ended. */
@@ -63,7 +63,7 @@ export class ReplicaPeers {
   follow(leader: string | undefined): void {
     const { cluster, node, registry } = this.#own;
     const { replication } = this.#mesh;
-    const writer = this.standalone ?? leader;
+    const writer = this.singleSyncer ?? leader;
     const rpc = writer === undefined || writer === node ? undefined : this.#rpcOf(writer);
     const address = rpc === undefined ? '' : hostPort(rpc.host, rpc.port);
     if (address === this.#followed) return;
@@ -84,7 +84,7 @@ export class ReplicaPeers {
 }
 
 /** Unlike a replica, a syncer in single mode has no cluster port in its tags. */
-export function isStandalone(member: PoolMember): boolean {
+export function isSingleSyncer(member: PoolMember): boolean {
   const tags = readTags(member);
   return tags !== undefined && tags.api > 0 && tags.clusterPort === 0;
 }

@@ -27,7 +27,7 @@ import { createElection, isReachable, type ReplicaElection } from './replica-ele
 import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
 import { followRetireEvents } from './replica-retire-events.ts';
 import { shareRules } from './site-rules.ts';
-import { followStandaloneOverrides } from './single-syncer-overrides.ts';
+import { followSingleSyncerOverrides } from './single-syncer-overrides.ts';
 import { answerStartingSingle } from './single-syncer-start.ts';
 
 export interface ReplicaOptions extends ReplicaIdentity {
@@ -100,7 +100,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     roleChanges.emit();
   });
 
-  const single = (): string | undefined => election?.standalone.node ?? peers?.standalone;
+  const single = (): string | undefined => election?.singleSyncer.node ?? peers?.singleSyncer;
   const outcome: Election = {
     get isLeader() {
       // A new leader exports nothing before it has read the site's rules, pauses and decisions.
@@ -146,7 +146,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const join = async (context: CoordinatorContext, others: ReplicaPeers): Promise<void> => {
     const etcd = await connect(context);
     for (const shared of [store, held, overrides, history]) shared.attach(etcd);
-    readSingleOverrides = followStandaloneOverrides(
+    readSingleOverrides = followSingleSyncerOverrides(
       {
         pool: context.pool,
         single,
@@ -264,7 +264,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       goMembers = new GoMembers({ ...options, pool, hasBeenLed, changed }, signal);
       peers = new ReplicaPeers(options, context);
       answerStartingSingle(pool, store, async (name) => {
-        if (peers?.standalone !== name) return false;
+        if (peers?.singleSyncer !== name) return false;
         await election?.giveWay();
         return true;
       });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { GossipPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { followStandaloneOverrides, serveOverrides } from './single-syncer-overrides.ts';
+import { followSingleSyncerOverrides, serveOverrides } from './single-syncer-overrides.ts';
 
 it('replicas know the pauses of the single syncer before it stops, and which have ended', async () => {
   const clock = new VirtualClock();
@@ -23,7 +23,7 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
   const overrides = new Map<string, string>();
   const stopping = new AbortController();
   let single: string | undefined = 'single';
-  followStandaloneOverrides(
+  followSingleSyncerOverrides(
     {
       pool: { query },
       single: () => single,

@@ -35,7 +35,7 @@ export function serveOverrides(
  * Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each override, and when it has ended.
  * Returns a function that asks at once, and resolves with whether the syncer has answered.
  */
-export function followStandaloneOverrides(
+export function followSingleSyncerOverrides(
   options: {
     readonly pool: Pick<GossipPool, 'query'>;
     /** Its name, while there is one. */

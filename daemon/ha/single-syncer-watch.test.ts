@@ -5,11 +5,11 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { ModelEtcd } from '../support/etcd/model.fixture.ts';
-import { standaloneKey } from './keys.ts';
+import { singleSyncerKey } from './keys.ts';
 import {
-  forgetStandalone,
-  decideStandaloneRecord,
-  watchStandalone,
+  forgetSingleSyncer,
+  decideSingleSyncerRecord,
+  watchSingleSyncer,
   type PoolSyncer,
 } from './single-syncer-watch.ts';
 
@@ -19,9 +19,9 @@ const replica = (name: string, status = 'alive'): PoolSyncer => ({ name, status,
 describe('the record of a single syncer', () => {
   it('is written when the syncer is seen, whatever was recorded before', () => {
     const pool = [replica('two'), alone('alive')];
-    expect(decideStandaloneRecord(undefined, pool)).toEqual({ type: 'record', node: 'one' });
-    expect(decideStandaloneRecord('other', pool)).toEqual({ type: 'record', node: 'one' });
-    expect(decideStandaloneRecord('one', pool)).toEqual({ type: 'keep' });
+    expect(decideSingleSyncerRecord(undefined, pool)).toEqual({ type: 'record', node: 'one' });
+    expect(decideSingleSyncerRecord('other', pool)).toEqual({ type: 'record', node: 'one' });
+    expect(decideSingleSyncerRecord('one', pool)).toEqual({ type: 'keep' });
   });
 
   it.each([
@@ -32,7 +32,7 @@ describe('the record of a single syncer', () => {
     ['it is a replica now', [replica('one')], 'clear'],
     ['it was a replica that has failed', [replica('one', 'failed')], 'keep'],
   ])('when %s', (_when, pool, type) => {
-    expect(decideStandaloneRecord('one', pool)).toEqual({ type });
+    expect(decideSingleSyncerRecord('one', pool)).toEqual({ type });
   });
 
   it('outlives the replica that wrote it, and is deleted when the syncer has left', async () => {
@@ -42,13 +42,13 @@ describe('the record of a single syncer', () => {
     const told: (string | undefined)[] = [];
     const begin = (signal: AbortSignal) => {
       const parts = { etcd: memory.directClient(), clock, logger: silentLogger, pool: () => pool };
-      const watch = watchStandalone({ ...parts, changed: () => told.push(watch.node) }, signal);
+      const watch = watchSingleSyncer({ ...parts, changed: () => told.push(watch.node) }, signal);
       return watch;
     };
     const first = new AbortController();
     expect(begin(first.signal).node).toBe('one');
     await clock.advanceAsync(1_500);
-    expect(memory.value(standaloneKey)).toBe('{"node":"one"}');
+    expect(memory.value(singleSyncerKey)).toBe('{"node":"one"}');
     first.abort();
     // Another replica starts, cut off from the single syncer, and has never seen it.
     pool = [];
@@ -61,7 +61,7 @@ describe('the record of a single syncer', () => {
     pool = [alone('left')];
     await clock.advanceAsync(1_500);
     expect(second.node).toBeUndefined();
-    expect(memory.value(standaloneKey)).toBeUndefined();
+    expect(memory.value(singleSyncerKey)).toBeUndefined();
     expect(told.at(-1)).toBeUndefined();
   });
 
@@ -69,7 +69,7 @@ describe('the record of a single syncer', () => {
     const clock = new VirtualClock();
     const memory = new ModelEtcd(clock);
     const etcd = memory.directClient();
-    const watch = watchStandalone(
+    const watch = watchSingleSyncer(
       {
         etcd,
         clock,
@@ -81,22 +81,22 @@ describe('the record of a single syncer', () => {
     );
     expect(watch.node).toBe('one');
     await clock.advanceAsync(1_500);
-    expect(memory.value(standaloneKey)).toBe('{"node":"one"}');
-    void forgetStandalone(etcd, 'one');
+    expect(memory.value(singleSyncerKey)).toBe('{"node":"one"}');
+    void forgetSingleSyncer(etcd, 'one');
     await clock.advanceAsync(5_000);
-    expect([watch.node, memory.value(standaloneKey)]).toEqual([undefined, undefined]);
+    expect([watch.node, memory.value(singleSyncerKey)]).toEqual([undefined, undefined]);
   });
 
   it('can be deleted by hand, but only under the right name', async () => {
     const clock = new VirtualClock();
     const memory = new ModelEtcd(clock);
     const etcd = memory.directClient();
-    const put = etcd.commit([], [{ type: 'put', key: standaloneKey, value: '{"node":"one"}' }]);
+    const put = etcd.commit([], [{ type: 'put', key: singleSyncerKey, value: '{"node":"one"}' }]);
     await clock.advanceAsync(10);
     await put;
-    const outcomes = [forgetStandalone(etcd, 'two'), forgetStandalone(etcd, 'one')];
+    const outcomes = [forgetSingleSyncer(etcd, 'two'), forgetSingleSyncer(etcd, 'one')];
     await clock.advanceAsync(10);
     expect(await Promise.all(outcomes)).toEqual([false, true]);
-    expect(memory.value(standaloneKey)).toBeUndefined();
+    expect(memory.value(singleSyncerKey)).toBeUndefined();
   });
 });

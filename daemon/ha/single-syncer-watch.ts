@@ -6,7 +6,7 @@
 import type { EtcdKv, EtcdWrite } from '../support/etcd/kv.ts';
 import { every, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import { noStandalone, standaloneKey } from './keys.ts';
+import { noSingleSyncer, singleSyncerKey } from './keys.ts';
 
 /** A syncer of our cluster as the pool shows it. */
 export interface PoolSyncer {
@@ -17,8 +17,8 @@ export interface PoolSyncer {
 }
 
 /** Returns the write that records `node` as running in single mode. */
-export function standaloneWrite(node: string): EtcdWrite {
-  return { type: 'put', key: standaloneKey, value: JSON.stringify({ node }) };
+export function singleSyncerWrite(node: string): EtcdWrite {
+  return { type: 'put', key: singleSyncerKey, value: JSON.stringify({ node }) };
 }
 
 function readRecord(value: Uint8Array | undefined): string | undefined {
@@ -27,7 +27,7 @@ function readRecord(value: Uint8Array | undefined): string | undefined {
 }
 
 /** Returns what to do with the record. */
-export function decideStandaloneRecord(
+export function decideSingleSyncerRecord(
   recorded: string | undefined,
   pool: readonly PoolSyncer[],
 ): { readonly type: 'record'; readonly node: string } | { readonly type: 'clear' | 'keep' } {
@@ -41,7 +41,7 @@ export function decideStandaloneRecord(
   return { type: hasLeft ? 'clear' : 'keep' };
 }
 
-export interface StandaloneWatch {
+export interface SingleSyncerWatch {
   /** The syncer that runs in single mode, according to the pool or else to etcd. `undefined` if there is none. */
   readonly node: string | undefined;
   /** Compares the record with the pool now. */
@@ -52,7 +52,7 @@ export interface StandaloneWatch {
 const pollIntervalMs = 1_000;
 
 /** Keeps the record up to date until `signal` aborts. Calls `changed` when it names another syncer or none. */
-export function watchStandalone(
+export function watchSingleSyncer(
   options: {
     readonly etcd: Pick<EtcdKv, 'get' | 'commit'>;
     readonly pool: () => readonly PoolSyncer[];
@@ -61,7 +61,7 @@ export function watchStandalone(
     readonly logger: Logger;
   },
   signal: AbortSignal,
-): StandaloneWatch {
+): SingleSyncerWatch {
   const { etcd, pool, changed, clock, logger } = options;
   let recorded: string | undefined;
   let isUpdating = false;
@@ -76,20 +76,20 @@ export function watchStandalone(
     syncers().find(({ status, isSingle }) => status === 'alive' && isSingle)?.name ?? recorded;
 
   const update = async (): Promise<void> => {
-    const { entry } = await etcd.get(standaloneKey);
+    const { entry } = await etcd.get(singleSyncerKey);
     const before = recorded;
     recorded = readRecord(entry?.value);
-    const decision = decideStandaloneRecord(recorded, syncers());
+    const decision = decideSingleSyncerRecord(recorded, syncers());
     // Guarded by what was read, because another replica may have written meanwhile.
     const guard =
       entry === undefined
-        ? noStandalone
-        : { key: standaloneKey, changedRevision: entry.changedRevision };
+        ? noSingleSyncer
+        : { key: singleSyncerKey, changedRevision: entry.changedRevision };
     if (decision.type === 'record') {
-      await etcd.commit([guard], [standaloneWrite(decision.node)]);
+      await etcd.commit([guard], [singleSyncerWrite(decision.node)]);
       recorded = decision.node;
     } else if (decision.type === 'clear') {
-      const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
+      const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: singleSyncerKey }]);
       if (succeeded) {
         logger.info(
           { single: recorded },
@@ -127,13 +127,13 @@ export function watchStandalone(
  * Deletes the record after a person has confirmed that the syncer stopped for good. Returns false
  * if it names another one or does not exist.
  */
-export async function forgetStandalone(
+export async function forgetSingleSyncer(
   etcd: Pick<EtcdKv, 'get' | 'commit'>,
   node: string,
 ): Promise<boolean> {
-  const { entry } = await etcd.get(standaloneKey);
+  const { entry } = await etcd.get(singleSyncerKey);
   if (entry === undefined || readRecord(entry.value) !== node) return false;
-  const guard = { key: standaloneKey, changedRevision: entry.changedRevision };
-  const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
+  const guard = { key: singleSyncerKey, changedRevision: entry.changedRevision };
+  const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: singleSyncerKey }]);
   return succeeded;
 }

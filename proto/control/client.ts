@@ -29,7 +29,7 @@ export interface ControlClient {
     signal: AbortSignal,
   ): AsyncIterable<ResponseOf<Name>>;
   /** Passes on an encoded request, and its encoded answers. */
-  relay(path: string, request: Buffer, signal: AbortSignal): AsyncIterable<Buffer>;
+  proxy(path: string, request: Buffer, signal: AbortSignal): AsyncIterable<Buffer>;
   /** Returns a client on the same connection for another person. */
   as(caller: Caller): ControlClient;
   /** A new connection to the same daemon. Rejects as `connectControl`. */
@@ -77,7 +77,7 @@ export async function connectOver(
       daemon,
       call: callOn(transport, caller),
       stream: streamOn(transport, caller),
-      relay: (path, request, signal) => transport.stream(path, request, caller, signal),
+      proxy: (path, request, signal) => transport.stream(path, request, caller, signal),
       as: clientFor,
       reconnect: () => connectOver(open, { ...own, caller }, timeoutMs),
       close: () => transport.close(),

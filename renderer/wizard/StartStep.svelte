@@ -14,7 +14,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import Checked from './Checked.svelte';
-  import { checklist, connectedSites, verdictOf, type Facts } from './checklist.ts';
+  import { checklist, connectedSites, verdictOf, type ChecklistFacts } from './checklist.ts';
   import CopyCommands from './CopyCommands.svelte';
   import { draft } from './draft.svelte.ts';
   import { leave } from './leave.ts';
@@ -68,7 +68,7 @@
     if (hasCopies) void sample.refresh();
   });
 
-  const facts = $derived.by((): Facts => {
+  const facts = $derived.by((): ChecklistFacts => {
     const copy = sample.value?.rows[0];
     return {
       state: current,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { State, type DeepPartial } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { checklist, verdictOf, type Facts } from './checklist.ts';
+import { checklist, verdictOf, type ChecklistFacts } from './checklist.ts';
 
 const t = createTranslator('en');
 const self = { self: true, cluster: 'beijing', port: 30_190, tags: { 'syncer-rpc-port': '30191' } };
@@ -19,8 +19,8 @@ const inSync: DeepPartial<State> = {
 };
 const alone = { figures: {}, peers: {}, links: {} };
 
-function listOf(changes: DeepPartial<State>, more: Partial<Facts> = {}) {
-  const facts: Facts = {
+function listOf(changes: DeepPartial<State>, more: Partial<ChecklistFacts> = {}) {
+  const facts: ChecklistFacts = {
     state: State.fromPartial({ ...inSync, ...changes }),
     role: 'joiner',
     isBusy: false,

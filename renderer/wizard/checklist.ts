@@ -15,7 +15,7 @@ export interface Tick {
   readonly remedy: string;
 }
 
-export interface Facts {
+export interface ChecklistFacts {
   /** Of the daemon that has these answers; undefined while none answers. */
   readonly state: State | undefined;
   readonly role: 'founder' | 'joiner' | 'replica';
@@ -31,7 +31,7 @@ export interface Facts {
 }
 
 type Finding = Omit<Tick, 'id'>;
-type Judge = (state: State, facts: Facts, t: Translate) => Finding;
+type Judge = (state: State, facts: ChecklistFacts, t: Translate) => Finding;
 
 const found = (tone: Tone, text: string): Finding => ({ tone, text, remedy: '' });
 
@@ -106,13 +106,13 @@ const judges: Readonly<Record<TickId, Judge>> = {
   },
 };
 
-export function checklist(facts: Facts, t: Translate): readonly Tick[] {
+export function checklist(facts: ChecklistFacts, t: Translate): readonly Tick[] {
   const ids: readonly TickId[] =
     facts.role === 'replica' ? ['ports', 'pool', 'replica'] : ['registry', 'ports', 'pool', 'copy'];
   return ids.map((id) => ({ id, ...findingOf(id, facts, t) }));
 }
 
-function findingOf(id: TickId, facts: Facts, t: Translate): Finding {
+function findingOf(id: TickId, facts: ChecklistFacts, t: Translate): Finding {
   const { state, portFailure, joinFailure } = facts;
   const failure = id === 'ports' ? portFailure : id === 'pool' ? joinFailure : undefined;
   if (failure !== undefined) return { tone: 'bad', ...failure };
@@ -142,10 +142,13 @@ function hasOtherSyncer({ members, identity }: State): boolean {
   );
 }
 
-export type Verdict = 'starting' | 'trouble' | 'alone' | 'joined' | 'in-sync' | 'replica';
+export type ChecklistVerdict = 'starting' | 'trouble' | 'alone' | 'joined' | 'in-sync' | 'replica';
 
 /** Sums the list up. Only the daemon's own summary may say "in sync". */
-export function verdictOf(ticks: readonly Tick[], { state, role }: Facts): Verdict {
+export function verdictOf(
+  ticks: readonly Tick[],
+  { state, role }: ChecklistFacts,
+): ChecklistVerdict {
   if (ticks.some(({ tone }) => tone === 'bad' || tone === 'warn')) return 'trouble';
   if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
   if (role === 'replica') return 'replica';

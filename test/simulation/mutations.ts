@@ -17,7 +17,7 @@ export const mutations: Readonly<Record<string, Mutation>> = {
   'the wait for owners before a removal': {
     file: 'daemon/registry/informer/trust.ts',
     text: 'const verdict = verdictByTime(missing, circumstances);',
-    replacement: "const verdict: Verdict = { kind: 'gone', proof: 'tombstone' };",
+    replacement: "const verdict: RemovalVerdict = { kind: 'gone', proof: 'tombstone' };",
     stories: 'sites',
     violation: removedAlive,
   },

@@ -14,7 +14,7 @@ import type { Access } from '../auth/auth.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import { begin, sendJson } from './responses.ts';
 import { readBody, readBytes } from './body.ts';
-import { relay } from './proxy.ts';
+import { proxy } from './proxy.ts';
 
 /** Size limit of a request body, the same as in the control API. */
 const maxBodyBytes = 4 * 1024 * 1024;
@@ -32,7 +32,7 @@ export interface Api {
     visitor: Principal,
   ): Promise<void>;
   /** Answers a request from the command line on another machine (proxy.ts). */
-  relay(
+  proxy(
     request: IncomingMessage,
     response: ServerResponse,
     path: string,
@@ -96,10 +96,10 @@ export function createApi(parts: ApiOptions, closing: AbortSignal): Api {
         sendItems(stream(payload, signal), response, clock, signal),
       );
     },
-    async relay(request, response, path, visitor) {
+    async proxy(request, response, path, visitor) {
       const body = await readBytes(request, maxBodyBytes);
       const client = await parts.clientFor(visitor.person);
-      await whileOpen(response, visitor, (signal) => relay(client, path, body, response, signal));
+      await whileOpen(response, visitor, (signal) => proxy(client, path, body, response, signal));
     },
   };
 }

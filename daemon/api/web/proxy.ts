@@ -20,7 +20,7 @@ const paths: ReadonlySet<string> = new Set(
 );
 
 /** Returns whether the path is a method of the control API. */
-export function isRelayed(path: string): boolean {
+export function isProxied(path: string): boolean {
   return paths.has(path);
 }
 
@@ -28,7 +28,7 @@ export function isRelayed(path: string): boolean {
  * Passes on a request, and its answers until they end or `signal` aborts. Rejects if the request is
  * invalid. Later errors are part of the answer.
  */
-export async function relay(
+export async function proxy(
   client: ControlClient,
   path: string,
   body: Buffer,
@@ -42,7 +42,7 @@ export async function relay(
   begin(response, 200, { 'content-type': webContentType });
   response.flushHeaders();
   try {
-    for await (const answer of client.relay(path, request, signal)) {
+    for await (const answer of client.proxy(path, request, signal)) {
       if (!response.write(messageFrame(answer))) await once(response, 'drain', { signal });
     }
     response.end(

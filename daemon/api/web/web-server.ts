@@ -38,7 +38,7 @@ import {
   type ListenAddress,
 } from './origin.ts';
 import { findPage, readPage, type PageFiles } from './page-files.ts';
-import { isRelayed } from './proxy.ts';
+import { isProxied } from './proxy.ts';
 import { createSessions } from './sessions.ts';
 
 export interface WebServerSettings {
@@ -173,14 +173,14 @@ async function answer(
   response: ServerResponse,
 ): Promise<void> {
   const path = pathOf(origins, request);
-  const isApi = path.startsWith('/api/') || isRelayed(path);
+  const isApi = path.startsWith('/api/') || isProxied(path);
   response.on('error', () => undefined);
   try {
     checkHost(origins, request);
     if (await loginRoutes.answer(request, response, path)) return;
-    if (request.method === 'POST' && isRelayed(path)) {
+    if (request.method === 'POST' && isProxied(path)) {
       // Only accepts tokens, because other sites can make a browser send its cookies.
-      await api.relay(request, response, path, loginRoutes.tokenOf(request));
+      await api.proxy(request, response, path, loginRoutes.tokenOf(request));
     } else if (request.method === 'POST' && isApi) {
       // Other sites can make a browser send its cookies, but not a token.
       if (request.headers.authorization === undefined) checkOrigin(origins, request);

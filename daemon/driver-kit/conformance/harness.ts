@@ -63,18 +63,18 @@ it.unless = (lacks: string | undefined, name: string, body: Body): void => {
   else currentHarness().inapplicable(name, lacks);
 };
 
-type Parts<Row> = Row extends readonly [infer First, infer Second] ? [First, Second] : [Row];
+type RowArguments<Row> = Row extends readonly [infer First, infer Second] ? [First, Second] : [Row];
 
 /** One test for each row. Its values replace `%s` in the name, in order. */
 it.each =
   <const Row extends string | readonly [unknown, unknown]>(rows: readonly Row[]) =>
-  (name: string, body: (...parts: Parts<Row>) => Promise<void>) => {
+  (name: string, body: (...parts: RowArguments<Row>) => Promise<void>) => {
     for (const row of rows) {
       const parts: readonly unknown[] = typeof row === 'string' ? [row] : row;
       const left = [...parts];
       it(
         name.replaceAll('%s', () => String(left.shift())),
-        () => body(...(parts as Parts<Row>)),
+        () => body(...(parts as RowArguments<Row>)),
       );
     }
   };

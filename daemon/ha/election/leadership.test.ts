@@ -6,11 +6,11 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
-import { standaloneKey } from '../keys.ts';
+import { singleSyncerKey } from '../keys.ts';
 import { Leadership } from './leadership.ts';
 import type { WritePermit } from './permits.ts';
-import type { Verdict } from '../failure-detector/confirmation.ts';
-import { standaloneWrite } from '../single-syncer-watch.ts';
+import type { LivenessVerdict } from '../failure-detector/confirmation.ts';
+import { singleSyncerWrite } from '../single-syncer-watch.ts';
 
 interface Replica {
   readonly node: string;
@@ -28,10 +28,10 @@ interface Replica {
   readonly epochs: number[];
 }
 
-function cluster(probe: Verdict = 'dead', later: readonly string[] = []) {
+function cluster(probe: LivenessVerdict = 'dead', later: readonly string[] = []) {
   const clock = new VirtualClock();
   const memory = new ModelEtcd(clock);
-  const verdicts = new Map<string, Verdict>();
+  const verdicts = new Map<string, LivenessVerdict>();
   const replicas = ['one', 'two', 'three'].map((node): Replica => {
     const epochs: number[] = [];
     const client = memory.directClient(() => replica.watchHangs || replica.cut);
@@ -263,11 +263,11 @@ describe('leadership', () => {
   it('belongs to no replica while etcd names a single syncer', async () => {
     const { clock, memory, leaders, leader } = cluster();
     const etcd = memory.directClient();
-    const recorded = etcd.commit([], [standaloneWrite('one')]);
+    const recorded = etcd.commit([], [singleSyncerWrite('one')]);
     await clock.advanceAsync(30_000);
     expect((await recorded).succeeded).toBe(true);
     expect(leaders()).toEqual([]);
-    const cleared = etcd.commit([], [{ type: 'delete', key: standaloneKey }]);
+    const cleared = etcd.commit([], [{ type: 'delete', key: singleSyncerKey }]);
     await leader();
     expect((await cleared).succeeded).toBe(true);
   });

@@ -20,7 +20,7 @@ import { FailoverTimes } from './failover-times.ts';
 import { leaderKey } from '../keys.ts';
 import { LeaderKey } from './leader-key.ts';
 import { WritePermits, type WritePermit } from './permits.ts';
-import type { Verdict } from '../failure-detector/confirmation.ts';
+import type { LivenessVerdict } from '../failure-detector/confirmation.ts';
 import { epochKey, guardOf, Terms, type TermsEtcd } from './terms.ts';
 
 /** How often a leader renews its right to write, well within `writeValidityMs`. */
@@ -44,7 +44,7 @@ export interface LeadershipOptions {
   /** The newest epoch known from elsewhere, such as stamps or earlier runs. The next one will be higher. */
   readonly newestEpoch: () => number;
   /** Checks a suspected leader independently of what raised the suspicion. */
-  readonly probe: (node: string) => Promise<Verdict>;
+  readonly probe: (node: string) => Promise<LivenessVerdict>;
   /** Whether the suspicion that the leader is lost still holds. Asked repeatedly. */
   readonly suspects: (leader: LeaderEntry) => boolean;
   readonly changed: (leader: LeaderEntry | undefined, leads: boolean) => void;

@@ -15,7 +15,7 @@ import {
   type Term,
 } from './election.ts';
 import { retryHedged } from '../etcd-member/retry.ts';
-import { leaderKey, noStandalone } from '../keys.ts';
+import { leaderKey, noSingleSyncer } from '../keys.ts';
 import { readTerm } from './leader-values.ts';
 
 /** The newest term (`Term`). */
@@ -96,7 +96,7 @@ export class Terms {
         .commit(
           [
             { key: leaderKey, createdRevision: 0 },
-            noStandalone,
+            noSingleSyncer,
             known === undefined
               ? { key: epochKey, createdRevision: 0 }
               : { key: epochKey, changedRevision: known.changedRevision },

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import type { Liveness } from './tcp-probe.ts';
-import { createConfirmation, type Verdict } from './confirmation.ts';
+import { createConfirmation, type LivenessVerdict } from './confirmation.ts';
 
 /**
  * Lets replicas suspect the leader `one`, and returns their verdicts and how long each took. The
@@ -28,7 +28,7 @@ async function suspect(
     renew();
   }
   const since = clock.monotonicMs();
-  const verdicts: Record<string, Verdict> = {};
+  const verdicts: Record<string, LivenessVerdict> = {};
   const ended: Record<string, number> = {};
   for (const [node, liveness] of Object.entries(found)) {
     const ask = createConfirmation({
@@ -89,7 +89,7 @@ it('leaves silent leaders to their lease after two in quick succession, until a 
     revisionBefore: () => 1,
     replicas: () => ['one', 'two'],
   });
-  const verdictOn = (term: number, afterMs: number): Promise<Verdict> => {
+  const verdictOn = (term: number, afterMs: number): Promise<LivenessVerdict> => {
     clock.advance(afterMs);
     epoch = term;
     return ask('one');

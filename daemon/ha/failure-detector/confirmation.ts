@@ -10,7 +10,7 @@ import { Overload } from './overload.ts';
 import type { Liveness } from './tcp-probe.ts';
 
 /** `unconfirmed`: neither the leader nor etcd answers, so nothing confirms that the leader is lost. */
-export type Verdict = Liveness | 'unconfirmed';
+export type LivenessVerdict = Liveness | 'unconfirmed';
 
 interface Leader {
   readonly node: string;
@@ -49,7 +49,7 @@ const renewalPollMs = 100;
 /** Returns the function that confirms or refutes a suspicion about a leader. */
 export function createConfirmation(
   options: ConfirmationOptions,
-): (leader: string) => Promise<Verdict> {
+): (leader: string) => Promise<LivenessVerdict> {
   const { etcd, probe, isSilent, node, clock } = options;
   const overload = new Overload(clock);
 
@@ -77,7 +77,7 @@ export function createConfirmation(
   };
 
   /** If etcd still hears the leader, it is slow, or only cut off from here. */
-  const checkLease = async ({ lease }: Leader): Promise<Verdict> => {
+  const checkLease = async ({ lease }: Leader): Promise<LivenessVerdict> => {
     const deadlineMs = clock.monotonicMs() + renewalTimeoutMs;
     for (;;) {
       let unheardMs: number | undefined;

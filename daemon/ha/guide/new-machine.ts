@@ -17,7 +17,7 @@ import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
-import { isStandalone } from '../replica-peers.ts';
+import { isSingleSyncer } from '../replica-peers.ts';
 import { importedSites, restartSoon, type GuideParts } from './parts.ts';
 import { whileListening } from './probe.ts';
 import {
@@ -79,7 +79,7 @@ export async function joinSite(
 export function standbyService(parts: GuideParts): StandbyService {
   const { config, configAccess, engine, logger } = parts;
   const waitingFor = () => {
-    const single = parts.syncers().find((one) => one.status === 'alive' && isStandalone(one));
+    const single = parts.syncers().find((one) => one.status === 'alive' && isSingleSyncer(one));
     const view = parts.cluster?.view();
     if (single === undefined || view === undefined) {
       throw new SyncerError('replicas.not-waiting', { node: parts.gossip.node });

@@ -15,7 +15,7 @@ import type { MappingChange } from '../../store/sqlite/operations.ts';
 import { heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
 import type { HeldRemoval, Mapping } from '../../store/ports.ts';
 import { clusterKey, leaderKey } from '../keys.ts';
-import { standaloneWrite } from '../single-syncer-watch.ts';
+import { singleSyncerWrite } from '../single-syncer-watch.ts';
 
 export interface MigrationStore {
   /** Rejects with `cluster.*` or `store.*` errors. */
@@ -146,7 +146,7 @@ export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStor
  */
 export async function announceSingle(etcd: EtcdKv, node: string): Promise<void> {
   const nobodyLeads = { key: leaderKey, createdRevision: 0 };
-  const { succeeded } = await orUnavailable(etcd.commit([nobodyLeads], [standaloneWrite(node)]));
+  const { succeeded } = await orUnavailable(etcd.commit([nobodyLeads], [singleSyncerWrite(node)]));
   if (succeeded) return;
   const leader = await leaderIn(etcd);
   throw new SyncerError('cluster.two-writers', { node: leader ?? '?', single: node });

@@ -10,7 +10,7 @@ export interface Port {
 
 /** From best to worst. */
 const verdicts = ['unfiltered', 'allowed', 'no-rule', 'blocked'] as const;
-export type Verdict = (typeof verdicts)[number];
+export type FirewallVerdict = (typeof verdicts)[number];
 
 const protocolNumbers = { TCP: 6, UDP: 17, any: 256 } as const;
 
@@ -18,7 +18,7 @@ const protocolNumbers = { TCP: 6, UDP: 17, any: 256 } as const;
 export async function readFirewall(
   program: string,
   host: Host,
-): Promise<((port: Port) => Verdict) | undefined> {
+): Promise<((port: Port) => FirewallVerdict) | undefined> {
   const { code, stdout } = await powerShell(host, script(program));
   const profiles = [...stdout.matchAll(/^profile (\d) ([01]) ([01]) ([01])/gm)].map(
     ([, bit, enabled, blocksAll, allowsByDefault]) => ({
@@ -44,13 +44,15 @@ export async function readFirewall(
         rule.protocol === protocolNumbers.any ||
         (rule.protocol === protocolNumbers[protocol] && includesPort(rule.ports, port)),
     );
-    const found = profiles.map(({ bit, isEnabled, blocksAll, allowsByDefault }): Verdict => {
-      if (!isEnabled) return 'unfiltered';
-      const matching = covering.filter(({ bits }) => (bits & bit) !== 0);
-      if (blocksAll || matching.some(({ allows }) => !allows)) return 'blocked';
-      if (matching.length > 0) return 'allowed';
-      return allowsByDefault ? 'unfiltered' : 'no-rule';
-    });
+    const found = profiles.map(
+      ({ bit, isEnabled, blocksAll, allowsByDefault }): FirewallVerdict => {
+        if (!isEnabled) return 'unfiltered';
+        const matching = covering.filter(({ bits }) => (bits & bit) !== 0);
+        if (blocksAll || matching.some(({ allows }) => !allows)) return 'blocked';
+        if (matching.length > 0) return 'allowed';
+        return allowsByDefault ? 'unfiltered' : 'no-rule';
+      },
+    );
     return verdicts.findLast((verdict) => found.includes(verdict)) ?? 'unfiltered';
   };
 }

@@ -6,7 +6,7 @@ import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';
 import type { InstanceRow, Rewritten, Trace } from '../../sync/types.ts';
-import type { Facts, SiteFacts } from '../../sync/views/facts.ts';
+import type { SubjectFacts, SiteFacts } from '../../sync/views/facts.ts';
 import type { Question } from './question.ts';
 
 export interface Site extends SiteFacts {
@@ -20,7 +20,7 @@ export interface Site extends SiteFacts {
 }
 
 /** Without an instance that fits the question, `instances` are those at its host. */
-export interface WhyFacts extends Facts {
+export interface WhyFacts extends SubjectFacts {
   readonly question: Question;
   readonly sites: readonly Site[];
   /** For those of `instances` that have one. */

@@ -109,12 +109,12 @@ export interface Circumstances {
   readonly serversDiffer: boolean;
 }
 
-export type Verdict =
+export type RemovalVerdict =
   | { readonly kind: 'gone'; readonly proof: RemovalProof }
   | { readonly kind: 'hold'; readonly reason: UnknownReason; readonly untilMs: number };
 
 /** Decides about one that is missing. Pure; asked again after each read while it is held. */
-export function judge(missing: Missing, circumstances: Circumstances): Verdict {
+export function judge(missing: Missing, circumstances: Circumstances): RemovalVerdict {
   const verdict = verdictByTime(missing, circumstances);
   const isGivenUp = missing.sinceMs <= (circumstances.continuity.waitEndedMs ?? -Infinity);
   return verdict.kind === 'hold' && isWaitForOwners(verdict.reason) && isGivenUp
@@ -127,7 +127,7 @@ export function isWaitForOwners(reason: UnknownReason): boolean {
   return reason === 'waiting-for-owners' || reason === 'suspicious-loss';
 }
 
-function verdictByTime(missing: Missing, circumstances: Circumstances): Verdict {
+function verdictByTime(missing: Missing, circumstances: Circumstances): RemovalVerdict {
   const { nowMs, continuity } = circumstances;
   if (missing.deregistered === true) return { kind: 'gone', proof: 'tombstone' };
   if (circumstances.serversDiffer)

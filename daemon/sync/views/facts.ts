@@ -22,7 +22,7 @@ export type SiteFacts = Pick<
   | 'unexported'
 >;
 
-export interface Facts {
+export interface SubjectFacts {
   /** This site. */
   readonly cluster: string;
   readonly registry: {
@@ -53,7 +53,7 @@ export interface Facts {
 }
 
 /** The facts that are in memory, all of one moment. */
-export type PresentFacts = Omit<Facts, 'decisions'>;
+export type PresentFacts = Omit<SubjectFacts, 'decisions'>;
 
 export type FactSource = Pick<Queries, 'status' | 'instances' | 'knownServices'>;
 
@@ -89,7 +89,7 @@ export async function withDecisions(
   facts: PresentFacts,
   audit: Pick<AuditLog, 'read'>,
   filters: readonly AuditFilter[],
-): Promise<Facts> {
+): Promise<SubjectFacts> {
   for (const filter of filters) {
     const decisions = await audit.read(filter);
     if (decisions.length > 0) return { ...facts, decisions };

@@ -17,7 +17,7 @@ import type { SyncState } from '../plan/state.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
 import { choiceFor, type Choice } from '../rules/rules.ts';
 import type { InstanceRow, KnownService } from '../types.ts';
-import { presentFacts, withDecisions, type Facts, type FactSource } from './facts.ts';
+import { presentFacts, withDecisions, type SubjectFacts, type FactSource } from './facts.ts';
 
 export interface ProvenanceSources {
   readonly engine: FactSource;
@@ -58,7 +58,7 @@ export interface ServiceProvenance {
   readonly leftOut: readonly Reason[];
 }
 
-export interface ExplainFacts extends Facts {
+export interface ExplainFacts extends SubjectFacts {
   readonly subject: string;
   /** Of the first `maxItems` instances. */
   readonly instanceProvenance: readonly InstanceProvenance[];

@@ -4,7 +4,7 @@
 import { thisHost, type Host } from '../../../../proto/service/host.ts';
 import { isLoopback } from '../../../support/address.ts';
 import { fail, ok, skipped, warn, type Check } from '../check.ts';
-import { readFirewall, type Port, type Verdict } from '../windows-firewall.ts';
+import { readFirewall, type Port, type FirewallVerdict } from '../windows-firewall.ts';
 import { boundAddresses, needsNoPort } from './ports.ts';
 
 export function firewall(host: Host = thisHost(), program = process.execPath): Check {
@@ -25,7 +25,7 @@ export function firewall(host: Host = thisHost(), program = process.execPath): C
         const ports = { gossip: String(bind.port), rpc: String(rpc.port) };
         return skipped('doctor.text.firewall-unchecked', ports);
       }
-      const portsThatAre = (verdict: Verdict): string =>
+      const portsThatAre = (verdict: FirewallVerdict): string =>
         exposed
           .filter((port) => verdictOn(port) === verdict)
           .map(({ protocol, port }) => `${protocol} ${port}`)

@@ -7,8 +7,8 @@ import { startProxy } from '../../../../daemon/support/proxy/proxy.fixture.ts';
 import type { Cluster } from './cluster.ts';
 
 /** Returns the value of `KUBECONFIG`. */
-export type Kubeconfig = (parts: Parts) => string | Promise<string>;
-export type Parts = ReturnType<typeof partsOf>;
+export type Kubeconfig = (parts: KubeconfigParts) => string | Promise<string>;
+export type KubeconfigParts = ReturnType<typeof partsOf>;
 
 const token = 'syncer-admin';
 

@@ -6,7 +6,7 @@ import { skipNote } from '../../../support/missing.ts';
 import { startLimitMs } from '../api-server.ts';
 import { clusterMissing } from '../programs.ts';
 import { driverClient, startCluster, startDriver, userOf, type Cluster } from './cluster.ts';
-import { accepted, partsOf, refused, type Parts } from './kubeconfigs.ts';
+import { accepted, partsOf, refused, type KubeconfigParts } from './kubeconfigs.ts';
 
 const skipped = skipNote(clusterMissing('kubectl'));
 const patiently = { timeout: 60_000 };
@@ -16,7 +16,7 @@ const many = <T>(call: () => Promise<T>): Promise<T[]> =>
 
 describe.skipIf(skipped !== '')(`logins at Kubernetes${skipped}`, { timeout: 120_000 }, () => {
   let cluster: Cluster;
-  let p: Parts;
+  let p: KubeconfigParts;
   beforeAll(async () => {
     cluster = await startCluster();
     p = partsOf(cluster);
