@@ -2,7 +2,7 @@
 // have an address in their own site's network.
 
 import { privateNetworkOf } from '../../model/network.ts';
-import type { PrivateCopies } from '../../monitor/health/route-conditions.ts';
+import type { PrivateCopies } from '../../monitor/health/input.ts';
 import { routesOf, type RouteFacts, type Routes } from '../../monitor/health/routes.ts';
 import { withUnheard } from '../../monitor/health/unheard.ts';
 import type { Clock } from '../../support/clock.ts';

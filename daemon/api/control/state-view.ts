@@ -1,10 +1,11 @@
 // The state of the daemon for the control API: sync, pool and health. Figures that were not
 // measured are missing.
 
-import { assess, type HealthInput } from '../../monitor/health/assess.ts';
+import { assess } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
+import type { HealthInput } from '../../monitor/health/input.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
 import type { Routes, SiteRoute } from '../../monitor/health/routes.ts';
 import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';

@@ -6,9 +6,10 @@ import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { ClusterProblem } from '../../ha/diagnosis.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
-import { assess, type HealthInput } from './assess.ts';
+import { assess } from './assess.ts';
 import { condition } from './condition.ts';
 import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
+import type { HealthInput } from './input.ts';
 import { overallOf, sentence } from './summary.ts';
 
 function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {

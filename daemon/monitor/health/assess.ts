@@ -1,31 +1,22 @@
 // Turns measurements into conditions. A pure function of the status of sync, the members of the pool, and the
 // state of joining. Missing measurements count neither as good nor as bad.
 
-import type { PoolMember, PoolProblem } from '../../mesh/gossip/pool.ts';
-import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import { textOfProblem } from '../../config/problems.ts';
-import type { StorageState } from './storage-conditions.ts';
+import type { HealthInput } from './input.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
-import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
-import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Severity, TextValue } from '../../../proto/health.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
-import { certificateConditions, type CertificateValidity } from './certificate-conditions.ts';
-import { leadConditions, type LeadView } from './cluster-conditions.ts';
+import { certificateConditions } from './certificate-conditions.ts';
+import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
-import { secondDaemonConditions, type SecondDaemonHealth } from './move-conditions.ts';
-import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
+import { secondDaemonConditions } from './move-conditions.ts';
+import { notifyConditions } from './notify-conditions.ts';
 import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
-import {
-  privateCopiesConditions,
-  withRouteRemedy,
-  type PrivateCopies,
-} from './route-conditions.ts';
-import type { Routes } from './routes.ts';
+import { privateCopiesConditions, withRouteRemedy } from './route-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
@@ -34,44 +25,8 @@ import {
   selfReplication,
   toolConditions,
   unreadableConditions,
-  type ReportedLink,
 } from './sync-conditions.ts';
 import { viewConditions } from './view-conditions.ts';
-
-/** The input of the assessment. */
-export interface HealthInput {
-  readonly nowMs: number;
-  /** Our own node name. */
-  readonly node: string;
-  readonly sync: SyncStatus;
-  /** Sites where a person has paused the import from here, if any. */
-  readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
-  /** Sites that have too little memory for our export, if any. */
-  readonly refusedThere?: readonly string[];
-  readonly exportLinks?: readonly ReportedLink[];
-  /** `undefined` if the daemon runs without a pool. */
-  readonly members: readonly PoolMember[] | undefined;
-  readonly join: JoinState | undefined;
-  readonly view: PoolView | undefined;
-  readonly routes?: Routes;
-  readonly privateCopies?: readonly PrivateCopies[];
-  /** `undefined` for a single syncer. */
-  readonly lead?: LeadView | undefined;
-  /** Our own certificates, as far as they could be read. */
-  readonly certificates: readonly CertificateValidity[];
-  /** The state of the configuration file, if it has changed since the start. */
-  readonly config?: ConfigStatus;
-  /** Who may take part in the pool, if known. */
-  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
-  readonly storage?: StorageState;
-  readonly webhooks?: readonly FailingWebhook[];
-  /** Only while this daemon runs that of the new site of a move. */
-  readonly secondDaemon?: SecondDaemonHealth | undefined;
-  /** The name by which a closed pool knows this site. */
-  readonly poolSite?: string | undefined;
-  /** Problems of the pool in the last minutes. */
-  readonly troubles: readonly (PoolProblem & { readonly lastMs: number })[];
-}
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;

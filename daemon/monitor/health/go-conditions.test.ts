@@ -4,9 +4,10 @@ import { createTranslator } from '../../../proto/translate.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import { goSite } from '../../mesh/go-syncer/exchange.fixture.ts';
-import { assess, type HealthInput } from './assess.ts';
+import { assess } from './assess.ts';
 import { goConditions } from './go-conditions.ts';
 import { input, nowMs } from './input.fixture.ts';
+import type { HealthInput } from './input.ts';
 import { overallOf } from './summary.ts';
 
 const fine: GoSite = {

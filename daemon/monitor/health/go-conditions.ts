@@ -2,8 +2,8 @@
 
 import { readTags } from '../../mesh/membership/tags.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import type { HealthInput } from './input.ts';
 
 /** From this share of the limit on, the size of our answer is a warning. */
 const largeShare = 0.75;

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { createTranslator } from '../../../proto/translate.ts';
 import { peerStatus, poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
-import type { HealthInput } from './assess.ts';
+import type { HealthInput } from './input.ts';
 
 export const english = createTranslator('en');
 export const chinese = createTranslator('zh-CN');

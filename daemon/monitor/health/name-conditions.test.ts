@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import { writeTags } from '../../mesh/membership/tags.ts';
-import { assess, type HealthInput } from './assess.ts';
+import { assess } from './assess.ts';
 import { input, nowMs, peer } from './input.fixture.ts';
+import type { HealthInput } from './input.ts';
 
 const pool = { standing: 'closed', sites: ['shanghai'], expelled: ['stolen'], expelledBy: '' };
 const found = (facts: HealthInput): readonly string[] =>

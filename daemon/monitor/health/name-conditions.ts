@@ -2,8 +2,8 @@
 // Services that are apart at home may get one name here.
 
 import { readTags } from '../../mesh/membership/tags.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import type { HealthInput } from './input.ts';
 
 /** A site that has just joined may appear in gossip before its admission is known here. */
 const admissionDelayMs = 5_000;

@@ -2,9 +2,9 @@
 
 import type { JoinFailure } from '../../mesh/gossip/pool.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 import { goConditions } from './go-conditions.ts';
+import type { HealthInput } from './input.ts';
 import { isLinked } from './routes.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 

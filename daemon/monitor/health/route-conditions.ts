@@ -4,17 +4,9 @@ import { textOf } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
 import type { PeerStatus } from '../../sync/types.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import type { HealthInput, PrivateCopies } from './input.ts';
 import { isLinked } from './routes.ts';
-
-/** Copies of a site with addresses that only mean something in its own network. */
-export interface PrivateCopies {
-  readonly cluster: string;
-  readonly networks: readonly string[];
-  /** An import rule that would rewrite them, as YAML in one line. */
-  readonly rule: string;
-}
 
 /** More sites share one condition, or a hub would list hundreds. */
 const maxSeparate = 3;
