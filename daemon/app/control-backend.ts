@@ -4,8 +4,6 @@ import { exportLinks } from '../api/control/export-links.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews, type SiteViews } from '../api/control/site-views.ts';
-import type { ReplicaGuide } from '../ha/guide/guide.ts';
-import type { ClusterOperations } from '../ha/operations.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
@@ -13,15 +11,9 @@ import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
+import type { ControlParts } from './control-parts.ts';
 import { startMoves } from './move/moves.ts';
 import type { StartContext } from './start-context.ts';
-import type { AdminParts, MeshParts } from './start-mesh.ts';
-import type { Stores } from './start-site.ts';
-
-export interface ControlParts extends MeshParts, AdminParts, Stores {
-  readonly replicas: ClusterOperations | undefined;
-  readonly guide: ReplicaGuide;
-}
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
 export function onePerAddress({ failures, ...join }: JoinState): JoinState {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { MoveReport } from '../../../proto/gen/syncer/control/v1/move.ts';
-import type { ControlParts } from '../control-backend.ts';
+import type { ControlParts } from '../control-parts.ts';
 import type { StartContext } from '../start-context.ts';
 import { cancelMove } from './cancel.ts';
 import { finishMove } from './finish.ts';

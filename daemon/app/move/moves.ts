@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import type { MoveSteps } from '../../api/control/move/ports.ts';
-import type { ControlParts } from '../control-backend.ts';
+import type { ControlParts } from '../control-parts.ts';
 import type { StartContext } from '../start-context.ts';
 import { cancelMove, goBack } from './cancel.ts';
 import { finishMove, retireOldSite } from './finish.ts';

@@ -9,7 +9,7 @@ import { hostPort, isWildcard } from '../../support/address.ts';
 import { sleep } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { PeerStatus } from '../../sync/types.ts';
-import type { ControlParts } from '../control-backend.ts';
+import type { ControlParts } from '../control-parts.ts';
 import type { StartContext } from '../start-context.ts';
 import { readMoveRecord, updateMoveRecord, type MoveRecord, type RunningMove } from './record.ts';
 import { SecondDaemon } from './second-daemon.ts';
