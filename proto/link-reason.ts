@@ -2,7 +2,7 @@
 // earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly.
 
 import en from './locales/en.json' with { type: 'json' };
-import type { MessageKey, Translate } from './translate.ts';
+import type { MessageKey, Translate } from './message-types.ts';
 
 const sources = Object.entries(en['link-reason']).map(([name, text]) => ({
   key: `link-reason.${name}` as MessageKey,

@@ -1,16 +1,12 @@
 // Translates messages into any of the languages. The page imports only types from here (see translator.ts).
 
 import zhCN from './locales/zh-CN.json' with { type: 'json' };
-import {
-  englishCatalogue,
-  translatorOf,
-  type Catalogue,
-  type Locale,
-  type Translate,
-} from './translator.ts';
+import type { Translate } from './message-types.ts';
+import { englishCatalogue, translatorOf, type Catalogue, type Locale } from './translator.ts';
 
 export { locales, pickLocale } from './translator.ts';
-export type { Locale, MessageKey, MessageParameters, Translate } from './translator.ts';
+export type { MessageKey, MessageParameters, Translate } from './message-types.ts';
+export type { Locale } from './translator.ts';
 
 const catalogues: Readonly<Record<Locale, Catalogue>> = { en: englishCatalogue, 'zh-CN': zhCN };
 

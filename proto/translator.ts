@@ -4,20 +4,8 @@
 import { IntlMessageFormat } from 'intl-messageformat';
 import { formatters } from './formatters.ts';
 import en from './locales/en.json' with { type: 'json' };
+import type { Translate } from './message-types.ts';
 import { plainParameters } from './system-reason.ts';
-
-/** Dotted paths to the texts of a nested catalogue. */
-type Paths<Tree> = {
-  [Name in keyof Tree & string]: Tree[Name] extends string ? Name : `${Name}.${Paths<Tree[Name]>}`;
-}[keyof Tree & string];
-
-/** Every message there is (`errors.config.unknown-key.text`). */
-export type MessageKey = Paths<typeof en>;
-
-export type MessageParameters = Readonly<Record<string, string | number | boolean>>;
-
-/** Returns the text of a message with its placeholders filled. Never throws. */
-export type Translate = (key: MessageKey, parameters?: MessageParameters) => string;
 
 export const locales = ['en', 'zh-CN'] as const;
 export type Locale = (typeof locales)[number];

@@ -5,30 +5,13 @@ import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import { applicationId } from '../../main/application-id.ts';
 import { isSecureUrl } from '../../main/update/feed.ts';
+import type { ConfigurationInput } from './configuration-input.ts';
 import { variable, type Environment } from './environment.ts';
 import { fuses } from './fuses.ts';
 import { linuxConfiguration } from './linux/configuration.ts';
 import { macConfiguration } from './mac/configuration.ts';
-import type { Publisher } from './publisher.ts';
 import { windowsSignOptions } from './signing.ts';
 import { windowsConfiguration } from './windows/configuration.ts';
-
-export interface ConfigurationInput {
-  readonly root: string;
-  /** Filled by stage.ts; further files of it are made by the systems' own parts. */
-  readonly stage: string;
-  /** Where packages are put. */
-  readonly output: string;
-  readonly electron: {
-    readonly version: string;
-    /** A folder with an unpacked Electron or its zip. If undefined, electron-builder downloads it. */
-    readonly folder: string | undefined;
-  };
-  readonly publisher: Publisher;
-  /** Hardly compresses, which takes a tenth of the time. For tests. */
-  readonly quick: boolean;
-  readonly environment: Environment;
-}
 
 export function packageConfiguration(input: ConfigurationInput): Configuration {
   const { root, stage, output, electron, publisher, quick, environment } = input;

@@ -6,18 +6,13 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
 import { asSyncerError, SyncerError } from '../../proto/errors.ts';
+import type { ConfigInput } from '../config/input.ts';
 import { missingEtcd } from '../ha/etcd-member/binary.ts';
 import { problemOfRejection } from '../config/driver-rejection.ts';
 import { readConfigText } from '../config/machine.ts';
 import { damageOf } from '../config/file-outline.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
-import {
-  configFileOf,
-  areSettingsNamed,
-  loadConfig,
-  type ConfigInput,
-  type LoadedConfig,
-} from '../config/load.ts';
+import { configFileOf, areSettingsNamed, loadConfig, type LoadedConfig } from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
 import { validateSettings } from '../registry/catalog/kinds.ts';

@@ -3,7 +3,8 @@
 import { join } from 'node:path';
 import { levelKey, type Level } from '../../proto/compatibility.ts';
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
-import type { ConfigInput, LoadedConfig } from '../config/load.ts';
+import type { ConfigInput } from '../config/input.ts';
+import type { LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
 import { differingKeys, rulesOf } from '../config/rule-values.ts';
 import { readRulesRecord } from '../config/rules-record.ts';

@@ -1,9 +1,9 @@
 // What every step of a syncer's start is given.
 
 import type { LogSource } from '../api/control/ports.ts';
+import type { ConfigInput } from '../config/input.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
-import type { ConfigInput } from '../config/load.ts';
 import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';

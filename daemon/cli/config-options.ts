@@ -2,8 +2,9 @@
 
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { goSyncerFlags } from '../config/go-syncer/keys.ts';
+import type { ConfigInput } from '../config/input.ts';
 import { aboutKey, configKeys } from '../config/keys.ts';
-import { configFileOf, type ConfigInput, type LoadedConfig } from '../config/load.ts';
+import { configFileOf, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../app/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/sealing-key.ts';

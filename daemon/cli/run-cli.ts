@@ -3,14 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { harmless } from '../../proto/harmless.ts';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
+import type { Translate } from '../../proto/message-types.ts';
 import { redact, redactValues } from '../../proto/redact.ts';
-import {
-  englishCatalogue,
-  pickLocale,
-  translatorOf,
-  type Locale,
-  type Translate,
-} from '../../proto/translator.ts';
+import { englishCatalogue, pickLocale, translatorOf, type Locale } from '../../proto/translator.ts';
 import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';

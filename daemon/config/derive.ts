@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import { isLoopback } from '../support/address.ts';
+import type { Machine } from './input.ts';
 import { configKeys } from './keys.ts';
 import type { RawValue } from './layers.ts';
-import type { Machine } from './load.ts';
 import { folderName, newNode, type FoundNode } from './node-name.ts';
 import { showValue, sourceName, type Message, type ValueSource } from './problems.ts';
 import { originalName, siteName } from './site-name.ts';

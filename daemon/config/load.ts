@@ -3,7 +3,6 @@
 
 import path from 'node:path';
 import * as z from 'zod';
-import type { Level } from '../../proto/compatibility.ts';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { checkValue } from './check.ts';
@@ -11,21 +10,21 @@ import { combinationProblems } from './combinations.ts';
 import { addFormerDefaults, deriveLevel, withFormerOptions } from './compatibility.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
+import type { ConfigInput } from './input.ts';
 import { withOptionDefaults } from './option-defaults.ts';
 import { asGoSyncerReads, findGoSyncer, replaceGoSyncer } from './go-syncer/defaults.ts';
 import { readGoSyncerFile, type GoSyncerFile } from './go-syncer/file.ts';
-import type { GoSyncerMachine } from './go-syncer/types.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigKey } from './keys.ts';
 import { readEnvironment, readFlags, readYaml } from './layers.ts';
 import type { Layer, RawValue } from './layers.ts';
-import type { FoundNode, NodeFacts, NodeRecord } from './node-name.ts';
+import type { NodeRecord } from './node-name.ts';
 import { capped, sourceName } from './problems.ts';
 import { redacted } from '../../proto/redact.ts';
 import { pathMeant } from '../../proto/typed-text.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
-import { isSealed, type Sealing } from './sealing.ts';
+import { isSealed } from './sealing.ts';
 import {
   fillDefaultAddress,
   noticePorts,
@@ -34,44 +33,7 @@ import {
   withoutOverrides,
 } from './typed-value.ts';
 import type { Config } from './schema.ts';
-import type { KnownName } from './site-name.ts';
 import type { LocalText } from '../registry/plugin/definition.ts';
-
-/** Facts about the machine that defaults depend on. */
-export interface Machine {
-  readonly hostname: string;
-  /** Where the daemons of this user keep their data, each in a folder with the name of its node. */
-  readonly stateRoot: string;
-  /** What the data directory remembers about the name of its site; `undefined` if it is new. */
-  readonly knownName?: (dataDir: string) => KnownName | undefined;
-  /** The compatibility level of the site in this data directory, if its settings name none. */
-  readonly levelOfData?: (dataDir: string) => Level;
-  /** Stays when the host name changes. Missing if the system has none. */
-  readonly id?: string;
-  /** What the data directory remembers about its node; `undefined` if it has not run on this machine. */
-  readonly knownNode?: (dataDir: string, facts: NodeFacts) => NodeRecord | undefined;
-  /** Finds the default data directory from before the host name or the address changed. */
-  readonly renamedNode?: (facts: NodeFacts, registry: readonly string[]) => FoundNode | undefined;
-  /** What `~` stands for. */
-  readonly home?: string;
-  /** Where a daemon without a configuration file saves the settings of its page, if anywhere. */
-  readonly keptSettings?: (dataDir: string) => string;
-  /** Finds a Go syncer that this one replaces. */
-  readonly goSyncer?: GoSyncerMachine | undefined;
-}
-
-export interface ConfigInput {
-  /** Flag → text, as commander gives them (`scAddr`) or as written (`sc-addr`). */
-  readonly flags: Readonly<Record<string, string | undefined>>;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Returns a file's text, or throws with the reason. */
-  readonly readFile: (file: string) => string;
-  readonly machine: Machine;
-  /** Decrypts the secrets of the file, if there is a key. */
-  readonly sealing?: Sealing | undefined;
-  /** Chooses the defaults, in place of the level in the settings: a change of that may still wait, or be overridden. */
-  readonly levelInForce?: Level;
-}
 
 /** One key with its present value. */
 export interface ConfigEntry {

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { decodeText } from '../../proto/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';
-import type { Machine } from './load.ts';
+import type { Machine } from './input.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
 import { levelOfData } from './rules-record.ts';
 import { knownName } from './site-name.ts';

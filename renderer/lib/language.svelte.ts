@@ -1,13 +1,12 @@
 // The reader's language, switched without a reload: everything that is shown asks `language.t`.
 
+import type { MessageKey, MessageParameters } from '../../proto/message-types.ts';
 import {
   englishCatalogue,
   pickLocale,
   translatorOf,
   type Catalogue,
   type Locale,
-  type MessageKey,
-  type MessageParameters,
 } from '../../proto/translator.ts';
 import { isolated } from './isolated.ts';
 import { loadPart } from './load-part.ts';

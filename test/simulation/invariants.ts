@@ -3,13 +3,13 @@
 import type { Instance } from '../../daemon/model/service.ts';
 import { stampKeys } from '../../daemon/model/stamp.ts';
 import type { Application } from './application.ts';
-import type { Site, World } from './world.ts';
+import type { Site, WorldState } from './world-state.ts';
 
 /** An instance may register again while its tombstone is on the way. */
 const crossingMs = 6000;
 
 /** Returns the application that this is a copy of. An id is only used again after its application has ended. */
-export function originOf(world: World, { properties }: Instance): Application | undefined {
+export function originOf(world: WorldState, { properties }: Instance): Application | undefined {
   const site = world.sites.findIndex(({ name }) => name === properties[stampKeys.originCluster]);
   return world.apps.findLast(
     (each) => each.site === site && each.instanceId === properties[stampKeys.originInstance],
@@ -17,7 +17,11 @@ export function originOf(world: World, { properties }: Instance): Application | 
 }
 
 /** Returns why this copy must not be removed now, if it must not. */
-export function removalViolation(world: World, site: Site, copy: Instance): string | undefined {
+export function removalViolation(
+  world: WorldState,
+  site: Site,
+  copy: Instance,
+): string | undefined {
   const cluster = copy.properties[stampKeys.originCluster] ?? '';
   const app = originOf(world, copy);
   if (app === undefined) return `${site.name} held a copy of nothing: ${copy.instanceId}`;
@@ -36,13 +40,13 @@ export function removalViolation(world: World, site: Site, copy: Instance): stri
 }
 
 /** Whether it is registered somewhere, alive or not yet expired. */
-function mayBeSeen(world: World, app: Application): boolean {
+function mayBeSeen(world: WorldState, app: Application): boolean {
   const held = world.sites[app.site]?.registry.services.get(app.serviceId);
   return app.alive || held?.instances.has(app.instanceId) === true;
 }
 
 /** The differences between what each registry holds and what it should hold. */
-export function differencesIn(world: World): readonly string[] {
+export function differencesIn(world: WorldState): readonly string[] {
   const differences: string[] = [];
   for (const site of world.sites) {
     const expected = new Map<string, Application>();
@@ -80,7 +84,7 @@ export function differencesIn(world: World): readonly string[] {
 }
 
 /** Whether some registry has the service as a native one. */
-function isNamed(world: World, name: string): boolean {
+function isNamed(world: WorldState, name: string): boolean {
   return world.sites.some(({ registry }) =>
     [...registry.services.values()].some(
       ({ service }) =>

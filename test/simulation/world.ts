@@ -8,7 +8,6 @@ import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
-import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
@@ -18,6 +17,7 @@ import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { SiteClock } from './site-clock.ts';
 import { unrestMs, type Step, type Story } from './story.ts';
+import type { Site, WorldState } from './world-state.ts';
 
 /**
  * Everything must be correct again within this time after the last fault: a minute in which a registry's
@@ -27,20 +27,7 @@ const settleLimitMs = 150_000;
 
 const noLimits = { share: 1, count: 1_000_000, windowSeconds: 60 };
 
-export interface Site {
-  readonly name: string;
-  readonly index: number;
-  readonly clock: SiteClock;
-  readonly registry: ModelRegistry;
-  readonly disk: MemoryDisk;
-  store: MemoryStore | undefined;
-  engine: SyncEngine | undefined;
-  process: ModelProcess | undefined;
-  /** Whether its process is still shutting down, which a new one has to wait for. */
-  stopping: boolean;
-}
-
-export class World {
+export class World implements WorldState {
   readonly clock = new VirtualClock();
   readonly story: Story;
   readonly sites: readonly Site[];

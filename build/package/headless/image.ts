@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { fillResources } from '../stage.ts';
 import { systemLibraries } from '../system-libraries.ts';
 import type { PackageTarget } from '../target.ts';
-import type { HeadlessInput } from './make.ts';
+import type { HeadlessInput } from './input.ts';
 import { controlFiles, unpackDebianPackages } from './debian-packages.ts';
 
 /** The user id. Kubernetes needs a number to check that it is not root. */

@@ -9,17 +9,11 @@ import { writeDebScripts } from '../linux/deb-scripts.ts';
 import { writeLinuxRoot } from '../linux/root.ts';
 import { publisherFrom } from '../publisher.ts';
 import { writeShellFiles } from '../shell-files.ts';
-import { fillResources, type StageInput } from '../stage.ts';
+import { fillResources } from '../stage.ts';
 import { libraryDepends } from '../system-libraries.ts';
-import { targetName, type HeadlessForm } from '../target.ts';
+import { targetName } from '../target.ts';
 import { makeImage } from './image.ts';
-
-export interface HeadlessInput extends Omit<StageInput, 'stage'> {
-  readonly output: string;
-  readonly version: string;
-  readonly forms: readonly HeadlessForm[];
-  readonly quick: boolean;
-}
+import type { HeadlessInput } from './input.ts';
 
 /** Where the application lies once it is installed. */
 const place = '/usr/lib/servicecenter-syncer';

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import { createTranslator } from '../../../proto/translate.ts';
-import type { ConfigurationInput } from '../configuration.ts';
+import type { ConfigurationInput } from '../configuration-input.ts';
 import { libraryDepends } from '../system-libraries.ts';
 
 export const desktopPackage = 'servicecenter-syncer';

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
-import type { ConfigurationInput } from '../configuration.ts';
+import type { ConfigurationInput } from '../configuration-input.ts';
 
 export function windowsConfiguration({
   root,

@@ -2,8 +2,8 @@
 // ignored for as long as they keep the values that they had when the move was finished.
 
 import { hash } from 'node:crypto';
+import type { ConfigInput } from '../../config/input.ts';
 import { readEnvironment, readFlags, type Layer } from '../../config/layers.ts';
-import type { ConfigInput } from '../../config/load.ts';
 import { withOptionDefaults } from '../../config/option-defaults.ts';
 import { sourceName } from '../../config/problems.ts';
 import { readMoveRecord } from './record.ts';

@@ -3,10 +3,10 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { defaultLevel } from '../../../proto/compatibility.ts';
+import type { ConfigInput } from '../../config/input.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
-import type { ConfigInput } from '../../config/load.ts';
 import type { Config } from '../../config/schema.ts';
 import type { HostPort } from '../../config/values.ts';
 import { hostPort } from '../../support/address.ts';

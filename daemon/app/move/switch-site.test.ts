@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ConfigInput } from '../../config/load.ts';
+import type { ConfigInput } from '../../config/input.ts';
 import { readConfigText, thisMachine } from '../../config/machine.ts';
 import { loadChecked } from '../load-checked.ts';
 import { readMoveRecord, secondDirectory, secondSettingsFile, updateMoveRecord } from './record.ts';

@@ -2,8 +2,8 @@
 
 import { hash } from 'node:crypto';
 import path from 'node:path';
+import type { ConfigInput } from '../input.ts';
 import { rawValue, type Layer, type RawValue } from '../layers.ts';
-import type { ConfigInput } from '../load.ts';
 import { sourceName, type ConfigProblem, type Message, type ValueSource } from '../problems.ts';
 import { originalName } from '../site-name.ts';
 import { parseHostPort } from '../values.ts';

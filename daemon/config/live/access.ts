@@ -4,7 +4,8 @@
 
 import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { areSettingsNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
+import type { ConfigInput } from '../input.ts';
+import { areSettingsNamed, type LoadedConfig } from '../load.ts';
 import { sourceName, type ConfigProblem } from '../problems.ts';
 import { redacted } from '../../../proto/redact.ts';
 import {

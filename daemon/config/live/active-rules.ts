@@ -7,7 +7,8 @@ import { defaultLevel, levelKey } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/emitter.ts';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import { outlineOf } from '../file-outline.ts';
-import type { ConfigEntry, ConfigInput, LoadedConfig } from '../load.ts';
+import type { ConfigInput } from '../input.ts';
+import type { ConfigEntry, LoadedConfig } from '../load.ts';
 import {
   defaultRuleConfig,
   defaultRuleValues,

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isBlank } from '../file-outline.ts';
-import { configFileOf, loadConfig, type ConfigInput, type LoadedConfig } from '../load.ts';
+import type { ConfigInput } from '../input.ts';
+import { configFileOf, loadConfig, type LoadedConfig } from '../load.ts';
 import { redacted } from '../../../proto/redact.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
 import { readRulesRecord } from '../rules-record.ts';

@@ -1,7 +1,9 @@
 // The input and output of a self-check. Each check is one file under `checks/`.
 
-import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { PoolMember, PingResult } from '../../mesh/gossip/pool.ts';
+import type { SyncerAddress } from '../../mesh/membership/known-sites.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
+import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
 import type { RegistryAccess } from '../../registry/access.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
@@ -12,7 +14,6 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
 import type { Routes } from '../health/routes.ts';
-import type { OtherSite, SiteProbes } from './site-probe.ts';
 import type { HostPort } from '../../config/values.ts';
 
 /** etcd as a running replica sees it. */
@@ -22,6 +23,22 @@ export interface EtcdSeen {
   readonly detail: string;
   readonly version: string;
   readonly members: number;
+}
+
+export interface OtherSite {
+  readonly cluster: string;
+  /** Empty if only its copies are known. */
+  readonly syncers: readonly SyncerAddress[];
+  /** Set while its export arrives here, which also works through a relay or a connection that it opened. */
+  readonly stream?: { readonly clock: ClockOffset | undefined };
+  /** Whether it was stopped on purpose. */
+  readonly hasLeft?: boolean;
+}
+
+export interface SiteProbes {
+  rpc(cluster: string, syncer: SyncerAddress): Promise<RpcAnswer>;
+  /** Missing without a running daemon, because a ping needs a member with the keys of the pool. */
+  readonly ping?: (node: string, address: string) => Promise<PingResult>;
 }
 
 /** What a driver reports after it has read its registry once. */

@@ -3,8 +3,8 @@
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../../config/schema.ts';
 import { splitAddress } from '../../config/addresses.ts';
-import type { OtherSites } from './check.ts';
-import { probeTimeoutMs, type OtherSite, type SiteProbes } from './site-probe.ts';
+import type { OtherSites, OtherSite, SiteProbes } from './check.ts';
+import { probeTimeoutMs } from './site-probe.ts';
 import { goClient } from '../../mesh/go-syncer/rpc.ts';
 import type { GossipPool } from '../../mesh/gossip/pool.ts';
 import { hasLeft } from '../health/peer-conditions.ts';

@@ -5,9 +5,8 @@ import { renderText } from '../../../proto/health.ts';
 import { toArray } from '../../../proto/to-array.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import type { CheckContext, OtherSites } from './check.ts';
+import type { CheckContext, OtherSites, OtherSite } from './check.ts';
 import { runChecks, type SharedRuns } from './run-checks.ts';
-import type { OtherSite } from './site-probe.ts';
 
 const server = createServer((socket) => socket.destroy());
 const closed = '127.0.0.1:1';

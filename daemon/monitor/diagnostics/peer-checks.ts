@@ -1,8 +1,8 @@
 // The checks of other sites: one for each (`peer:NAME`), and `peers`, which fails if none of them answers.
 
 import { peerCheckId, peersCheckId } from '../../../proto/checks.ts';
-import { fail, ok, skipped, warn, type Check, type CheckContext } from './check.ts';
-import { probeSite, type OtherSite, type SiteFinding } from './site-probe.ts';
+import { fail, ok, skipped, warn, type Check, type CheckContext, type OtherSite } from './check.ts';
+import { probeSite, type SiteFinding } from './site-probe.ts';
 import { findingByRoute, withRoute } from './site-route.ts';
 
 /** Sites that are tried at a time. With the timeouts of a probe, 200 unreachable sites take 16 s. */

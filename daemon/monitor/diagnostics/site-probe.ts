@@ -4,31 +4,14 @@ import { connect } from 'node:net';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
-import type { PingResult } from '../../mesh/gossip/pool.ts';
 import type { SyncerAddress } from '../../mesh/membership/known-sites.ts';
-import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
+import type { ClockOffset } from '../../mesh/replication/probe.ts';
 import { splitAddress } from '../../config/addresses.ts';
-import type { CheckFinding } from './check.ts';
+import type { CheckFinding, OtherSite, SiteProbes } from './check.ts';
 
 /** How long a port has to accept a connection, and then to answer. */
 export const probeTimeoutMs = 4_000;
 const clockToleranceMs = 2_000;
-
-export interface OtherSite {
-  readonly cluster: string;
-  /** Empty if only its copies are known. */
-  readonly syncers: readonly SyncerAddress[];
-  /** Set while its export arrives here, which also works through a relay or a connection that it opened. */
-  readonly stream?: { readonly clock: ClockOffset | undefined };
-  /** Whether it was stopped on purpose. */
-  readonly hasLeft?: boolean;
-}
-
-export interface SiteProbes {
-  rpc(cluster: string, syncer: SyncerAddress): Promise<RpcAnswer>;
-  /** Missing without a running daemon, because a ping needs a member with the keys of the pool. */
-  readonly ping?: (node: string, address: string) => Promise<PingResult>;
-}
 
 export interface SiteFinding extends CheckFinding {
   /** `undefined` if that cannot be found out. */

@@ -7,9 +7,8 @@ import { createTranslator } from '../../../proto/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { SiteRoute } from '../health/routes.ts';
-import type { CheckContext } from './check.ts';
+import type { CheckContext, OtherSite } from './check.ts';
 import { runChecks } from './run-checks.ts';
-import type { OtherSite } from './site-probe.ts';
 
 interface Pool {
   readonly dialsOut?: boolean;

@@ -6,8 +6,8 @@ import { routeText } from '../../../proto/site-state.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
 import type { DialFailure } from '../../mesh/links/status.ts';
 import { isLinked, type Routes } from '../health/routes.ts';
-import { skipped } from './check.ts';
-import { joined, type OtherSite, type SiteFinding } from './site-probe.ts';
+import { skipped, type OtherSite } from './check.ts';
+import { joined, type SiteFinding } from './site-probe.ts';
 
 /** More addresses of one site usually fail for the same reason. */
 const maxFailures = 3;

@@ -3,7 +3,8 @@
 import { consul, consulSettings } from '../drivers/consul/options.ts';
 import type { DriverName } from '../driver-names.ts';
 import { eureka, eurekaSettings } from '../drivers/eureka/options.ts';
-import { kubernetes, kubernetesSettings } from '../drivers/kubernetes/options.ts';
+import { kubernetes } from '../drivers/kubernetes/options.ts';
+import { kubernetesSettings } from '../drivers/kubernetes/settings.ts';
 import { nacos, nacosSettings } from '../drivers/nacos/options.ts';
 import { servicecenter, serviceCenterSettings } from '../drivers/servicecenter/options.ts';
 import type { KindDescription } from '../settings.ts';

@@ -6,17 +6,27 @@ import { isBetween, type Move, type Provider } from '../../model/move.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
-import type { RegistryDriver } from '../../registry/driver.ts';
+import type { RegistryDriver, RegistryCondition } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
+import type { LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
-import { isConfirmed, type DesiredInstance } from './desired.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { isConfirmed, type DesiredInstance, type Contribution } from './desired.ts';
 import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
-import type { SyncState } from './state.ts';
 import { providerOf, twinsOf } from './twins.ts';
 
 type Driver = Pick<RegistryDriver, 'kind' | 'lastListedMs'>;
 type Candidate = Provider & { readonly wanted: DesiredInstance };
+
+/** The part of `SyncState` that moves depend on. */
+interface MovesInput {
+  readonly cluster: string;
+  readonly condition: RegistryCondition;
+  readonly view: LocalView;
+  readonly peers: PeerRegistry;
+  readonly desired: { contributions(keyText: string): Iterable<Contribution> };
+}
 
 const nothing: ReadonlyMap<string, Reason> = new Map();
 /** These registries identify an instance by its id alone, so a copy leaves a native with the same address untouched. */
@@ -27,14 +37,14 @@ export class Moves {
   own: Move | undefined;
   /** Whether this site or another one names a move, even one that is over. */
   isAnyKnown = false;
-  readonly #state: SyncState;
+  readonly #state: MovesInput;
   readonly #driver: Driver;
   readonly #naming: Naming;
   #active: readonly Move[] = [];
   /** By `lookupName`. Empty unless a move is under way. */
   readonly #keys = new KeysByName();
 
-  constructor(state: SyncState, driver: Driver) {
+  constructor(state: MovesInput, driver: Driver) {
     this.#state = state;
     this.#driver = driver;
     this.#naming = namingOf(driver.kind);

@@ -4,7 +4,7 @@
 import type { Consumer } from '../../../registry/driver.ts';
 import { dubboName } from '../../../sync/rules/dubbo-names.ts';
 import { askCallers } from '../callers.ts';
-import type { FactSources } from './facts.ts';
+import type { FactSources } from './fact-sources.ts';
 
 interface Survey {
   /** As `MoveSide.callers`. */

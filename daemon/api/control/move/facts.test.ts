@@ -1,7 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { SyncStatus } from '../../../sync/types.ts';
 import { peerStatus, syncStatus } from '../samples.fixture.ts';
-import { createMoveFacts, originDigest, type FactSources } from './facts.ts';
+import type { FactSources } from './fact-sources.ts';
+import { createMoveFacts, originDigest } from './facts.ts';
 import { registered, serviceOf } from './report.fixture.ts';
 
 const names = ['orders', 'server'];

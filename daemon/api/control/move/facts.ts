@@ -11,18 +11,12 @@ import { isBetween, type SiteService } from '../../../model/move.ts';
 import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
 import type { Consumer } from '../../../registry/driver.ts';
 import { isLoopback, readAddress } from '../../../support/address.ts';
-import type { Clock } from '../../../support/clock.ts';
 import { hash52 } from '../../../support/hash.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
-import type { DifferenceKind, SyncEngine, SyncStatus } from '../../../sync/types.ts';
-import type { CallerSources } from '../callers.ts';
+import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
 import { CallerSurvey, tellsCallers } from './caller-survey.ts';
-
-export interface FactSources extends CallerSources {
-  readonly engine: Pick<SyncEngine, 'status' | 'services' | 'siteServices' | 'differences'>;
-  readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
-}
+import type { FactSources } from './fact-sources.ts';
 
 /** Identifies a service of a site in `MoveServiceFacts.origins`. */
 export function originDigest(site: string, serviceId: string): number {

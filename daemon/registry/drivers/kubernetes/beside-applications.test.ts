@@ -7,10 +7,10 @@ import type { Instance } from '../../../model/service.ts';
 import { sizeOf } from './services/address-range.ts';
 import { kubernetesFailure } from './api.ts';
 import { copyOf, never, put, putService, server, start, useApiServer } from './index.fixture.ts';
-import { kubernetesSettings } from './options.ts';
 import { isOurs } from './ownership.ts';
 import { newService } from './services/service-body.ts';
 import { identityOf } from './service-id.ts';
+import { kubernetesSettings } from './settings.ts';
 import { lastAppliedKey, serviceShape } from './wire.ts';
 
 describe('a Service with our label', () => {

@@ -6,11 +6,11 @@ import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { targetOf, viewOf } from '../../codec/consumer-view.ts';
 import { endpointPartsOf, mainEndpointOf } from '../../codec/endpoints.ts';
+import type { KubernetesOptions } from './options.ts';
 import { isOurs } from './ownership.ts';
 import { isCallable, offerOf, portsProperty, type Offer, type OfferedPort } from './shape/ports.ts';
 import type { ObjectName } from './service-id.ts';
 import { callableFamilies, familyOfAddress, hostOf, slicePortsOf } from './shape/service-shape.ts';
-import type { KubernetesOptions } from './settings.ts';
 import { objectKey, type ServiceObject, type SliceObject } from './wire.ts';
 
 /** The first minor version whose kube-proxy uses terminating endpoints by default. */

@@ -1,9 +1,9 @@
 // The options of the Kubernetes driver.
 
 import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
-import { readSettings, type KindDescription } from '../../settings.ts';
+import type { OptionValuesOf } from '../../plugin/definition.ts';
+import type { KindDescription } from '../../settings.ts';
 import { defaultAddress } from './find-context.ts';
-import { settingsFrom, type Settings } from './settings.ts';
 import { addressModes } from './exporting/outside-address.ts';
 
 export const kubernetes = {
@@ -153,8 +153,4 @@ export const kubernetes = {
   },
 } as const satisfies KindDescription;
 
-/** Returns the settings. Throws an error that says what is wrong and how to correct it. */
-export function kubernetesSettings(given: unknown): Settings {
-  const settings = readSettings(kubernetes, given);
-  return settingsFrom(settings, settings);
-}
+export type KubernetesOptions = OptionValuesOf<(typeof kubernetes)['options']>;

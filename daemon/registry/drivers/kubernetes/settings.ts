@@ -1,7 +1,7 @@
 // The settings of the driver, derived from its options.
 
 import type { RegistryAccess } from '../../access.ts';
-import type { OptionValuesOf } from '../../plugin/definition.ts';
+import { readSettings } from '../../settings.ts';
 import { withConsulAnnotations } from './exporting/consul-annotations.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
@@ -17,7 +17,7 @@ import {
   type ServiceObject,
   type SliceObject,
 } from './wire.ts';
-import type { kubernetes } from './options.ts';
+import { kubernetes, type KubernetesOptions } from './options.ts';
 import { asObjectName, asServiceName } from './service-id.ts';
 
 /** Where Services of ours are created with the option `isolate`. */
@@ -28,8 +28,6 @@ const keyPattern =
 const labelValuePattern = /^([a-zA-Z0-9]([-\w.]{0,61}[a-zA-Z0-9])?)?$/;
 /** These decide what an object is, and whose. */
 const ownKeys = new Set([manager, sliceManager, serviceLabel, lastAppliedKey]);
-
-export type KubernetesOptions = OptionValuesOf<(typeof kubernetes)['options']>;
 
 export interface Settings {
   readonly context: KubeContext;
@@ -52,6 +50,12 @@ export interface Settings {
   readonly interpret: (service: ServiceObject) => ServiceObject;
   /** Which Services other sites may see. */
   readonly selection: Selection;
+}
+
+/** Returns the settings. Throws an error that says what is wrong and how to correct it. */
+export function kubernetesSettings(given: unknown): Settings {
+  const settings = readSettings(kubernetes, given);
+  return settingsFrom(settings, settings);
 }
 
 /**

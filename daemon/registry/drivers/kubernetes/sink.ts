@@ -9,12 +9,13 @@ import type { Result } from '../../result.ts';
 import { isConflict, isNotFound, kubernetesFailure, objectPath, slicesPath } from './api.ts';
 import type { Client } from './client.ts';
 import { decodeSlice, sliceNameOf } from './codec.ts';
+import { putCopy, type CopyWriterOptions } from './copy-writer.ts';
 import type { OwnerLease } from './owner-lease.ts';
 import { isOurs } from './ownership.ts';
 import type { Placement } from './services/placement.ts';
 import type { Relocation } from './services/relocation.ts';
 import { identityOf, locate, parseServiceId, serviceIdOf, type ObjectName } from './service-id.ts';
-import { deleteSlice, putCopy, type SliceWriterOptions } from './slice-writer.ts';
+import { deleteSlice } from './slice-writer.ts';
 import type { Group } from './view.ts';
 import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
 
@@ -28,7 +29,7 @@ export interface Registration {
   readonly instance?: Instance | undefined;
 }
 
-export interface SinkOptions extends SliceWriterOptions {
+export interface SinkOptions extends CopyWriterOptions {
   readonly informer: Pick<InformerContext, 'current'>;
   readonly placement: Placement;
   readonly relocation: Relocation;

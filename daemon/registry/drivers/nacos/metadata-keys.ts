@@ -5,7 +5,6 @@
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { isMarkForPolarisSync, nacosSyncKeys } from '../../codec/other-tools.ts';
-import { identityKeys } from './service-id.ts';
 
 /** Limit of a server for all keys and values together (docs/protocols/nacos.md, "Metadata"). */
 export const metadataLimit = 1_024;
@@ -28,6 +27,17 @@ export const contentKeys = {
 
 /** Spring Cloud Alibaba reads this key to know whether to use TLS. */
 export const secureKey = 'secure';
+
+/** Metadata keys that identify the service of an instance. Applications can set them too. */
+export const identityKeys = {
+  version: 'sy-v',
+  environment: 'sy-e',
+  app: 'sy-a',
+  domain: 'sy-d',
+  project: 'sy-p',
+  // This key must be the last, so that ids without it remain valid.
+  name: 'sy-n',
+} as const;
 
 /**
  * Times in milliseconds: the heartbeat interval, when the server considers a silent instance

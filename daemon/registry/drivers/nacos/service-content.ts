@@ -3,8 +3,14 @@
 import type { StringMap } from '../../../model/service.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
-import { contentKeys, lengthOf, metadataLimit, originClusterIn } from './metadata-keys.ts';
-import { defaultGroup, identityKeys, providersPrefix } from './service-id.ts';
+import {
+  contentKeys,
+  lengthOf,
+  metadataLimit,
+  originClusterIn,
+  identityKeys,
+} from './metadata-keys.ts';
+import { defaultGroup, providersPrefix } from './service-id.ts';
 import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /** Returns the metadata with as much of its service's content as fits. */

@@ -4,6 +4,7 @@
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
+import { identityKeys } from './metadata-keys.ts';
 import type { ServiceLocation } from './wire.ts';
 
 /** A service, as its id describes it. */
@@ -11,17 +12,6 @@ export interface Identity {
   readonly location: ServiceLocation;
   readonly key: ServiceKey;
 }
-
-/** Metadata keys that identify the service of an instance. Applications can set them too. */
-export const identityKeys = {
-  version: 'sy-v',
-  environment: 'sy-e',
-  app: 'sy-a',
-  domain: 'sy-d',
-  project: 'sy-p',
-  // This key must be the last, so that ids without it remain valid.
-  name: 'sy-n',
-} as const;
 
 /** Dubbo registers an interface as `providers:<interface>:<version>:<group>`. */
 export const providersPrefix = 'providers:';

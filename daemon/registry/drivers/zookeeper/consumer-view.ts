@@ -14,8 +14,9 @@ import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { defaultKey } from '../../codec/service-ids.ts';
 import type { Level } from './dubbo/levels.ts';
-import { urlOf, type DubboUrl } from './layouts/dubbo-url.ts';
+import { urlOf } from './layouts/dubbo-url.ts';
 import { omitsContracts } from './layouts/java-chassis.ts';
+import type { DubboUrl } from './layouts/native.ts';
 import { layoutNames, type LayoutName } from './projection.ts';
 
 /** What the view depends on at this site. */

@@ -2,9 +2,9 @@
 
 import type { UnexportedService } from '../../../../model/consumer-view.ts';
 import { because, type Reason } from '../../../../model/reason.ts';
+import type { KubernetesOptions } from '../options.ts';
 import { annotatedAddresses, whyNoAddress, type AddressContext } from './outside-address.ts';
 import { isSystemService } from '../service-id.ts';
-import type { KubernetesOptions } from '../settings.ts';
 import { objectKey, type ServiceObject } from '../wire.ts';
 
 /** Labels of other tools, for what they have imported from elsewhere. */

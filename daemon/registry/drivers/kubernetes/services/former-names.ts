@@ -20,7 +20,7 @@ import {
 
 /** Gives the Service at `place` a mirror of each of these copies, and no other. */
 export async function mirrorCopies(
-  options: Pick<SliceWriterOptions, 'client' | 'watches' | 'settings'>,
+  options: SliceWriterOptions,
   place: ObjectName,
   copies: readonly SliceObject[],
   signal: AbortSignal,

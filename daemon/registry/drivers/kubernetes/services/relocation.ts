@@ -8,13 +8,14 @@ import type { WriteResult } from '../../../driver.ts';
 import { done, failedAs, type Failed } from '../../../write-failure.ts';
 import { kubernetesFailure } from '../api.ts';
 import { decodeSlice, isConsulAlias, sliceNameOf, type DecodedSlice } from '../codec.ts';
+import { putCopy, type CopyWriterOptions } from '../copy-writer.ts';
 import { isOurs } from '../ownership.ts';
 import type { Placement } from './placement.ts';
 import { familyIn, familyOf, serviceIdOf, type Identity, type ObjectName } from '../service-id.ts';
-import { deleteSlice, putCopy, type SliceWriterOptions } from '../slice-writer.ts';
+import { deleteSlice } from '../slice-writer.ts';
 import { objectKey, type SliceObject } from '../wire.ts';
 
-export interface RelocationOptions extends SliceWriterOptions {
+export interface RelocationOptions extends CopyWriterOptions {
   readonly placement: Placement;
   /** Pods find this service under another name now. */
   moved(key: ServiceKey): void;

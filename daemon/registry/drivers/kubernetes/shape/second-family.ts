@@ -7,6 +7,7 @@ import { done } from '../../../write-failure.ts';
 import { kubernetesFailure } from '../api.ts';
 import { decodeSlice } from '../codec.ts';
 import { isOurs } from '../ownership.ts';
+import type { ClusterFamilies } from './cluster-families.ts';
 import { isCallable, offerOf } from './ports.ts';
 import type { ObjectName } from '../service-id.ts';
 import { familyOfAddress } from './service-shape.ts';
@@ -15,7 +16,7 @@ import { objectKey, secondFamilyManager, sliceManager, type SliceObject } from '
 
 /** Writes and deletes the second slices of the Service at `place`. Only a Service of ours has any. */
 export async function syncSecondFamily(
-  options: Pick<SliceWriterOptions, 'client' | 'watches' | 'settings' | 'families'>,
+  options: SliceWriterOptions & { readonly families: ClusterFamilies },
   place: ObjectName,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {

@@ -2,8 +2,8 @@
 
 import type { Instance, StringMap } from '../../../../model/service.ts';
 import { dubboRoutesKey } from '../../../codec/dubbo/metadata.ts';
-import { isEnabled, readProvider, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
-import type { Native } from '../layouts/native.ts';
+import { isEnabled, readProvider, serviceKeyOf } from '../layouts/dubbo-url.ts';
+import type { Native, DubboUrl } from '../layouts/native.ts';
 import type { DubboRule, Override } from './rules.ts';
 
 /** A property names this many rules at most. */

@@ -4,7 +4,8 @@
 import { parse } from 'yaml';
 import * as z from 'zod';
 import type { StringMap } from '../../../../model/service.ts';
-import { parseAnyUrl, parseUrlText, serviceKeyOf, type DubboUrl } from '../layouts/dubbo-url.ts';
+import { parseAnyUrl, parseUrlText, serviceKeyOf } from '../layouts/dubbo-url.ts';
+import type { DubboUrl } from '../layouts/native.ts';
 
 const anyHost = '0.0.0.0';
 

@@ -5,9 +5,9 @@
 
 import * as z from 'zod';
 import { markForNacosSync } from '../../../codec/other-tools.ts';
-import type { DubboUrl } from './dubbo-url.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { hash } from 'node:crypto';
+import type { DubboUrl } from './native.ts';
 
 export const dubboClass = 'org.apache.dubbo.registry.zookeeper.ZookeeperInstance';
 

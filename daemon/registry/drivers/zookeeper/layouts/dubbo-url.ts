@@ -11,21 +11,7 @@ import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo/metadata.ts';
 import { markForNacosSync } from '../../../codec/other-tools.ts';
 import { nodeName } from '../records.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
-import { nativeFrom, type Native } from './native.ts';
-
-/** A provider, as its URL describes it. */
-export interface DubboUrl {
-  readonly protocol: string;
-  readonly user?: string | undefined;
-  readonly host: string;
-  readonly port: number;
-  readonly path: string;
-  readonly parameters: StringMap;
-  /** The parameters that it only has with the prefix `default.`, if any. */
-  readonly implied?: readonly string[];
-  /** Rules of Dubbo still see these, but its service and instance are read without them. */
-  readonly ignoresImplied?: boolean;
-}
+import { nativeFrom, type Native, type DubboUrl } from './native.ts';
 
 /** The parameter with the id of a copy. */
 const copyKey = 'syncer-copy';

@@ -11,9 +11,22 @@ import { dataCenterFrom, healthFrom, listIn } from '../../../codec/instance-fiel
 import { contentKeys, identityKeys } from '../../../codec/metadata-keys.ts';
 import { serviceFrom } from '../../../codec/service-content.ts';
 import { serviceIdOf } from '../service-id.ts';
-import type { DubboUrl } from './dubbo-url.ts';
 
 export type ServiceContent = Pick<Service, (typeof serviceContentFields)[number]>;
+
+/** A provider of Dubbo, as its URL describes it. */
+export interface DubboUrl {
+  readonly protocol: string;
+  readonly user?: string | undefined;
+  readonly host: string;
+  readonly port: number;
+  readonly path: string;
+  readonly parameters: StringMap;
+  /** The parameters that it only has with the prefix `default.`, if any. */
+  readonly implied?: readonly string[];
+  /** Rules of Dubbo still see these, but its service and instance are read without them. */
+  readonly ignoresImplied?: boolean;
+}
 
 export interface Native {
   readonly key: ServiceKey;
