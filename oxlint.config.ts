@@ -13,7 +13,7 @@ export default defineConfig({
   },
   ignorePatterns: ['proto/gen/', 'test/fixtures/'],
   rules: {
-    'import/no-cycle': ['error', { ignoreExternal: true }],
+    'import/no-cycle': ['error', { ignoreExternal: true, ignoreTypes: false }],
     'import/no-default-export': 'error',
   },
   overrides: [
