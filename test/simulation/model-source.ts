@@ -12,6 +12,7 @@ import type {
   Page,
   PageOutput,
   Read,
+  RegistryDatabase,
   ServiceLookup,
   Source,
   SourceStatus,
@@ -28,11 +29,12 @@ type Found = readonly HeldInstance[];
 const costs = { groupCostMs: 0.024, instanceCostMs: 0.02 };
 
 export class ModelSource implements Source {
-  readonly traits = {
-    realServices: true,
-    exactLeases: true,
-    markersProveContinuity: true,
-    judgesCopies: true,
+  readonly traits = { realServices: true, markersProveContinuity: true };
+  readonly database: RegistryDatabase = {
+    perTenant: false,
+    lookUpServices: (missing) => this.#lookUpServices(missing),
+    count: () => this.#count(),
+    pacing: () => ({ groups: this.#serviceIds.size, ...costs }),
   };
   readonly #registry: ModelRegistry;
   readonly #client: ModelClient;
@@ -65,13 +67,13 @@ export class ModelSource implements Source {
     return found.ok ? { absent: found.value } : { absent: [], error: found.error };
   }
 
-  async lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup> {
+  async #lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup> {
     const { services } = this.#registry;
     const found = await this.#ask(() => missing.filter((each) => !services.has(each.serviceId)));
     return found.ok ? { absent: found.value } : { absent: [], error: found.error };
   }
 
-  async count(): Promise<number | undefined> {
+  async #count(): Promise<number | undefined> {
     const { services } = this.#registry;
     const total = await this.#ask(() =>
       [...services.values()].reduce((sum, { instances }) => sum + instances.size, 0),
@@ -84,7 +86,7 @@ export class ModelSource implements Source {
   }
 
   pacing(): Pacing {
-    return { maxCostMs: 1, perGroup: { groups: this.#serviceIds.size, ...costs } };
+    return { maxCostMs: 1 };
   }
 
   status(): SourceStatus {

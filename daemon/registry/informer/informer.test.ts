@@ -6,10 +6,10 @@ import {
   instanceOf,
   numbered,
   pollMs,
-  refOf,
   ScriptedRegistry,
   serviceOf,
   unreachable,
+  refOf,
 } from './source.fixture.ts';
 import type { Source } from './source.ts';
 
@@ -101,9 +101,15 @@ describe('changes', () => {
 
   it('are dated by group if the source reads by group', async () => {
     const perGroup = { groups: 1, groupCostMs: 0.01, instanceCostMs: 0.01, watched: true };
-    const registry = await started(['a/1'], { pacing: () => ({ perGroup }) });
+    const registry = await new ScriptedRegistry(({ database }) => ({
+      database: { ...database, pacing: () => perGroup },
+    }))
+      .add(['a/1'])
+      .start();
     const changedAfterMs = registry.clock.nowMs();
-    registry.page = { changedAfterMs: registry.clock.monotonicMs() };
+    registry.page = {
+      database: { tenant: refOf('a'), changedAfterMs: registry.clock.monotonicMs() },
+    };
     registry.add(['a/2']);
     await registry.pass(1_000);
     const { since, instances, seenAtMs } = registry.changes.at(-1)!;

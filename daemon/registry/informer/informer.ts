@@ -31,6 +31,7 @@ import type {
 } from './source.ts';
 import { Store, type Partition } from './store.ts';
 import type { ToolFilter } from './tool-filter.ts';
+import { deriveTraits, type InformerTraits } from './traits.ts';
 import { settleMs } from './trust.ts';
 
 export interface InformerOptions extends DriverEnvironment {
@@ -49,6 +50,7 @@ export class Informer<Data = undefined> {
   readonly context: InformerContext<Data>;
   readonly source: Source<Data>;
   readonly #clock: Clock;
+  readonly #traits: InformerTraits;
   readonly #store: Store<Data>;
   readonly #schedule: Schedule;
   readonly #tools: ToolFilter | undefined;
@@ -79,15 +81,15 @@ export class Informer<Data = undefined> {
       pollMinMs,
       maxShare: options.readShare,
       shortestLeaseMs: () => this.#store.shortestLeaseMs(),
-      pacing: () => this.source.pacing?.() ?? {},
+      pacing: () => ({ ...this.source.pacing?.(), perGroup: this.source.database?.pacing?.() }),
       read: (read) => this.#read(read),
       crashed: (detail) => this.#fail(badAnswer(detail)),
     });
     this.context = this.#createContext(cache, logger);
     this.source = createSource(this.context);
     const address = (): string => this.source.status().address;
-    const { traits = {} } = this.source;
-    this.#store = new Store({ clock, logger, ownersWaitMs, address }, traits, cache);
+    this.#traits = deriveTraits(this.source);
+    this.#store = new Store({ clock, logger, ownersWaitMs, address }, this.#traits, cache);
   }
 
   get roundMs(): number | undefined {
@@ -201,10 +203,11 @@ export class Informer<Data = undefined> {
       if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
     }
     if (changes > ownWrites) this.#schedule.endQuiet();
-    if (!store.reporter.synced || this.source.pacing?.().perGroup === undefined) return;
+    if (!store.reporter.synced || this.source.database?.pacing === undefined) return;
     if (nativeChanged) this.#schedule.nativeChanged();
-    const { group = '', changedAfterMs = -Infinity } = page;
-    const size = store.partitionOf(page.tenant).tracker.cache.sizeOf(group);
+    const { group = '', database } = page;
+    const changedAfterMs = database?.changedAfterMs ?? -Infinity;
+    const size = store.partitionOf(database?.tenant).tracker.cache.sizeOf(group);
     if (page.complete === true) this.#schedule.observe(group, { size, changes, ownWrites });
     // If polls were missed, this process or the network stood still, and the watch may have been late too.
     const isSteady = nowMs - Math.max(unchangedMs, this.#polledMs) <= 2 * (this.intervalMs ?? 0);
@@ -248,7 +251,7 @@ export class Informer<Data = undefined> {
       const isHeld = coverage === 'partial' && removals.held() !== undefined;
       if (decided.needsPoll || isHeld) read.requestPoll();
       // Without a total, only a read of everything shows whether a suspicious loss is real.
-      if (source.count === undefined && removals.isSuspiciousSince(this.#fullReadMs)) {
+      if (source.database === undefined && removals.isSuspiciousSince(this.#fullReadMs)) {
         this.#schedule.requestAll();
       }
     }
@@ -261,6 +264,7 @@ export class Informer<Data = undefined> {
     output: PageOutput<Data>,
   ): Confirmation<Data> | undefined {
     const { source } = this;
+    const { database } = source;
     const lookUp = source.lookUp?.bind(source);
     if (lookUp === undefined) return undefined;
     return {
@@ -279,8 +283,8 @@ export class Informer<Data = undefined> {
         if (isLagging) read.requestPoll();
         return found;
       },
-      lookUpServices: source.lookUpServices?.bind(source),
-      count: source.count?.bind(source, tenant),
+      lookUpServices: database?.lookUpServices.bind(database),
+      count: database?.count.bind(database, tenant),
     };
   }
 
@@ -326,14 +330,14 @@ export class Informer<Data = undefined> {
     const group = this.#groupOf({ domain, project, serviceId: copy.serviceId }, key);
     const { tracker } = this.#store.partitionOf(key);
     this.#store.writes.put(group, instanceKey(copy));
-    if (this.source.traits?.judgesCopies === true) {
+    if (this.#traits.judgesCopies === true) {
       tracker.expect(key, copy, group, this.#clock.monotonicMs());
     }
     if (!isCanary(copy)) this.#readAfterWrite(group, tracker.cache);
   }
 
   #readAfterWrite(group: Group, cache: Cache<Data>): void {
-    const { judgesCopies = false, readsAfterWrite = false } = this.source.traits ?? {};
+    const { judgesCopies = false, readsAfterWrite = false } = this.#traits;
     if (judgesCopies) this.#schedule.wrote(group, () => cache.hasNatives(group));
     if (readsAfterWrite) this.#schedule.hint(group);
     else this.#schedule.forbidProbe();

@@ -10,7 +10,7 @@ import {
   ScriptedRegistry,
   serviceOf,
 } from './source.fixture.ts';
-import type { Source } from './source.ts';
+import type { Source, RegistryDatabase } from './source.ts';
 
 const ten = numbered('a/', 10);
 const twenty = numbered('a/', 20);
@@ -21,18 +21,8 @@ const waitMs = leaseMs + 3_000;
 const plain = (): Partial<Source> => ({});
 /** A registry with everything that a source can offer, such as ServiceCenter. */
 const rich = (registry: ScriptedRegistry): Partial<Source> => ({
-  traits: {
-    realServices: true,
-    perTenant: true,
-    exactLeases: true,
-    markersProveContinuity: true,
-    judgesCopies: true,
-  },
-  lookUpServices: async (refs) => ({
-    absent: refs.filter(({ serviceId }) => !registry.services.has(serviceId)),
-  }),
-  count: async ({ project }) =>
-    [...registry.entries.keys()].filter((name) => refOf(name).project === project).length,
+  traits: { realServices: true, markersProveContinuity: true },
+  database: registry.database,
 });
 
 describe.each([
@@ -284,8 +274,15 @@ describe('in a registry that only knows instances', () => {
 });
 
 describe('in a registry with real services, totals and exact leases', () => {
-  const started = (names: readonly string[], more: Partial<Source> = {}) =>
-    new ScriptedRegistry((registry) => ({ ...rich(registry), ...more })).add(names).start();
+  type Overrides = Pick<Source, 'pacing'> & { database?: Partial<RegistryDatabase> };
+  const started = (names: readonly string[], { database, ...more }: Overrides = {}) =>
+    new ScriptedRegistry((registry) => ({
+      ...rich(registry),
+      ...more,
+      database: { ...registry.database, ...database },
+    }))
+      .add(names)
+      .start();
 
   it('a service outlives its instances, and goes only after the last one', async () => {
     const registry = await started(['a/1', 'a/2', 'b/1', 'c/1']);
@@ -301,7 +298,7 @@ describe('in a registry with real services, totals and exact leases', () => {
 
   it('a service stays while its lookup is undecided', async () => {
     const registry = await started(['a/1', 'b/1'], {
-      lookUpServices: async () => ({ absent: [] }),
+      database: { lookUpServices: async () => ({ absent: [] }) },
     });
     registry.services.delete('a');
     registry.remove('a/1');
@@ -311,7 +308,7 @@ describe('in a registry with real services, totals and exact leases', () => {
 
   it('a loss stays suspicious while the registry counts more than it lists', async () => {
     let count = 10;
-    const registry = await started(ten, { count: async () => count });
+    const registry = await started(ten, { database: { count: async () => count } });
     registry.remove(...ten);
     await registry.pass(2 * waitMs);
     expect(registry.removed).toEqual([]);

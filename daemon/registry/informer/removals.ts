@@ -5,8 +5,9 @@ import type { ServiceRef } from '../driver.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import type { InstanceRecord, Missing, ServiceRecord } from './cache-records.ts';
 import { summariseHolds, type Held } from './condition.ts';
-import type { Cached, Lookup, ReadError, ServiceLookup, SourceTraits } from './source.ts';
+import type { Cached, Lookup, ReadError, ServiceLookup } from './source.ts';
 import type { Tracker } from './tracker.ts';
+import type { InformerTraits } from './traits.ts';
 import { settleMs, type Circumstances, type Continuity } from './trust.ts';
 
 /** Instances that some server still has are looked up again after this time. */
@@ -45,7 +46,7 @@ type MissingService<Data> = Missing<ServiceRecord<Data>>;
 
 export class Removals<Data> {
   readonly #tracker: Tracker<Data>;
-  readonly #traits: SourceTraits;
+  readonly #traits: InformerTraits;
   readonly #instances = new Absences<MissingInstance<Data>, Where>();
   readonly #services = new Absences<MissingService<Data>>();
   #hadContent = false;
@@ -53,7 +54,7 @@ export class Removals<Data> {
   #isEmptyByLoss = false;
   #lastEmptyMs: number | undefined;
 
-  constructor(tracker: Tracker<Data>, traits: SourceTraits) {
+  constructor(tracker: Tracker<Data>, traits: InformerTraits) {
     this.#tracker = tracker;
     this.#traits = traits;
   }

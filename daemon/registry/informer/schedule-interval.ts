@@ -3,7 +3,7 @@
 import { intervalFor, type RoundLoop } from './poll-loop.ts';
 import type { GroupSchedule } from './schedule-groups.ts';
 import type { QuietTime } from './schedule-quiet.ts';
-import type { Pacing } from './schedule-types.ts';
+import type { SchedulePacing } from './schedule-types.ts';
 
 export interface PollIntervalOptions {
   readonly loop: RoundLoop;
@@ -13,7 +13,7 @@ export interface PollIntervalOptions {
 }
 
 interface Polled {
-  readonly pacing: Pacing;
+  readonly pacing: SchedulePacing;
   readonly costMs: number;
   /** If the next poll reads everything too: what that costs. The cheap polls before must not set its pace. */
   readonly nextCostMs: number;

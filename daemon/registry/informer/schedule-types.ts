@@ -24,6 +24,10 @@ export interface Pacing {
   readonly local?: boolean | undefined;
   /** Set if the last poll only sent a cheap probe (`Read.mayProbe`): the next poll comes after this time at the latest. */
   readonly probeIntervalMs?: number | undefined;
+}
+
+/** The pacing of a source, with that of its database. */
+export interface SchedulePacing extends Pacing {
   /**
    * Set if a poll asks for every group separately, so that reading a few groups is much cheaper. The schedule then
    * reads hot groups between polls, throttles large ones, and polls faster in bursts and slower while nobody waits.

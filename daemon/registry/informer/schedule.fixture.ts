@@ -3,13 +3,13 @@
 import { sleep } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import type { Pacing, Read } from './schedule-types.ts';
+import type { SchedulePacing, Read } from './schedule-types.ts';
 import { createSchedule } from './schedule.ts';
 
 export const pollMinMs = 40;
 
 export interface Script {
-  pacing?: Pacing;
+  pacing?: SchedulePacing;
   maxShare?: number | undefined;
   shortestLeaseMs?: number;
   /** How long a read takes. */

@@ -18,7 +18,7 @@ import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
 import { PollInterval } from './schedule-interval.ts';
 import { QuietTime } from './schedule-quiet.ts';
 import { dueAfter, Steps } from './schedule-steps.ts';
-import type { Group, Pacing, Read, Scope, Step } from './schedule-types.ts';
+import type { Group, SchedulePacing, Read, Scope, Step } from './schedule-types.ts';
 
 /** Reads of hinted groups may take this part of the time. */
 const hintShare = 0.1;
@@ -38,7 +38,7 @@ export interface ScheduleOptions {
   readonly pollMinMs: number;
   /** The operator's limit for the part of the time that reads may take. */
   readonly maxShare?: number | undefined;
-  pacing(): Pacing;
+  pacing(): SchedulePacing;
   /** The shortest lease of any instance. */
   shortestLeaseMs(): number;
   read(read: Read): Promise<ReadResult>;

@@ -21,6 +21,7 @@ import type {
   PageOutput,
   Read,
   ReadError,
+  RegistryDatabase,
   Scope,
   Source,
   SourceStatus,
@@ -98,6 +99,15 @@ export class ScriptedRegistry {
   result: Partial<Extract<ListResult, { ok: true }>> = {};
   /** Runs after the content of an answer was determined, and before it arrives. */
   duringRead: (() => void) | undefined;
+  /** For scripts that offer this capability. */
+  readonly database: RegistryDatabase = {
+    perTenant: true,
+    lookUpServices: async (refs) => ({
+      absent: refs.filter(({ serviceId }) => !this.services.has(serviceId)),
+    }),
+    count: async ({ project }) =>
+      [...this.entries.keys()].filter((name) => refOf(name).project === project).length,
+  };
 
   readonly scopes: Scope[] = [];
   readonly lookedUp: string[] = [];
@@ -198,9 +208,13 @@ export class ScriptedRegistry {
     const tenants = ['default', 'small'].map((project) => ({ domain: 'default', project }));
     const cached = tenants.flatMap((tenant) => [...context.cacheOf(tenant).groups()]);
     if (source.traits?.realServices === true && typeof scope === 'string') {
-      for (const tenant of source.traits.perTenant === true ? tenants : tenants.slice(0, 1)) {
+      for (const tenant of source.database?.perTenant === true ? tenants : tenants.slice(0, 1)) {
         const ids = [...this.services].filter((id) => refOf(id).project === tenant.project);
-        output.emit({ tenant, services: ids.map(serviceOf), serviceIds: new Set(ids) });
+        output.emit({
+          database: { tenant },
+          services: ids.map(serviceOf),
+          serviceIds: new Set(ids),
+        });
       }
     }
     for (const group of typeof scope === 'string'
@@ -208,7 +222,8 @@ export class ScriptedRegistry {
       : scope) {
       if (throttled.has(group)) continue;
       const entries = listed.filter(({ instance }) => instance.serviceId === group);
-      output.emit({ group, tenant: refOf(group), entries, complete: true, ...this.page });
+      const database = { tenant: refOf(group) };
+      output.emit({ group, database, entries, complete: true, ...this.page });
     }
     return { ...this.result, ok: true };
   }

@@ -10,12 +10,13 @@ import type {
   UnknownReason,
 } from '../driver.ts';
 import type { RegistryError } from '../result.ts';
-import type { Group, Pacing, Read } from './schedule-types.ts';
+import type { Group, Pacing, PerGroupPacing, Read } from './schedule-types.ts';
 
 export type { Group, Pacing, Read, Scope, Step } from './schedule-types.ts';
 
 export interface Source<Data = undefined> {
   readonly traits?: SourceTraits;
+  readonly database?: RegistryDatabase;
   /** Reads `read.scope` and emits pages as they arrive. The pages of a failed read count, and the next read is `all`. */
   list(read: Read, output: PageOutput<Data>): Promise<ListResult>;
   /**
@@ -23,10 +24,6 @@ export interface Source<Data = undefined> {
    * confirms, and a registry that is suddenly empty counts as replaced.
    */
   lookUp?(missing: readonly Cached<Data>[], output: PageOutput<Data>): Promise<Lookup<Data>>;
-  /** The confirmation read for real services. Without it, the next poll confirms. */
-  lookUpServices?(missing: readonly ServiceRef[]): Promise<ServiceLookup>;
-  /** The registry's own total of instances, or `undefined` if it does not answer. Spares a full read after a loss. */
-  count?(tenant: Tenant): Promise<number | undefined>;
   /** The group of a service that we write to. Default: the group in which the cache has the service, or `''`. */
   groupOf?(serviceId: string, key: ServiceKey | undefined): Group | undefined;
   pacing?(): Pacing;
@@ -46,19 +43,25 @@ export interface Source<Data = undefined> {
 export interface SourceTraits {
   /** Services exist by themselves, and come in `Page.services`. Otherwise they are derived from their instances. */
   readonly realServices?: boolean;
-  /** Each tenant can lose its data alone, so each has its own cache, loss window and markers (`Page.tenant`). */
-  readonly perTenant?: boolean;
-  /** No lease ends early, so an instance that leaves within its first lease was deregistered. */
-  readonly exactLeases?: boolean;
   /** If the newest registrations survive an interruption, the registry has kept its data (markers.ts). */
   readonly markersProveContinuity?: boolean;
-  /**
-   * Copies are tracked from the moment that we write them, and a missing one needs the same proof as a native.
-   * Otherwise it is reported right after the confirmation read, and counts as no loss. One that we deleted needs neither.
-   */
-  readonly judgesCopies?: boolean;
   /** A write of ours is a hint for its group. The canary is exempt, because it measures unexpected changes. */
   readonly readsAfterWrite?: boolean;
+}
+
+/**
+ * The capability of a registry that keeps services and leases in a consistent database, as ServiceCenter does. By
+ * offering it, a source also promises that no lease ends early, and that an acknowledged write is stored (traits.ts).
+ */
+export interface RegistryDatabase {
+  /** Each tenant can lose its data alone, so each has its own cache, loss window and markers (`DatabasePage.tenant`). */
+  readonly perTenant: boolean;
+  /** The confirmation read for real services. Without a database, the next poll confirms. */
+  lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup>;
+  /** The registry's own total of instances, or `undefined` if it does not answer. Spares a full read after a loss. */
+  count(tenant: Tenant): Promise<number | undefined>;
+  /** Set if a poll asks for every group separately. */
+  pacing?(): PerGroupPacing;
 }
 
 export interface SourceStatus {
@@ -119,7 +122,6 @@ export type Tenant = Pick<ServiceRef, 'domain' | 'project'>;
 export interface Page<Data = undefined> {
   /** Default: `''`, for registries that are read in one piece. All instances of a service are in one group. */
   readonly group?: Group;
-  readonly tenant?: Tenant;
   /** When the answer was requested, on the monotonic clock. Default: when the read began. */
   readonly requestedMs?: number;
   /** New or changed real services. Unchanged ones may be repeated. */
@@ -129,8 +131,6 @@ export interface Page<Data = undefined> {
   readonly entries?: Iterable<Entry<Data>>;
   /** Whether `entries` is the whole group, so that its other cached instances are missing. */
   readonly complete?: boolean;
-  /** The ids of services whose instances a `complete` page leaves out. These instances are not missing. */
-  readonly skippedServices?: ReadonlySet<string>;
   /** A lookup found `entries`, but the registry's list lacks them. Their content is updated, and they stay missing. */
   readonly unlisted?: boolean;
   /** Instances that a delta or a watch no longer lists. `deregistered`: the registry shows that no lease ran out. */
@@ -139,7 +139,15 @@ export interface Page<Data = undefined> {
   readonly lossless?: boolean;
   /** References that were never or are no longer right, although the instance exists. Removed without further proof. */
   readonly disowned?: readonly InstanceRef[];
-  /** With `Pacing.perGroup`: a watch has shown that the group was unchanged until then. */
+  /** Set by a source with a `database`. */
+  readonly database?: DatabasePage;
+}
+
+export interface DatabasePage {
+  readonly tenant: Tenant;
+  /** The ids of services whose instances a `complete` page leaves out. These instances are not missing. */
+  readonly skippedServices?: ReadonlySet<string>;
+  /** A watch has shown that the group was unchanged until then. */
   readonly changedAfterMs?: number | undefined;
 }
 
@@ -196,11 +204,11 @@ export interface Cached<Data = undefined> {
   readonly origin: string | undefined;
   readonly serviceContent: string | undefined;
   readonly version: number;
-  /** `undefined` only for a copy that no read has shown yet (`judgesCopies`). */
+  /** `undefined` only for a copy that no read has shown yet (`Source.database`). */
   readonly data: Data;
   /** False if it is missing, but not proven gone. */
   readonly listed: boolean;
-  /** It is missing, and the registry has shown that it was deregistered, or we have deleted it (`judgesCopies`). */
+  /** It is missing, and the registry has shown that it was deregistered, or we have deleted it (`Source.database`). */
   readonly deregistered: boolean;
 }
 

@@ -11,8 +11,9 @@ import { Cache } from './cache.ts';
 import { Removals, type Evidence } from './removals.ts';
 import { OwnWrites } from './own-writes.ts';
 import { ReadTimes } from './read-times.ts';
-import type { Page, ReadError, SourceStatus, SourceTraits, Tenant } from './source.ts';
+import type { Page, ReadError, SourceStatus, Tenant } from './source.ts';
 import { Tracker, type Applied } from './tracker.ts';
+import type { InformerTraits } from './traits.ts';
 import { settleMs } from './trust.ts';
 
 /** The whole registry, or one tenant if the source is `perTenant`. */
@@ -29,14 +30,14 @@ export class Store<Data> {
   readonly writes: OwnWrites;
   readonly readTimes = new ReadTimes();
   readonly #clock: Clock;
-  readonly #traits: SourceTraits;
+  readonly #traits: InformerTraits;
   readonly #partitions = new Map<string, Partition<Data>>();
   /** The markers of each cache before an interruption, until everything was read again. */
   #markersBeforeGap: ReadonlyMap<Cache<Data>, readonly string[]> | undefined;
   /** When the registry received the unreported instances, where that is known per group. */
   #spans: Map<Instance, Span> | undefined;
 
-  constructor(options: ChangeReporterOptions, traits: SourceTraits, cache = new Cache<Data>()) {
+  constructor(options: ChangeReporterOptions, traits: InformerTraits, cache = new Cache<Data>()) {
     this.reporter = new ChangeReporter(options);
     this.writes = new OwnWrites(options.clock);
     this.#clock = options.clock;
@@ -58,7 +59,8 @@ export class Store<Data> {
   }
 
   apply(page: Page<Data>, readBeganMs: number): Applied {
-    return this.partitionOf(page.tenant).tracker.apply(page, page.requestedMs ?? readBeganMs);
+    const { tracker } = this.partitionOf(page.database?.tenant);
+    return tracker.apply(page, page.requestedMs ?? readBeganMs);
   }
 
   /** Notes that the registry received these instances between `fromMs` and now. */

@@ -21,7 +21,8 @@ import { hashOf, type Cache } from './cache.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { ReadTimes } from './read-times.ts';
 import { deriveService, RealServices } from './services.ts';
-import type { Entry, Group, Page, SourceTraits } from './source.ts';
+import type { Entry, Group, Page } from './source.ts';
+import type { InformerTraits } from './traits.ts';
 import { copyWaitMs } from './trust.ts';
 
 export type Changes = Pick<
@@ -61,7 +62,7 @@ export class Tracker<Data> {
   readonly realServices: RealServices<Data> | undefined;
   /** What went missing since removals were last decided. */
   readonly newlyMissing = { instances: 0, services: 0 };
-  readonly #traits: SourceTraits;
+  readonly #traits: InformerTraits;
   readonly #writes: OwnWrites;
   readonly #times: ReadTimes;
   /** Missing since a gap in which the registry may have lost data. No later proof covers that. */
@@ -73,7 +74,7 @@ export class Tracker<Data> {
   #removedInstances: Changes['removedInstances'][number][] = [];
   #removedServices: Changes['removedServices'][number][] = [];
 
-  constructor(cache: Cache<Data>, traits: SourceTraits, writes: OwnWrites, times: ReadTimes) {
+  constructor(cache: Cache<Data>, traits: InformerTraits, writes: OwnWrites, times: ReadTimes) {
     this.cache = cache;
     this.#traits = traits;
     this.#writes = writes;
@@ -132,7 +133,7 @@ export class Tracker<Data> {
       this.#writes.covered(group, requestedMs);
       for (const record of cache.entries(group)) {
         if (record.page === this.#pages) continue;
-        if (page.skippedServices?.has(record.serviceId) === true) continue;
+        if (page.database?.skippedServices?.has(record.serviceId) === true) continue;
         // A copy that we wrote after the request is in the next page.
         if (!this.#writes.isUnreadPut(group, instanceKey(record))) unlist(record, false);
       }

@@ -99,7 +99,7 @@ export class NameFinder {
       this.needsList ||= !name.isUnknown;
       name.isUnknown = true;
       name.rev = noRevision;
-      output.emit({ tenant: catalog.tenant, group, requestedMs, complete: true });
+      output.emit({ database: { tenant: catalog.tenant }, group, requestedMs, complete: true });
       return undefined;
     }
     name.isUnknown = false;
@@ -143,14 +143,16 @@ export class NameFinder {
     const { group } = name;
     const unlisted = [...unknownServices].filter((serviceId) => !catalog.unreadable.has(serviceId));
     output.emit({
-      tenant: catalog.tenant,
       group,
       requestedMs,
       entries,
       // The cache has copies that we wrote to a service before any list showed it. They are not missing.
       complete: unlisted.every((serviceId) => this.#cache.instancesOf(serviceId) === undefined),
-      skippedServices: unknownServices,
-      changedAfterMs: this.#options.changedAfterMs(group),
+      database: {
+        tenant: catalog.tenant,
+        skippedServices: unknownServices,
+        changedAfterMs: this.#options.changedAfterMs(group),
+      },
     });
     return unlisted.length === 0;
   }

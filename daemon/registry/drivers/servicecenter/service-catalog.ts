@@ -3,7 +3,7 @@
 // dump or our own write shows that they may have changed, and in a slow sweep.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { CacheView, Group, InformerContext, PageOutput } from '../../assemble.ts';
+import type { CacheView, Group, InformerContext, PageOutput, Page } from '../../assemble.ts';
 import { eachLimited, untilError } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
@@ -131,7 +131,7 @@ export class ServiceCatalog {
     const list = await this.#api.listAgain(tenant, this.#equalsList);
     if (!list.ok) return list.error;
     const changed = list.value === undefined ? [] : this.#compare(list.value);
-    const page = { tenant, requestedMs, serviceIds: this.#listedIds };
+    const page: Page = { database: { tenant }, requestedMs, serviceIds: this.#listedIds };
     output.emit(page);
     if (list.value === undefined) return undefined;
     const error = await this.#load(changed, requestedMs, output);
@@ -290,7 +290,8 @@ export class ServiceCatalog {
     }
     this.#services.set(serviceId, { listed, name });
     if (!this.#listedIds.has(serviceId)) this.#equalsList = false;
-    output.emit({ tenant, requestedMs, services: [restoreService({ ...fields, tags, schemas })] });
+    const services = [restoreService({ ...fields, tags, schemas })];
+    output.emit({ database: { tenant }, requestedMs, services });
   }
 
   #release(name: Name): void {

@@ -13,6 +13,7 @@ import type {
   Pacing,
   PageOutput,
   Read,
+  RegistryDatabase,
   ServiceLookup,
   Source,
   SourceStatus,
@@ -73,12 +74,16 @@ interface TenantState {
 }
 
 export class ServiceCenterSource implements Source {
-  readonly traits = {
-    realServices: true,
+  readonly traits = { realServices: true, markersProveContinuity: true };
+  readonly database: RegistryDatabase = {
     perTenant: true,
-    exactLeases: true,
-    markersProveContinuity: true,
-    judgesCopies: true,
+    lookUpServices: (missing) => this.#lookUpServices(missing),
+    count: async (tenant) => this.#stateOf(tenant)?.lookups.count(),
+    pacing: () => ({
+      groups: this.#groups,
+      groupCostMs: maxCostMs.unchangedName,
+      instanceCostMs: maxCostMs.instance,
+    }),
   };
   /** `undefined` while no server answers. */
   capabilities: Capabilities | undefined;
@@ -166,14 +171,10 @@ export class ServiceCenterSource implements Source {
     return found ?? { absent: [] };
   }
 
-  async lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup> {
+  async #lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup> {
     const found = await this.#stateOf(missing[0])?.lookups.services(missing);
     this.#noteFailure(found?.error);
     return found ?? { absent: [] };
-  }
-
-  async count(tenant: Tenant): Promise<number | undefined> {
-    return this.#stateOf(tenant)?.lookups.count();
   }
 
   groupOf(serviceId: string, key: ServiceKey | undefined): Group | undefined {
@@ -182,18 +183,12 @@ export class ServiceCenterSource implements Source {
   }
 
   pacing(): Pacing {
-    const groups = this.#catalogs.reduce((sum, { names }) => sum + names.size, 0);
     return {
       costMs: this.#pollCostMs,
       // Without its cache, the server reads everything for each poll, so only the time shows the cost.
-      maxCostMs: this.#noCache ? Infinity : Math.max(1, groups * maxCostMs.unchangedName),
+      maxCostMs: this.#noCache ? Infinity : Math.max(1, this.#groups * maxCostMs.unchangedName),
       watched: this.#etcd?.state === 'proven',
       probeIntervalMs: this.#probe.intervalMs,
-      perGroup: {
-        groups,
-        groupCostMs: maxCostMs.unchangedName,
-        instanceCostMs: maxCostMs.instance,
-      },
     };
   }
 
@@ -226,6 +221,10 @@ export class ServiceCenterSource implements Source {
         ...unreadableFindings(this.#catalogs.map(({ unreadable }) => unreadable)),
       },
     };
+  }
+
+  get #groups(): number {
+    return this.#catalogs.reduce((sum, { names }) => sum + names.size, 0);
   }
 
   get #noCache(): boolean {
