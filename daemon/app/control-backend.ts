@@ -90,7 +90,7 @@ export function controlBackend(
 
     exportLinks: () => exportLinks(cluster, replication.links(), engine.exportSource),
     importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
-    consumersOf: sameRegistry.driver.consumersOf,
+    consumersOf: sameRegistry.driver.builtIn?.consumersOf,
     moves: startMoves(context, parts, () => sites.status().peers.map((peer) => peer.cluster)),
     moveFacts: (name, request, timeoutMs) =>
       name === cluster

@@ -66,7 +66,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const gossipAddress = Promise.withResolvers<GossipAddress>();
   const moveFacts = createMoveFacts({
     engine,
-    consumersOf: parts.sameRegistry.driver.consumersOf,
+    consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
     clock,
   });
   const streams = createReplication({

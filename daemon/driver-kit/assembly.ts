@@ -53,11 +53,16 @@ export function assembleDriver<Raw>(
   createParts: (context: DriverContext) => DriverParts<Raw>,
 ): PluginDriver {
   let hasMarkers = false;
-  const driver = internal.assembleDriver<Raw>(environment, settings, (context) => {
+  const { builtIn, ...driver } = internal.assembleDriver<Raw>(environment, settings, (context) => {
     const parts = createParts(context);
     hasMarkers = parts.source.traits?.markersProveContinuity === true;
     return parts;
   });
-  // An empty list would claim that the registry has markers, and that none exists now.
-  return { ...driver, witnesses: () => (hasMarkers ? driver.witnesses?.() : undefined) };
+  return {
+    ...driver,
+    // In API 1, these are members of the driver itself.
+    ...builtIn,
+    // An empty list would claim that the registry has markers, and that none exists now.
+    witnesses: () => (hasMarkers ? driver.witnesses?.() : undefined),
+  };
 }

@@ -3,7 +3,12 @@
 import type { Instance } from '../model/service.ts';
 import { readInstanceStamp, stampAdopted } from '../model/stamp.ts';
 import { fenced } from './background-writes.fixture.ts';
-import type { RegistryChange, RegistryDriver, RegistryObserver } from './driver.ts';
+import type {
+  RegistryChange,
+  RegistryDriver,
+  RegistryObserver,
+  BuiltInFeatures,
+} from './driver.ts';
 import { done, failedAs, notOurs } from './write-failure.ts';
 import { service } from './writer/writer.fixture.ts';
 
@@ -18,11 +23,7 @@ export function scriptedDriver(kind = 'servicecenter', serviceId = 'orders') {
     writes.push(`${what} ${id}`);
     return done;
   };
-  const calls: Partial<RegistryDriver> = {
-    kind,
-    background,
-    start: (given) => void (observer = given),
-    stop: () => Promise.resolve(),
+  const builtIn: Partial<BuiltInFeatures> = {
     adoptInstance(_key, { instanceId }, origin) {
       if (!state.isReachable) return Promise.resolve(failedAs('unreachable', 'away'));
       const found = registry.get(instanceId);
@@ -30,6 +31,13 @@ export function scriptedDriver(kind = 'servicecenter', serviceId = 'orders') {
       writes.push(`adopt ${instanceId}`);
       return Promise.resolve(done);
     },
+  };
+  const calls: Partial<RegistryDriver> = {
+    kind,
+    background,
+    start: (given) => void (observer = given),
+    stop: () => Promise.resolve(),
+    builtIn: builtIn as BuiltInFeatures,
     putInstance: (_key, { instanceId }) => Promise.resolve(ifCopy('put', instanceId)),
     removeInstance: ({ instanceId }) => Promise.resolve(ifCopy('remove', instanceId)),
     readInstance: ({ instanceId }) =>

@@ -96,8 +96,9 @@ class Adoption {
     signal: AbortSignal,
   ): Promise<WriteResult<void>> {
     const copy = this.#copies.get(ref);
-    if (copy?.state !== 'unstamped' || this.#driver.adoptInstance === undefined) return done;
-    const result = await this.#driver.adoptInstance(copy.key, copy.ref, copy.origin, signal);
+    const { builtIn } = this.#driver;
+    if (copy?.state !== 'unstamped' || builtIn === undefined) return done;
+    const result = await builtIn.adoptInstance(copy.key, copy.ref, copy.origin, signal);
     if (result.ok && this.#copies.get(ref)?.state === 'unstamped') copy.state = 'stamped';
     return result;
   }

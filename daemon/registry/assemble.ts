@@ -9,6 +9,7 @@ import type {
   InstanceRef,
   RegistryDriver,
   RegistryObserver,
+  BuiltInFeatures,
 } from './driver.ts';
 import { Informer } from './informer/informer.ts';
 import type { Cached, InformerContext, Source } from './informer/source.ts';
@@ -46,12 +47,13 @@ export interface DriverContext<Raw, Data = undefined> {
 }
 
 export interface DriverParts<Raw, Data = undefined> extends Partial<
-  Pick<RegistryDriver, 'normalise' | 'losses' | 'consumerView' | 'blindSpots' | 'replication'>
+  Pick<RegistryDriver, 'normalise' | 'losses' | 'consumerView' | 'blindSpots'>
 > {
   readonly source: Source<Data>;
   readonly sink: Sink<Raw>;
   readonly traits?: Traits;
-  /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
+  readonly replication?: BuiltInFeatures['replication'];
+  /** Returns `undefined` if the registry does not tell who asks for this service. */
   consumersOf?(service: Service, signal: AbortSignal): Promise<readonly Consumer[] | undefined>;
   /** Closes the connections, which also ends the requests in flight. */
   close?(): Promise<void> | void;
@@ -108,19 +110,14 @@ export function assembleDriver<Raw, Data = undefined>(
   }
   const cache = writerCacheOf(informer.context, source);
   const writer = createWriter({ sink, traits, cache, background, clock, logger });
+  const { adoptInstance, ...calls } = writer.calls;
 
   return {
-    ...writer.calls,
+    ...calls,
     ...(normalise && { normalise }),
     ...(losses && { losses }),
     consumerView: parts.consumerView,
     blindSpots,
-    toolCopies: tools.copies,
-    replication: parts.replication,
-    async consumersOf(ref, signal) {
-      const service = informer.context.cacheOf(ref).service(ref.serviceId);
-      return service && (await parts.consumersOf?.(service, signal));
-    },
     renewEveryMs: traits.renewEveryMs,
     longestLeaseSeconds: traits.longestLeaseSeconds,
     writesPerCall: traits.writesPerCall,
@@ -145,8 +142,17 @@ export function assembleDriver<Raw, Data = undefined>(
     wake: () => informer.wake(),
     awaited: (isAwaited) => informer.awaited(isAwaited),
     stopWaiting: () => informer.stopWaiting(),
-    lastListedMs: (ref) => informer.lastListedMs(ref),
     witnesses: () => informer.markers(),
+    builtIn: {
+      adoptInstance,
+      lastListedMs: (ref) => informer.lastListedMs(ref),
+      toolCopies: tools.copies,
+      replication: parts.replication,
+      async consumersOf(ref, signal) {
+        const service = informer.context.cacheOf(ref).service(ref.serviceId);
+        return service && (await parts.consumersOf?.(service, signal));
+      },
+    },
   };
 }
 

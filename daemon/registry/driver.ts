@@ -273,18 +273,6 @@ export interface RegistryDriver {
     originCluster: string,
     signal: AbortSignal,
   ): Promise<WriteResult<void>>;
-  /**
-   * Built-in drivers only (adoption.ts). Marks an instance as an adopted copy, and changes nothing else. It is the only
-   * call that writes an instance without a stamp. Already gone is ok.
-   */
-  readonly adoptInstance?:
-    | ((
-        key: ServiceKey,
-        ref: InstanceRef,
-        origin: InstanceStamp,
-        signal: AbortSignal,
-      ) => Promise<WriteResult<void>>)
-    | undefined;
   /** Renews leases in batches; returns those that the registry no longer knows. */
   renew(
     refs: readonly InstanceRef[],
@@ -319,19 +307,36 @@ export interface RegistryDriver {
   /** The registry treats `Orders` and `orders` as the same name. */
   readonly ignoresCase?: boolean | undefined;
   readonly blindSpots?: (() => BlindSpots) | undefined;
+  /** Missing for an external driver. */
+  readonly builtIn?: BuiltInFeatures | undefined;
+}
+
+/** What a driver offers only if its informer and writer run in the syncer's own thread. */
+export interface BuiltInFeatures {
   /**
-   * Built-in drivers only. For an instance that is missing, but not proven gone, returns when the registry last listed
-   * it: milliseconds since 1970, `-Infinity` if that is unknown. Returns `undefined` for any other instance.
+   * Marks an instance as an adopted copy (adoption.ts), and changes nothing else. It is the only call that writes an
+   * instance without a stamp. Already gone is ok.
    */
-  readonly lastListedMs?: ((ref: InstanceRef) => number | undefined) | undefined;
-  /** Built-in drivers only. What other sync tools have written. It is in no `RegistryChange`. */
-  readonly toolCopies?: ToolCopies | undefined;
-  /** Built-in drivers only, for kinds that can replicate by themselves. Returns `undefined` while this registry does not. */
+  readonly adoptInstance: (
+    key: ServiceKey,
+    ref: InstanceRef,
+    origin: InstanceStamp,
+    signal: AbortSignal,
+  ) => Promise<WriteResult<void>>;
+  /**
+   * For an instance that is missing, but not proven gone, returns when the registry last listed it: milliseconds since
+   * 1970, `-Infinity` if that is unknown. Returns `undefined` for any other instance.
+   */
+  readonly lastListedMs: (ref: InstanceRef) => number | undefined;
+  /** What other sync tools have written. It is in no `RegistryChange`. */
+  readonly toolCopies: ToolCopies;
+  /** Set for kinds that can replicate by themselves. Returns `undefined` while this registry does not. */
   readonly replication?: (() => SelfReplication | undefined) | undefined;
-  /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
-  readonly consumersOf?:
-    | ((ref: ServiceRef, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)
-    | undefined;
+  /** Returns `undefined` if the registry does not tell who asks for this service. */
+  readonly consumersOf: (
+    ref: ServiceRef,
+    signal: AbortSignal,
+  ) => Promise<readonly Consumer[] | undefined>;
 }
 
 /** Places in the registry whose instances are not exported, as people name them. */

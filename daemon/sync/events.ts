@@ -115,7 +115,7 @@ export class Events implements RegistryObserver {
     if (before.state === 'unknown' && condition.state === 'answering') {
       queue.retryNow();
       dirty.markAll();
-    } else if (state.driver.replication !== undefined) dirty.markYielding();
+    } else if (state.driver.builtIn?.replication !== undefined) dirty.markYielding();
     this.#deps.changed();
   }
 
@@ -208,7 +208,7 @@ export class Events implements RegistryObserver {
       if (cluster !== state.cluster) state.peers.get(cluster);
     }
     driver.awaited?.(state.peers.all.size > 0);
-    driver.toolCopies?.onChange((places) => {
+    driver.builtIn?.toolCopies.onChange((places) => {
       this.#deps.dirty.markPlaces(places);
       this.#deps.changed();
     });

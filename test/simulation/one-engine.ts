@@ -6,7 +6,7 @@ import { encodeInstance, encodeService } from '../../daemon/model/record-codec.t
 import type { ExportRecord } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import type { RegistryDriver, BuiltInFeatures } from '../../daemon/registry/driver.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
 import { hash52 } from '../../daemon/support/hash.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -81,6 +81,7 @@ export function setUp(
   const registry = new ModelRegistry(clock);
   /** Added to every driver that is started from now on. */
   const driverExtras: Partial<RegistryDriver> = {};
+  const builtInExtras: Partial<BuiltInFeatures> = {};
   let assembled: RegistryDriver | undefined;
   /** The driver that was started last, without the extras. A spy on it sees the engine's calls. */
   const driver = (): RegistryDriver => assembled ?? expect.unreachable('no engine was started');
@@ -88,7 +89,9 @@ export function setUp(
     assembled = driverOver(registry, own);
     const engine = createSyncEngine({
       cluster: 'a',
-      driver: Object.assign(Object.create(assembled) as RegistryDriver, driverExtras),
+      driver: Object.assign(Object.create(assembled) as RegistryDriver, driverExtras, {
+        builtIn: { ...assembled.builtIn!, ...builtInExtras },
+      }),
       coordinator: coordinatorOf(new MemoryStore(kept, own), election),
       rules: ruled,
       limits: defaultGuardLimits,
@@ -126,5 +129,5 @@ export function setUp(
   };
   const copies = (): number =>
     [...registry.services.values()].reduce((sum, { instances }) => sum + instances.size, 0);
-  return { clock, registry, driver, driverExtras, start, snapshot, beat, copies };
+  return { clock, registry, driver, driverExtras, builtInExtras, start, snapshot, beat, copies };
 }

@@ -4,16 +4,16 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeInstance } from '../../daemon/model/record-codec.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import { stampInstance } from '../../daemon/model/stamp.ts';
-import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import type { BuiltInFeatures } from '../../daemon/registry/driver.ts';
 import { ToolCopies } from '../../daemon/registry/other-writers.ts';
 import { instanceRecord, service, setUp } from './one-engine.ts';
 
 const instanceOf = (index: number, more?: Partial<Instance>): Instance =>
   decodeInstance(instanceRecord(index, more).payload);
 
-async function started(more: Partial<RegistryDriver>) {
+async function started(more: Partial<BuiltInFeatures>) {
   const world = setUp();
-  Object.assign(world.driverExtras, more);
+  Object.assign(world.builtInExtras, more);
   const engine = await world.start();
   onTestFinished(async () => {
     void engine.stop(0);

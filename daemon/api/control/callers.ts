@@ -1,12 +1,12 @@
 // Asks the registry here who uses its services.
 
-import type { Consumer, RegistryDriver, ServiceRef } from '../../registry/driver.ts';
+import type { Consumer, ServiceRef, BuiltInFeatures } from '../../registry/driver.ts';
 import { inBatches } from '../../support/batches.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 
 export interface CallerSources {
   readonly engine: Pick<SyncEngine, 'services'>;
-  readonly consumersOf: RegistryDriver['consumersOf'];
+  readonly consumersOf: BuiltInFeatures['consumersOf'] | undefined;
 }
 
 const concurrentRequests = 4;

@@ -19,7 +19,7 @@ import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MoveSteps } from './move/ports.ts';
 import type { SiteViews } from './site-views.ts';
-import type { RegistryDriver } from '../../registry/driver.ts';
+import type { BuiltInFeatures } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SiteHistory } from '../../sync/measure/site-history.ts';
 import type { HeldSources } from '../../sync/removal/held-review.ts';
@@ -128,7 +128,7 @@ export interface ControlBackend {
   exportLinks(): readonly ExportLink[];
   /** How the export of each peer comes here, and the kind of its registry. */
   importLinks(): readonly Pick<LinkStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
-  readonly consumersOf: RegistryDriver['consumersOf'];
+  readonly consumersOf: BuiltInFeatures['consumersOf'] | undefined;
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
   moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;

@@ -127,7 +127,7 @@ export class Informer<Data = undefined> {
     this.#store.reporter.stopWaiting();
   }
 
-  /** See `RegistryDriver.lastListedMs`. */
+  /** See `BuiltInFeatures.lastListedMs`. */
   lastListedMs(ref: InstanceRef): number | undefined {
     const missing = this.#store.partitionOf(ref).tracker.cache.find(ref)?.missing;
     if (missing === undefined) return undefined;

@@ -3,7 +3,7 @@
 
 import type { Login, RegistryAccess } from '../access.ts';
 import type { BackgroundWrites } from '../background-writes.ts';
-import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
+import type { DriverEnvironment, RegistryDriver, BuiltInFeatures } from '../driver.ts';
 import type { AddressFacts, DriverOption, LocalText } from '../option-types.ts';
 import type { ConsumerRules } from './consumer-rules.ts';
 import type { ContentRules } from './content-rules.ts';
@@ -41,18 +41,27 @@ export interface DriverDescription {
   readonly renewBatchSize: number;
 }
 
-/**
- * The driver itself, without what its description already contains. `awaited`, `consumerView`,
- * `longestLeaseSeconds` and `writesPerCall` have an effect in built-in drivers only: the syncer does not read them from a
- * driver that has its own thread.
- */
-export type PluginDriver = Omit<
+/** The driver itself, without what its description already contains. */
+type DriverCalls = Omit<
   RegistryDriver,
   'kind' | 'normalise' | 'losses' | 'renewBatchSize' | 'background'
 >;
 
+/** API 1 was released with these members, so a driver that names them must still compile. The syncer never reads them. */
+type IgnoredMembers = {
+  readonly [
+    Name in 'adoptInstance' | 'lastListedMs' | 'toolCopies' | 'replication' | 'consumersOf'
+  ]?: BuiltInFeatures[Name] | undefined;
+};
+
+/**
+ * An external driver. `awaited`, `consumerView`, `longestLeaseSeconds` and `writesPerCall` have no effect: the syncer does
+ * not read them from a driver that has its own thread.
+ */
+export type PluginDriver = Omit<DriverCalls, 'builtIn'> & IgnoredMembers;
+
 /** Built-in drivers run in the syncer's own thread, so they can provide functions if `content` is not enough. */
-export type BuiltInDriver = PluginDriver & Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
+export type BuiltInDriver = DriverCalls & Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
 
 export interface PluginEnvironment extends DriverEnvironment {
   /** The settings that all kinds share, such as addresses and login. */

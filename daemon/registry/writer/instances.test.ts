@@ -140,7 +140,7 @@ it('does not remove a copy that has moved to another service with its id', async
 it('adopts an instance once, with its content, and never registers one that is gone', async () => {
   const { calls, instances, requests } = setUp({ peek: () => [native] });
   const origin = { originCluster: 'south', originService: 's', originInstance: 'o', epoch: 0 };
-  const adopt = () => calls.adoptInstance!(key, refOf(), origin, signal);
+  const adopt = () => calls.adoptInstance(key, refOf(), origin, signal);
   expect(await adopt()).toEqual(done);
   expect(requests).toEqual([]);
   instances.set('i', native);

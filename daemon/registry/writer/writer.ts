@@ -4,7 +4,7 @@ import { leaseSecondsOf, type Instance, type ServiceKey } from '../../model/serv
 import type { InstanceStamp } from '../../model/stamp.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { InstanceRef, RegistryDriver, ServiceRef } from '../driver.ts';
+import type { InstanceRef, RegistryDriver, ServiceRef, BuiltInFeatures } from '../driver.ts';
 import { toFailure } from './attempts.ts';
 import type { BackgroundWrites } from '../background-writes.ts';
 import {
@@ -49,10 +49,8 @@ export interface WriterContext<Raw> {
 
 export interface Writer<Raw> extends WriterContext<Raw> {
   readonly calls: ServiceWriter &
-    Pick<
-      RegistryDriver,
-      'putInstance' | 'removeInstance' | 'adoptInstance' | 'renew' | 'readInstance'
-    >;
+    Pick<RegistryDriver, 'putInstance' | 'removeInstance' | 'renew' | 'readInstance'> &
+    Pick<BuiltInFeatures, 'adoptInstance'>;
   start(): void;
   stop(): Promise<void>;
 }

@@ -10,7 +10,7 @@ it('finds the services of a place without looking at all services again', () => 
   const keys = vi.fn(() => ['orders', 'stock']);
   const state = {
     desired: { keys, withAliases: (name: string) => [{ service: { name } }] },
-    driver: { toolCopies: { placeOf: ({ name }: { name: string }) => name } },
+    driver: { builtIn: { toolCopies: { placeOf: ({ name }: { name: string }) => name } } },
     moves: { noteChange: () => [] },
   };
   const dirty = new DirtySet(state as unknown as SyncState, plans, new VirtualClock());

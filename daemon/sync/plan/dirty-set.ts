@@ -127,9 +127,9 @@ export class DirtySet {
 
   #notePlaces(keyText: string): void {
     const { desired, driver } = this.#state;
-    if (this.#keysByPlace === undefined || driver.toolCopies === undefined) return;
+    if (this.#keysByPlace === undefined || driver.builtIn === undefined) return;
     for (const { service } of desired.withAliases(keyText)) {
-      const place = driver.toolCopies.placeOf(service);
+      const place = driver.builtIn.toolCopies.placeOf(service);
       this.#keysByPlace.set(
         place,
         (this.#keysByPlace.get(place) ?? new Set<string>()).add(keyText),

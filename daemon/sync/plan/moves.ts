@@ -16,7 +16,7 @@ import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
 import { providerOf, twinsOf } from './twins.ts';
 
-type Driver = Pick<RegistryDriver, 'kind' | 'lastListedMs'>;
+type Driver = Pick<RegistryDriver, 'kind' | 'builtIn'>;
 type Candidate = Provider & { readonly wanted: DesiredInstance };
 
 /** The part of `SyncState` that moves depend on. */
@@ -102,7 +102,9 @@ export class Moves {
    */
   isLost({ domain, project }: Service, { serviceId, instanceId }: Instance): boolean {
     if (this.#active.length === 0 || !this.hasLostNatives) return false;
-    return this.#driver.lastListedMs?.({ domain, project, serviceId, instanceId }) !== undefined;
+    return (
+      this.#driver.builtIn?.lastListedMs({ domain, project, serviceId, instanceId }) !== undefined
+    );
   }
 
   /** Returns the natives that are not up, and beside which the copy of a twin that is up may be written. */

@@ -36,7 +36,7 @@ function withoutAbsentAliases(
 }
 
 function besideOthers(state: SyncState, keyText: string, desired: DesiredService): DesiredService {
-  const { toolCopies, replication } = state.driver;
+  const { toolCopies, replication } = state.driver.builtIn ?? {};
   if (replication?.() !== undefined) return withReplicas(desired, state.view.byKey(keyText));
   if (toolCopies === undefined || toolCopies.isEmpty || toolCopies.overlap === 'yes')
     return desired;
@@ -72,7 +72,7 @@ function viewFor(
   keyText: string,
   desiredState: DesiredState,
 ): Pick<LocalView, 'byKey' | 'versionsOf'> {
-  const { replication, lastListedMs } = driver;
+  const { replication, lastListedMs } = driver.builtIn ?? {};
   const isOff = replication !== undefined && replication() === undefined;
   const local = isOff && mayHaveLostData(condition) ? view.byKey(keyText) : undefined;
   if (local === undefined) return view;

@@ -80,7 +80,7 @@ export function planOf(
 
 /** A registry's own replication brings back the copies that another site has of our instances. They are doubles here. */
 function echoCause({ cluster, driver }: SyncState, { stamp }: LocalCopy): RemovalCause | undefined {
-  const isEcho = stamp.originCluster === cluster && driver.replication?.() !== undefined;
+  const isEcho = stamp.originCluster === cluster && driver.builtIn?.replication?.() !== undefined;
   return isEcho ? { kind: 'decision', reason: because('replicated-back') } : undefined;
 }
 

@@ -25,7 +25,7 @@ export class ReplicationWait {
   due({ keyText, adds, desired }: ServicePlan): readonly DesiredInstance[] {
     const before = this.#since.get(keyText);
     this.#since.delete(keyText);
-    const replication = this.#state.driver.replication?.();
+    const replication = this.#state.driver.builtIn?.replication?.();
     if (replication === undefined) return adds;
     const local = this.#state.view.byKey(keyText);
     for (const each of desired.leftOut) {

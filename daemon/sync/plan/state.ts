@@ -21,10 +21,7 @@ interface SyncStateOptions {
   readonly peers: PeerRegistry;
   readonly rules: Rules;
   readonly limits: GuardLimits;
-  readonly driver: Pick<
-    RegistryDriver,
-    'normalise' | 'kind' | 'ignoresCase' | 'lastListedMs' | 'toolCopies' | 'replication'
-  >;
+  readonly driver: Pick<RegistryDriver, 'normalise' | 'kind' | 'ignoresCase' | 'builtIn'>;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
 }

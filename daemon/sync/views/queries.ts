@@ -45,7 +45,7 @@ export interface QueryDependencies {
   readonly merges: Merges;
   readonly driver: Pick<
     RegistryDriver,
-    'facts' | 'losses' | 'ignoresCase' | 'blindSpots' | 'lastListedMs'
+    'facts' | 'losses' | 'ignoresCase' | 'blindSpots' | 'builtIn'
   >;
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
@@ -85,7 +85,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     knownServices: () => knownServices(state),
     siteServices: (cluster) => siteServices(state, cluster),
     knowsMove: () => state.moves.isAnyKnown,
-    toolCopies: () => state.driver.toolCopies?.all() ?? [],
+    toolCopies: () => state.driver.builtIn?.toolCopies.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
     prepareDifferences: () => deps.consumerViews.compareMore(),

@@ -15,15 +15,15 @@ import type { InstanceRow, Rewritten, Trace } from '../types.ts';
 
 export function traceOf(
   state: SyncState,
-  { lastListedMs }: Pick<RegistryDriver, 'lastListedMs'>,
+  { builtIn }: Pick<RegistryDriver, 'builtIn'>,
   row: InstanceRow,
 ): Trace {
   if (row.state !== 'native' && row.state !== 'in-sync') return {};
   const { key, instance } = row;
   if (mayHaveLostData(state.condition)) {
-    if (lastListedMs === undefined) return { mayBeLost: true };
+    if (builtIn === undefined) return { mayBeLost: true };
     const { serviceId, instanceId } = instance;
-    const listedMs = lastListedMs({ ...key, serviceId, instanceId });
+    const listedMs = builtIn.lastListedMs({ ...key, serviceId, instanceId });
     if (listedMs !== undefined) {
       return { lostMs: Number.isFinite(listedMs) ? listedMs : state.conditionSinceMs };
     }

@@ -85,7 +85,7 @@ it('reports its alias at the name that our Service needs, and marks our Services
   server.put('services', { metadata, spec: { type: 'ExternalName' } });
   const seen = start();
   await seen.untilCondition('answering');
-  const copies = seen.driver.toolCopies!;
+  const copies = seen.driver.builtIn!.toolCopies;
   const [alias] = copies.at(copies.placeOf(sampleService({ name: 'Billing' }))) ?? [];
   expect(alias?.tool).toBe('consul-k8s');
   expect(seen.changes.flatMap(({ instances }) => instances)).toEqual([]);

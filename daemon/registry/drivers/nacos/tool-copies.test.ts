@@ -12,7 +12,7 @@ it('reports its copies apart, where our copies of that service would go', async 
   const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1', metadata });
   cluster.connect({ name: 'stock', ip: '10.0.0.2', metadata });
   await answering();
-  const copies = driver.toolCopies!;
+  const copies = driver.builtIn!.toolCopies;
   await expect.poll(() => driver.facts().findings['of-polaris-sync']).toBe('2');
   expect(copies.at(copies.placeOf(orders))?.size).toBe(1);
   expect(copies.at(copies.placeOf({ ...orders, app: 'shop' }))).toBeUndefined();

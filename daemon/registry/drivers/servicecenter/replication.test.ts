@@ -44,7 +44,7 @@ async function serverWith(health: Answer) {
 it('tells its version without a token, and loses a new copy at once while it has no peers', async () => {
   const { driver, state } = await serverWith(refused(500, '500003'));
   expect(driver.facts().version).toBe('2.2.0');
-  expect(driver.replication?.()).toBeUndefined();
+  expect(driver.builtIn?.replication?.()).toBeUndefined();
   expect(state.hasCopy).toBe(false);
 });
 

@@ -89,8 +89,8 @@ it('keeps a provider of nacos-sync apart, under the name that it has at its Naco
   const { syncer, first, next } = await start(server, { known: 0 });
   const place = consumerNameOf({ name: `providers:${orderApi}:1.0.0:` });
   expect(first).toEqual([]);
-  expect([...(syncer.toolCopies?.at(place) ?? [])]).toMatchObject([{ tool: 'nacos-sync' }]);
+  expect([...(syncer.builtIn?.toolCopies.at(place) ?? [])]).toMatchObject([{ tool: 'nacos-sync' }]);
   server.remove(path);
   expect(await next()).toEqual([]);
-  expect(syncer.toolCopies?.isEmpty).toBe(true);
+  expect(syncer.builtIn?.toolCopies.isEmpty).toBe(true);
 });
