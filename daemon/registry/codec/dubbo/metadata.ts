@@ -5,11 +5,16 @@ import type { StringMap } from '../../../model/service.ts';
 /** Property of a service whose providers speak Dubbo: `interface:version:group`, the name that its consumers ask for. */
 export const dubboServiceKey = 'dubbo-service';
 
+/** Property of an instance at application level. It changes with the application's interfaces. */
+export const revisionKey = 'dubbo.metadata.revision';
+/** The revision of an application that provides nothing. */
+export const emptyRevision = '0';
+
 /**
  * Whether Dubbo 3 registered a whole application, in addition to its interfaces. Consumers cannot call it by its name.
  */
 export function isDubboApplication(properties: StringMap): boolean {
-  return properties['dubbo.metadata.revision'] !== undefined;
+  return properties[revisionKey] !== undefined;
 }
 
 /** The interface of a provider; `undefined`: these are not the properties of one. */
@@ -47,7 +52,7 @@ const essentialKeys: ReadonlySet<string> = new Set([
   ...['enabled', 'disabled', 'dubbo.tag', 'token', 'auth', 'ssl-enabled'],
   ...['dubbo', 'release', 'codec', 'serialization', 'prefer.serialization', 'optimizer'],
   // At application level.
-  ...['dubbo.endpoints', 'dubbo.metadata.revision', 'dubbo.metadata.storage-type', 'meta-v'],
+  ...['dubbo.endpoints', revisionKey, 'dubbo.metadata.storage-type', 'meta-v'],
   ...['dubbo.metadata-service.url-params', 'dubbo.metadata-service.urls'],
 ]);
 

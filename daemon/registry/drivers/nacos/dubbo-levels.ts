@@ -1,12 +1,17 @@
-// Relates the two levels at which Dubbo 3 registers: the service of an application, and one service for each interface
-// (`providers:…`). A consumer that finds a provider at application level ignores the interface level, where the copies
-// of providers are. And an application that skips the interface level has nothing there to export.
+// Finds Dubbo's two levels (codec/dubbo/levels.ts) in Nacos: the service of an application, and one service for each
+// interface (`providers:…`). Registrations with the same application and host are of the same process.
 
 import { isDeepStrictEqual } from 'node:util';
 import type { UnexportedService } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Group } from '../../assemble.ts';
-import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
+import {
+  preferredApplications,
+  skipsInterfaceLevel,
+  type Candidate,
+  type Registrations,
+} from '../../codec/dubbo/levels.ts';
+import { isDubboApplication, emptyRevision, revisionKey } from '../../codec/dubbo/metadata.ts';
 import { isServing } from './codec.ts';
 import { hasStamp } from './metadata-keys.ts';
 import { defaultGroup, providersPrefix } from './service-id.ts';
@@ -32,10 +37,6 @@ export interface InstanceOnly {
   readonly group: Group;
   readonly revisions: string;
 }
-
-const revisionKey = 'dubbo.metadata.revision';
-/** The revision of an application that provides nothing. */
-const emptyRevision = '0';
 
 export class DubboLevels {
   readonly #applications = new Map<Group, Application>();
@@ -119,35 +120,53 @@ export class DubboLevels {
     this.#preferred = new Map();
     this.#instanceOnly = [];
     if (this.#applications.size === 0) return;
-    const atInterfaceLevel = new Set<string>();
+    const registrations = this.#registrations();
+    this.#instanceOnly = [...this.#applications]
+      .filter(([group]) => skipsInterfaceLevel(registrations, group))
+      .map(([group, { revisions }]) => ({ group, revisions: [...revisions].sort().join() }));
+    for (const [key, candidate] of this.#candidates()) {
+      for (const app of preferredApplications(registrations, [candidate])) this.#prefer(key, app);
+    }
+  }
+
+  #registrations(): Registrations<Group, string, string> {
+    const provided = new Set<string>();
     for (const [group, byApplication] of this.#providers) {
       const location = locationOf(group);
       for (const [name, hosts] of byApplication) {
-        const application = this.#applications.get(locationKey({ ...location, name }));
-        if (application !== undefined && [...hosts].some((host) => application.hosts.has(host))) {
-          this.#prefer(group, name, application);
-        }
-        for (const host of hosts) atInterfaceLevel.add(hostKey({ ...location, name }, host));
+        for (const host of hosts) provided.add(hostKey({ ...location, name }, host));
       }
     }
-    this.#instanceOnly = [...this.#applications].flatMap(([group, application]) => {
-      const location = locationOf(group);
-      const hosts = [...application.hosts];
-      if (hosts.every((host) => atInterfaceLevel.has(hostKey(location, host)))) return [];
-      for (const name of this.#mappings.get(group) ?? []) {
-        const key = locationKey({ ...location, name: providersPrefix + name });
-        this.#prefer(key, location.name, application);
-      }
-      return [{ group, revisions: [...application.revisions].sort().join() }];
-    });
+    return {
+      instancesOf: (app) => this.#applications.get(app)?.hosts ?? [],
+      isAtInterfaceLevel: (app, host) => provided.has(hostKey(locationOf(app), host)),
+      isAtApplicationLevel: (app, host) => this.#applications.get(app)?.hosts.has(host) === true,
+    };
   }
 
-  #prefer(key: string, name: string, { copiedHosts }: Application): void {
+  /** Yields each with its key in `#preferred`. */
+  *#candidates(): Generator<[string, Candidate<Group, string>]> {
+    for (const [group, byApplication] of this.#providers) {
+      const location = locationOf(group);
+      for (const [name, providers] of byApplication) {
+        yield [group, { app: locationKey({ ...location, name }), providers, isMapped: false }];
+      }
+    }
+    for (const [app, interfaces] of this.#mappings) {
+      for (const name of interfaces) {
+        const key = locationKey({ ...locationOf(app), name: providersPrefix + name });
+        yield [key, { app, providers: [], isMapped: true }];
+      }
+    }
+  }
+
+  #prefer(key: string, app: Group): void {
+    const copiedHosts = this.#applications.get(app)?.copiedHosts ?? [];
     const preferred = this.#preferred.get(key) ?? {
       applications: new Set<string>(),
       copiedHosts: new Set<string>(),
     };
-    preferred.applications.add(name);
+    preferred.applications.add(locationOf(app).name);
     for (const host of copiedHosts) preferred.copiedHosts.add(host);
     this.#preferred.set(key, preferred);
   }

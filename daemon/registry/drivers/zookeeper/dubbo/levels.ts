@@ -1,8 +1,13 @@
-// Dubbo's two levels. If a Dubbo 3 consumer finds one provider at application level, it calls no others. So a copy is
-// written there only while all natives of its service are there.
+// Finds Dubbo's two levels (codec/dubbo/levels.ts) in the tree. A copy at application level would hide the natives that
+// are not there, so it is written there only while all natives of its service are.
 
 import type { UnexportedService } from '../../../../model/consumer-view.ts';
 import { because } from '../../../../model/reason.ts';
+import {
+  preferredApplications,
+  skipsInterfaceLevel,
+  type Registrations,
+} from '../../../codec/dubbo/levels.ts';
 import type { Content, Roots } from '../content.ts';
 import type { DubboApplication } from '../layouts/dubbo-application.ts';
 import { providersFolder, serviceKeyOf } from '../layouts/dubbo-url.ts';
@@ -51,11 +56,6 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
     );
   const hidesProviders = (interfaceFolder: string): boolean =>
     tree.denied.has(interfaceFolder) || tree.denied.has(join(interfaceFolder, 'providers'));
-  /** A mapping is never removed, so an application with other URLs no longer has the interface. */
-  const isOnlyAt = (place: Place): boolean =>
-    providingAt(place).some(
-      ({ host, ports }) => ![...ports].some((port) => index.hasProviderAt(host, port)),
-    );
   const mappedTo = (name: string): readonly string[] => {
     const mapping = tree.get(`${roots.dubbo}/mapping/${name}`)?.value;
     const apps = mapping?.is === 'text' ? mapping.text.split(',').map((app) => app.trim()) : [];
@@ -73,21 +73,25 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
     const places: Place[] = [];
     let hiddenBy: Level['hiddenBy'];
     for (const root of applicationRoots) {
-      const here = registeredIn(root, natives);
-      const isOwn = (app: string, urls: readonly DubboUrl[]): boolean =>
-        urls.some((url) => appOf(url) === app && here.has(url));
+      const registrations = registrationsIn(root);
+      const isHere = (url: DubboUrl): boolean =>
+        registrations.isAtApplicationLevel(appOf(url), url);
       // Consumers cannot read a folder with another class of payload.
       const apps = mapped.filter((app) => index.holdsOnly(join(root, app), 'dubbo-application'));
-      const preferred =
-        apps.find((app) => isOwn(app, rivals)) ?? apps.find((app) => isOnlyAt({ root, app }));
-      const missing = rivals.find((url) => !here.has(url));
+      const candidates = apps.map((app) => ({
+        app,
+        providers: rivals.filter((url) => appOf(url) === app),
+        isMapped: true,
+      }));
+      const [preferred] = preferredApplications(registrations, candidates);
+      const missing = rivals.find((url) => !isHere(url));
       if (missing === undefined) {
         const app =
           preferred ??
           apps.find((each) =>
             natives.length === 0
               ? providingAt({ root, app: each }).length > 0
-              : isOwn(each, natives),
+              : natives.some((url) => appOf(url) === each && isHere(url)),
           );
         if (app !== undefined) places.push({ root, app });
       } else if (preferred !== undefined) {
@@ -105,16 +109,20 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
     return { places, hiddenBy };
   };
 
-  /** Returns those of the providers that are at application level, too. */
-  const registeredIn = (root: string, urls: readonly DubboUrl[]): ReadonlySet<DubboUrl> => {
-    const addresses = new Set(
-      [...new Set(urls.map(appOf))].flatMap((app) =>
-        instancesAt({ root, app }).flatMap(({ host, ports }) =>
-          [...ports].map((port) => `${app} ${host}:${port}`),
-        ),
-      ),
-    );
-    return new Set(urls.filter((url) => addresses.has(`${appOf(url)} ${url.host}:${url.port}`)));
+  /** Registrations with the same host and port are of the same process. Valid until the tree changes. */
+  const registrationsIn = (root: string): Registrations<string, DubboApplication, DubboUrl> => {
+    const byApp = new Map<string, ReadonlySet<string>>();
+    return {
+      instancesOf: (app) => providingAt({ root, app }),
+      isAtInterfaceLevel: (_app, { host, ports }) =>
+        [...ports].some((port) => index.hasProviderAt(host, port)),
+      isAtApplicationLevel(app, { host, port }) {
+        const addresses =
+          byApp.get(app) ?? new Set(instancesAt({ root, app }).flatMap(addressesOf));
+        byApp.set(app, addresses);
+        return addresses.has(`${host}:${port}`);
+      },
+    };
   };
 
   let known = { at: -1, levels: new Map<string, Level>() };
@@ -130,7 +138,9 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
     unexported() {
       if (!index.counts.native.has('dubbo-application')) return [];
       const places = applicationRoots.flatMap((root) =>
-        [...tree.children(root)].map(({ name: app }) => ({ root, app })).filter(isOnlyAt),
+        [...tree.children(root)]
+          .map(({ name: app }) => ({ root, app }))
+          .filter(({ app }) => skipsInterfaceLevel(registrationsIn(root), app)),
       );
       if (places.length === 0) return [];
       const apps = new Set(places.map(({ app }) => app));
@@ -158,6 +168,10 @@ export function createLevels(tree: Tree<Content>, index: NodeIndex, roots: Roots
       return [...interfaces, ...[...unnamed].map((app) => entry(app, app))];
     },
   };
+}
+
+function addressesOf({ host, ports }: DubboApplication): readonly string[] {
+  return Array.from(ports, (port) => `${host}:${port}`);
 }
 
 function appOf({ parameters }: DubboUrl): string {

@@ -4,6 +4,7 @@
 // other sites may not reach.
 
 import * as z from 'zod';
+import { emptyRevision, revisionKey } from '../../../codec/dubbo/metadata.ts';
 import { markForNacosSync } from '../../../codec/other-tools.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { hash } from 'node:crypto';
@@ -36,7 +37,7 @@ export function readDubboApplication(from: CuratorInstance): DubboApplication {
   return {
     host: from.address ?? '',
     ports,
-    provides: metadata['dubbo.metadata.revision'] !== '0' && [...ports].some((port) => port > 0),
+    provides: metadata[revisionKey] !== emptyRevision && [...ports].some((port) => port > 0),
     followsGroup: /"release":"(?!2\.|3\.0\.[0-8]\b)/.test(parameters),
   };
 }
@@ -84,7 +85,7 @@ export function writeDubboApplication(url: DubboUrl, app: string, id: string): A
         name: app,
         metadata: {
           'dubbo.endpoints': JSON.stringify([{ port, protocol }]),
-          'dubbo.metadata.revision': revision,
+          [revisionKey]: revision,
           'dubbo.metadata.storage-type': 'remote',
         },
       },
