@@ -21,8 +21,8 @@ import {
   type WriteFailure,
   type WriteResult,
 } from '@servicecenter-syncer/driver-kit';
-import { keyOf, type Copies } from './copies.ts';
-import { serviceIdOf } from './file-format.ts';
+import { keyOf, type Copies } from '../../../daemon/driver-kit/examples/file-driver/copies.ts';
+import { serviceIdOf } from '../../../daemon/driver-kit/examples/file-driver/file-format.ts';
 
 /** In bytes. Longer ones are probably a mistake. */
 const maxCopyBytes = 16_384;
