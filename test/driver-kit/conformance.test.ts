@@ -58,15 +58,18 @@ it.concurrent(
   },
 );
 
-it.concurrent(
-  'the file driver passes every test that applies to a file',
+it.concurrent.for([
+  ['the file driver', '../../daemon/driver-kit/examples/file-driver'],
+  ['a file driver with its own calls', 'own-calls'],
+] as const)(
+  '%s passes every test that applies to a file',
   { timeout: limitMs },
-  async ({ expect, onTestFinished, skip }) => {
+  async ([, path], { expect, onTestFinished, skip }) => {
     skip(
       process.env.TEST_NIGHTLY !== '1',
       'it is the same suite as that of the template (TEST_NIGHTLY=1)',
     );
-    const folder = join(import.meta.dirname, '../../daemon/driver-kit/examples/file-driver');
+    const folder = join(import.meta.dirname, path);
     const { broken, kept, results, page } = await conform(folder, onTestFinished);
     expect(brokenOf(results), JSON.stringify(brokenOf(results))).toEqual([]);
     expect(broken).toBe(0);

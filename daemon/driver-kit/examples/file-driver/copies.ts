@@ -8,7 +8,6 @@ import {
   type Instance,
   type LeaseTable,
   type Service,
-  type Snapshot,
 } from '@servicecenter-syncer/driver-kit';
 import { parseFile } from './file-format.ts';
 
@@ -80,10 +79,6 @@ export class Copies {
     const ended = this.#leases.ended();
     for (const key of ended) this.remove(key);
     return ended.length > 0;
-  }
-
-  get snapshot(): Snapshot {
-    return { services: [...this.services.values()], instances: [...this.instances.values()] };
   }
 
   /** Resolves when all changes so far are in the file. */
