@@ -58,7 +58,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const gossipAddress = Promise.withResolvers<GossipAddress>();
   const moveFacts = createMoveFacts({
     engine,
-    consumersOf: parts.sameRegistry.driver.consumersOf,
+    consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
     clock,
   });
   const transport = createTransport(config, security, { directory, tokens: site.auth.tokens, clock, random, logger: loggerOf('replication') });

@@ -21,7 +21,7 @@ import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MoveSteps } from './move/ports.ts';
 import type { SiteViews } from './site-views.ts';
-import type { RegistryDriver } from '../../registry/driver.ts';
+import type { BuiltInFeatures } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SiteHistory } from '../../sync/measure/site-history.ts';
 import type { HeldSources } from '../../sync/removal/held-review.ts';
@@ -128,7 +128,7 @@ export interface ControlBackend {
   exportStatuses(): readonly ExportStatus[];
   /** How the export of each peer comes here, and the kind of its registry. */
   importStatuses(): readonly Pick<StreamStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
-  readonly consumersOf: RegistryDriver['consumersOf'];
+  readonly consumersOf: BuiltInFeatures['consumersOf'] | undefined;
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
   moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;

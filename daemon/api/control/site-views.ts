@@ -4,7 +4,7 @@
 import type { Directory } from '../../mesh/directory/directory.ts';
 import type { Routes, SiteEntry } from '../../mesh/directory/types.ts';
 import { privateNetworkOf } from '../../model/network.ts';
-import type { PrivateCopies } from '../../monitor/health/route-conditions.ts';
+import type { PrivateCopies } from '../../monitor/health/input.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import { hostOf } from '../../sync/rules/address-scope.ts';

@@ -2,10 +2,11 @@
 // measured are missing.
 
 import type { Member as PoolMember, Routes, SiteRoute } from '../../mesh/directory/types.ts';
-import { assess, type HealthInput } from '../../monitor/health/assess.ts';
+import { assess } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
+import type { HealthInput } from '../../monitor/health/input.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
 import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
 import type { LagFigures } from '../../model/import-report.ts';

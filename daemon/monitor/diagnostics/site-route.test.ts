@@ -8,8 +8,8 @@ import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SiteRoute } from '../../mesh/directory/types.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { CheckContext } from './check.ts';
+import type { OtherSite } from './check.ts';
 import { runChecks } from './run-checks.ts';
-import type { OtherSite } from './site-probe.ts';
 
 interface Pool {
   readonly dialsOut?: boolean;

@@ -7,7 +7,8 @@ import { shellWord } from '../../../proto/typed-text.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes } from '../../mesh/directory/types.ts';
 import { skipped } from './check.ts';
-import { joined, type OtherSite, type SiteFinding } from './site-probe.ts';
+import { joined, type SiteFinding } from './site-probe.ts';
+import type { OtherSite } from './check.ts';
 
 /** More addresses of one site usually fail for the same reason. */
 const maxFailures = 3;

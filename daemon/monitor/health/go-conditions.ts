@@ -1,8 +1,8 @@
 // What a person has to know about the Go syncers in the pool.
 
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import type { HealthInput } from './input.ts';
 
 /** From this share of the limit on, the size of our answer is a warning. */
 const largeShare = 0.75;

@@ -1,8 +1,8 @@
 // Conditions of names. A closed pool knows each site by the name that it joined with, and refuses it under another one.
 // Services that are apart at home may get one name here.
 
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import type { HealthInput } from './input.ts';
 
 /** A site that has just joined may appear in gossip before its admission is known here. */
 const admissionDelayMs = 5_000;

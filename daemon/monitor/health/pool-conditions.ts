@@ -2,10 +2,10 @@
 
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
-import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 import { goConditions } from './go-conditions.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
+import type { HealthInput } from './input.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */

@@ -3,12 +3,13 @@
 // whole service. So a copy is only in a folder while all nodes there have its class.
 
 import type { Instance, Service } from '../../../model/service.ts';
-import { isDubboApplication } from '../../codec/dubbo.ts';
+import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import type { Content, Payload, Roots } from './content.ts';
 import type { Levels } from './dubbo/levels.ts';
 import { writeDubboApplication } from './layouts/dubbo-application.ts';
-import { providersFolder, urlOf, urlText, type DubboUrl } from './layouts/dubbo-url.ts';
+import { providersFolder, urlOf, urlText } from './layouts/dubbo-url.ts';
 import { chassisFolder, writeChassis } from './layouts/java-chassis.ts';
+import type { DubboUrl } from './layouts/native.ts';
 import { writeSpring } from './layouts/spring-cloud.ts';
 import { copyName } from './records.ts';
 import { join, parentOf, type Tree } from './tree.ts';
