@@ -38,6 +38,11 @@ export default defineConfig({
     },
     { files: ['test/**/*.ts', '**/*.fixture.ts'], rules: { 'syncer/no-module-hooks': 'error' } },
     { files: ['**/*.test.ts'], rules: { 'syncer/no-module-hooks': 'off' } },
+    { files: ['daemon/**/*.ts'], rules: { 'syncer/declared-data-files': 'error' } },
+    {
+      files: ['**/*.{test,fixture}.ts', 'daemon/store/data-dir/*.ts'],
+      rules: { 'syncer/declared-data-files': 'off' },
+    },
     // Runes are declared with `let` and assigned by Svelte.
     { files: ['**/*.svelte.ts'], rules: { 'prefer-const': 'off' } },
     {

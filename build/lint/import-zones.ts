@@ -29,7 +29,7 @@ export const layers = [
   ...['driver-kit/examples', 'driver-kit/template', 'driver-kit'],
   ...['registry/catalog', 'registry/drivers', 'registry/plugin', 'registry/assemble.ts'],
   ...['registry/writer', 'registry/informer', 'registry/http', 'registry/codec', 'registry'],
-  ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store'],
+  ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store', 'store/data-dir'],
   'model',
   'support',
 ];
@@ -40,8 +40,8 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   lab: [],
   'monitor/explain': ['sync/', 'registry', 'store', 'model'],
   'mesh/links': ['mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
-  'mesh/trust': ['mesh/replication', 'mesh/gossip'],
-  'mesh/membership': ['mesh/gossip', 'model'],
+  'mesh/trust': ['mesh/replication', 'mesh/gossip', 'store/data-dir'],
+  'mesh/membership': ['mesh/gossip', 'store/data-dir', 'model'],
   'mesh/replication': ['model'],
   // Examples and the template show what an outside author can do: they import the kit by its package name.
   'driver-kit/examples': [],

@@ -10,6 +10,10 @@ RuleTester.it = it;
 const filename = path.join(import.meta.dirname, '../../daemon/sync/plan/plan.ts');
 
 const examples: Record<keyof typeof plugin.rules, { valid: string[]; invalid: string[] }> = {
+  'declared-data-files': {
+    valid: [`join(dataPath(dataDir, 'etcd'), 'tls')`, `resolve(dataDir)`],
+    invalid: [`join(dataDir, 'new.json')`, `path.resolve(config.dataDir, name)`],
+  },
   'import-zones': {
     valid: [`import '../../support/clock.ts'`, `import 'node:fs'`],
     invalid: [

@@ -36,9 +36,17 @@ const fileUrls = [
   'callee.name="pathToFileURL"',
 ];
 
+const joinsPath =
+  ':matches([callee.name=/^(join|resolve)$/], [callee.property.name=/^(join|resolve)$/])';
+const ofDataDir = ':matches([arguments.0.name=/^dataDir/], [arguments.0.property.name=/^dataDir/])';
+
 export default {
   meta: { name: 'syncer' },
   rules: {
+    'declared-data-files': forbid(
+      `CallExpression[arguments.length>1]${joinsPath}${ofDataDir}`,
+      'Declare this file in daemon/store/data-dir/table.ts, and use dataPath.',
+    ),
     'import-zones': importZones,
     'no-file-url-pathname': forbid(
       fileUrls

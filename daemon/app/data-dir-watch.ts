@@ -1,8 +1,7 @@
 // Notices when the data directory was deleted. Open files go on working then, but store nothing. After a restart the
 // daemon creates the directory again, and fills it from the registry and the peers.
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { hasDataFile } from '../store/data-dir/files.ts';
 import { every, type Clock } from '../support/clock.ts';
 
 const checkEveryMs = 5_000;
@@ -17,7 +16,7 @@ export function dataDirGone(
   const { promise, resolve } = Promise.withResolvers<string>();
   let missing = 0;
   const timer = every(clock, checkEveryMs, () => {
-    missing = existsSync(join(directory, 'lock')) ? 0 : missing + 1;
+    missing = hasDataFile(directory, 'lock') ? 0 : missing + 1;
     if (missing >= maxMisses) resolve('data-dir-gone');
   });
   return { gone: promise, stop: () => timer.cancel() };

@@ -1,7 +1,5 @@
 // Decides which instances the mapping of a replaced Go syncer proves to be its copies, and for how long it is believed.
 
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
 import { withoutHash } from '../mesh/go-syncer/offered-ids.ts';
 import { isCanary } from '../model/canary.ts';
@@ -10,13 +8,12 @@ import { isAlias, readInstanceStamp, type InstanceStamp } from '../model/stamp.t
 import { adoptCopies } from '../registry/adoption.ts';
 import type { DriverEnvironment, RegistryDriver } from '../registry/driver.ts';
 import { parseServiceId } from '../registry/drivers/eureka/service-id.ts';
+import { readJson, writeJson } from '../store/data-dir/json.ts';
 import type { GoSyncerData, GoSyncerMapping } from '../store/go-syncer/data.ts';
 import { overrideKeys } from '../store/overrides.ts';
 import type { StateStore } from '../store/ports.ts';
-import { writeJson } from '../support/write-json.ts';
 import { copyIdOf } from '../sync/rules/copy.ts';
 
-const fileName = 'go-syncer-adopted.json';
 /** In the state of the store: `writtenAtMs` of the Go syncer's data at our last start. */
 const writtenKey = 'go-syncer-written';
 
@@ -38,7 +35,7 @@ export function adoptGoSyncerCopies(
   const { mappings, writtenAtMs } = data;
   const isEureka = driver.kind === 'eureka';
   if (!isEureka && driver.kind !== 'servicecenter') return driver;
-  if (adoptedAtMs(dataDir) === writtenAtMs) return driver;
+  if (readJson(dataDir, 'go-syncer-adopted.json')?.writtenAtMs === writtenAtMs) return driver;
   if (isEureka && clock.nowMs() - writtenAtMs > eurekaProofMs) {
     logger.warn(
       { copies: mappings.length },
@@ -60,7 +57,7 @@ export function adoptGoSyncerCopies(
     finished(copies) {
       logger.info({ copies }, 'the copies of the Go syncer are adopted');
       try {
-        writeJson(dataDir, fileName, { writtenAtMs });
+        writeJson(dataDir, 'go-syncer-adopted.json', { writtenAtMs });
       } catch (thrown) {
         logger.warn({ error: errorMessage(thrown) }, 'the end of the adoption was not stored');
       }
@@ -78,16 +75,6 @@ export async function endWithdrawalAfterGoSyncer(
   if ((await store.loadState()).get(writtenKey) === written) return;
   store.deleteState(overrideKeys.withdrawn);
   store.putState(writtenKey, written);
-}
-
-/** Returns `writtenAtMs` of the mapping that was adopted. A Go syncer that has run again since has a newer one. */
-function adoptedAtMs(dataDir: string): unknown {
-  try {
-    const text = readFileSync(path.join(dataDir, fileName), 'utf8');
-    return (JSON.parse(text) as { writtenAtMs?: unknown }).writtenAtMs;
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -1,6 +1,5 @@
 // What a running syncer offers beside the control API, if it is configured: the page, and metrics for Prometheus.
 
-import { join } from 'node:path';
 import type { ControlAddress } from '../../proto/control/address.ts';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
@@ -33,7 +32,7 @@ export async function servePage(
     logger,
     version: identity.version,
     tls: cert === undefined || key === undefined ? undefined : { certFile: cert, keyFile: key },
-    sessionsFile: join(dataDir, 'page-sessions.json'),
+    dataDir,
     onSignIn(by) {
       const entry = { action: 'signed-in', cluster: '', service: '', instance: '', by };
       const reason = because('signed-in', { role: by.role });

@@ -1,6 +1,5 @@
 // Connects the notifier to the conditions of the daemon, and to the other replicas.
 
-import { join } from 'node:path';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { conditionsOf } from '../api/control/state-view.ts';
@@ -36,7 +35,7 @@ export function startNotifications(
     version,
     clock,
     ...parts,
-    file: join(dataDir, 'notified.json'),
+    dataDir,
     conditions: () => conditionsOf(backend),
     incident: (matter) => {
       const incident = incidentOf(matter, engine.incidents);

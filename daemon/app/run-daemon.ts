@@ -1,6 +1,5 @@
 // What `syncer daemon` runs: logging first, then the syncer, until somebody ends it.
 
-import { join } from 'node:path';
 import { levelKey, type Level } from '../../proto/compatibility.ts';
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput, LoadedConfig } from '../config/load.ts';
@@ -11,6 +10,7 @@ import type { Config } from '../config/schema.ts';
 import { createLogger } from '../monitor/observability/logger.ts';
 import { LogRing } from '../monitor/observability/log-ring.ts';
 import { RotatingFile } from '../monitor/observability/rotating-file.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import { createSyncer, type Syncer } from './syncer.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -234,7 +234,7 @@ function aborted(signal: AbortSignal): Promise<string> {
 
 function logFile({ dataDir, log }: Config): RotatingFile {
   return new RotatingFile({
-    file: join(dataDir, 'syncer.log'),
+    file: dataPath(dataDir, 'syncer.log'),
     maxBytes: log.fileMaxMb * 1024 * 1024,
     kept: log.filesKept,
   });

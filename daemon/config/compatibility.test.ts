@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { changes, type Change } from '../../proto/compatibility.ts';
 import { kinds } from '../registry/catalog/kinds.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import { findKey } from './keys.ts';
 import { openRules } from './live/active-rules.ts';
 import { loadConfig, type ConfigInput } from './load.ts';
 import { readConfigText } from './machine.ts';
-import { levelOfData, rulesRecordFile } from './rules-record.ts';
+import { levelOfData } from './rules-record.ts';
 import { rememberName } from './site-name.ts';
 
 let dataDir = '';
@@ -36,11 +37,11 @@ const usedBy = {
   'the first build of 0.1.0': () => writeFileSync(join(dataDir, 'state.db'), ''),
   '0.1.0': () => {
     const entries = [{ key: 'guard.count', value: 50, source: { kind: 'default' } }];
-    writeFileSync(rulesRecordFile(dataDir), JSON.stringify({ entries, copies: 0 }));
+    writeFileSync(dataPath(dataDir, 'rules-in-force.json'), JSON.stringify({ entries, copies: 0 }));
   },
   '0.2.0': (values: object = {}) => {
     const settings = { values: {}, file: '', modifiedMs: 0, outline: [] };
-    writeFileSync(rulesRecordFile(dataDir), JSON.stringify({ values, settings }));
+    writeFileSync(dataPath(dataDir, 'rules-in-force.json'), JSON.stringify({ values, settings }));
   },
 };
 
@@ -82,9 +83,8 @@ it('follows the version that used the data after a downgrade', async () => {
   usedBy['0.1.0']();
   await start();
   // 0.2.0 keeps the values that it does not know, and drops all other fields.
-  usedBy['0.2.0'](
-    (JSON.parse(readFileSync(rulesRecordFile(dataDir), 'utf8')) as { values: object }).values,
-  );
+  const stored = readFileSync(dataPath(dataDir, 'rules-in-force.json'), 'utf8');
+  usedBy['0.2.0']((JSON.parse(stored) as { values: object }).values);
   expect((await start()).config.compatibility).toBe('0.2.0');
   usedBy['0.1.0']();
   expect((await start()).config.compatibility).toBe('0.1.0');

@@ -5,6 +5,7 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { dataPath } from '../store/data-dir/table.ts';
 import { openSqlite, sqliteCode, type Database } from '../support/sqlite/open.ts';
 
 /** Who holds a data directory. */
@@ -32,7 +33,7 @@ export function findHolders(stateRoot: string): readonly DataDirHolder[] {
 
 /** Whether a daemon is using this directory. */
 export function isHeld(directory: string): boolean {
-  const file = path.join(directory, 'lock');
+  const file = dataPath(directory, 'lock');
   if (!existsSync(file)) return false;
   try {
     const lock = takeLock(file);
@@ -63,9 +64,10 @@ export function takeLock(file: string): Database | undefined {
   return undefined;
 }
 
+/** Every command calls this, so it does not load the shared reader and its libraries. */
 export function readHolder(directory: string): DataDirHolder | undefined {
   try {
-    const text = readFileSync(path.join(directory, 'holder.json'), 'utf8');
+    const text = readFileSync(dataPath(directory, 'holder.json'), 'utf8');
     const { pid, startedAtMs } = JSON.parse(text) as Partial<DataDirHolder>;
     if (!Number.isSafeInteger(pid) || !Number.isSafeInteger(startedAtMs)) return undefined;
     return { directory, pid: pid ?? 0, startedAtMs: startedAtMs ?? 0 };

@@ -1,11 +1,11 @@
 // The data directory, which belongs to one user, and to one daemon at a time.
 
-import { accessSync, chmodSync, constants, rmSync, statSync } from 'node:fs';
-import path from 'node:path';
+import { accessSync, chmodSync, constants, statSync } from 'node:fs';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import { replaceFile } from '../../proto/replace-file.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
+import { removeDataFile, writeDataFile } from '../store/data-dir/files.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import { makeDirectory } from '../support/make-directory.ts';
 import { isLoadFailure, type Database } from '../support/sqlite/open.ts';
 import { readHolder, takeLock } from './data-dir-lock.ts';
@@ -29,7 +29,7 @@ export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
     makeDirectory(directory);
     if (process.platform === 'win32') makePrivate(directory);
     else closeToOthers(directory);
-    lock = takeLock(path.join(directory, 'lock'));
+    lock = takeLock(dataPath(directory, 'lock'));
     if (lock !== undefined) writeHolder(directory, nowMs);
   } catch (thrown) {
     lock?.close();
@@ -50,7 +50,7 @@ export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
   return {
     directory,
     release() {
-      rmSync(path.join(directory, 'holder.json'), { force: true });
+      removeDataFile(directory, 'holder.json');
       held.close();
       locks.delete(held);
     },
@@ -69,7 +69,6 @@ function closeToOthers(directory: string): void {
 }
 
 function writeHolder(directory: string, nowMs: number): void {
-  const file = path.join(directory, 'holder.json');
   const startedAtMs = Math.round(nowMs);
-  replaceFile(file, JSON.stringify({ pid: process.pid, startedAtMs }));
+  writeDataFile(directory, 'holder.json', JSON.stringify({ pid: process.pid, startedAtMs }));
 }

@@ -6,6 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { decodeText } from '../../proto/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';
 import type { Machine } from './load.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
@@ -24,7 +25,7 @@ export function thisMachine(environment: Readonly<Record<string, string | undefi
     knownName,
     levelOfData,
     home: os.homedir(),
-    keptSettings: (dataDir) => path.join(dataDir, 'settings.yaml'),
+    keptSettings: (dataDir) => dataPath(dataDir, 'settings.yaml'),
     goSyncer: goSyncerMachine(workingDirectory()),
   };
 }

@@ -1,30 +1,19 @@
 // The default name of a node, which also names its default data directory. It comes from the host name and the gossip
 // address, and a laptop changes both. So the data directory remembers it, and is found again under its old name.
 
-import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
+import { readdirSync, statfsSync } from 'node:fs';
 import path from 'node:path';
-import * as z from 'zod';
+import { hasDataFile } from '../store/data-dir/files.ts';
+import { readJson, writeJson, type ContentOf } from '../store/data-dir/json.ts';
+import { schemas } from '../store/data-dir/schemas.ts';
 import { bracketed, isWildcard } from '../support/address.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
-import { writeJson } from '../support/write-json.ts';
 import { findHolders } from './data-dir-lock.ts';
 import { knownRegistry } from './site-name.ts';
 
-const fileName = 'node.json';
 const defaultPort = 30_190;
 
-const recordSchema = z.object({
-  /** The default name of the node, even if `--node` overrides it. */
-  name: z.string().min(1),
-  /** The host name at the first start. */
-  hostname: z.string(),
-  /** `gossip.bind` at the last start. */
-  bind: z.object({ host: z.string(), port: z.number() }),
-  /** Tells a renamed machine from a clone, or from another one with the same home directory. Empty if unknown. */
-  machineId: z.string(),
-});
-
-export type NodeRecord = z.output<typeof recordSchema>;
+export type NodeRecord = ContentOf<'node.json'>;
 
 /** What a daemon is about to start with. */
 export type NodeFacts = Omit<NodeRecord, 'name'>;
@@ -54,7 +43,7 @@ export function folderName(node: string): string {
 
 /** Returns the node of a data directory, or `undefined` if it has not run on this machine. */
 export function knownNode(dataDir: string, facts: NodeFacts): NodeRecord | undefined {
-  const stored = readRecord(dataDir);
+  const stored = readJson(dataDir, 'node.json');
   if (stored?.machineId !== facts.machineId) return undefined;
   const { host, port } = stored.bind;
   const isSame = port === facts.bind.port && (host === facts.bind.host || !isOwnAddress(host));
@@ -65,8 +54,9 @@ export function knownNode(dataDir: string, facts: NodeFacts): NodeRecord | undef
 
 /** Throws `data-dir.unusable`. */
 export function rememberNode(dataDir: string, record: NodeRecord): void {
-  if (JSON.stringify(readRecord(dataDir)) === JSON.stringify(recordSchema.parse(record))) return;
-  writeJson(dataDir, fileName, record);
+  const [stored, wanted] = [readJson(dataDir, 'node.json'), schemas['node.json'].parse(record)];
+  if (JSON.stringify(stored) === JSON.stringify(wanted)) return;
+  writeJson(dataDir, 'node.json', record);
 }
 
 /**
@@ -79,12 +69,12 @@ export function findRenamedNode(
   registry: readonly string[],
 ): FoundNode | undefined {
   const fallback = path.join(stateRoot, folderName(newNode(facts).name));
-  if (readRecord(fallback) !== undefined) return undefined;
+  if (readJson(fallback, 'node.json') !== undefined) return undefined;
   const others = subdirectories(stateRoot).filter((dataDir) => dataDir !== fallback);
   const recorded = others.flatMap((dataDir) => recordedNode(dataDir, facts, registry) ?? []);
   // An earlier version may have left a directory under each host name. The recorded one was used last.
   const found =
-    recorded.length > 0 || existsSync(path.join(fallback, 'state.db'))
+    recorded.length > 0 || hasDataFile(fallback, 'state.db')
       ? recorded
       : others.flatMap((dataDir) => unrecordedNode(dataDir, facts, registry) ?? []);
   if (found.length === 0) return undefined;
@@ -99,7 +89,7 @@ function recordedNode(
   facts: NodeFacts,
   registry: readonly string[],
 ): FoundNode | undefined {
-  const [stored, record] = [readRecord(dataDir), knownNode(dataDir, facts)];
+  const [stored, record] = [readJson(dataDir, 'node.json'), knownNode(dataDir, facts)];
   if (stored === undefined || record === undefined) return undefined;
   const folder = path.basename(dataDir);
   const renamed = newNode({ ...facts, hostname: stored.hostname });
@@ -120,7 +110,7 @@ function unrecordedNode(
   const suffix = folderName(suffixOf(facts.bind));
   const hostname = folder.slice(0, folder.length - suffix.length);
   const isOfOther = !folder.endsWith(suffix) || /^desktop$|-(\d+\.){3}\d+$|-\d{5}$/.test(hostname);
-  if (isOfOther || readRecord(dataDir) !== undefined) return undefined;
+  if (isOfOther || readJson(dataDir, 'node.json') !== undefined) return undefined;
   if (!hasRegistry(dataDir, registry) || isOnNetworkDrive(dataDir)) return undefined;
   return { dataDir, record: newNode({ ...facts, hostname }) };
 }
@@ -149,14 +139,5 @@ function subdirectories(root: string): readonly string[] {
   } catch {
     // No daemon of this user has ever run.
     return [];
-  }
-}
-
-function readRecord(dataDir: string): NodeRecord | undefined {
-  try {
-    return recordSchema.parse(JSON.parse(readFileSync(path.join(dataDir, fileName), 'utf8')));
-  } catch {
-    // The file is missing or unreadable.
-    return undefined;
   }
 }

@@ -2,10 +2,9 @@
 // stores it, so that a site keeps its name.
 
 import { hash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import path from 'node:path';
+import { hasDataFile } from '../store/data-dir/files.ts';
+import { readJson, writeJson } from '../store/data-dir/json.ts';
 import { isLoopback } from '../support/address.ts';
-import { writeJson } from '../support/write-json.ts';
 
 /** What a data directory knows about the name of its site. */
 export type KnownName =
@@ -72,45 +71,23 @@ function fitted(name: string): string {
   return name.slice(0, 128);
 }
 
-const fileName = 'site.json';
-
-interface SiteFile {
-  readonly clusterName: string;
-  /** The identity that peers know the registry by, and the addresses it was made from. */
-  readonly registry?: { readonly addresses: readonly string[]; readonly identity: string };
-}
-
 /** Reads what a data directory knows; `undefined` if it is new. */
 export function knownName(dataDir: string): KnownName | undefined {
-  const name = readSite(dataDir)?.clusterName;
+  const name = readJson(dataDir, 'site.json')?.clusterName;
   if (name !== undefined) return { kind: 'named', name };
-  return existsSync(path.join(dataDir, 'state.db')) ? { kind: 'unnamed' } : undefined;
-}
-
-function readSite(dataDir: string): SiteFile | undefined {
-  try {
-    const site = JSON.parse(
-      readFileSync(path.join(dataDir, fileName), 'utf8'),
-    ) as Partial<SiteFile>;
-    const { clusterName, registry } = site;
-    if (typeof clusterName !== 'string' || clusterName === '') return undefined;
-    const isWhole = typeof registry?.identity === 'string' && Array.isArray(registry.addresses);
-    return isWhole ? { clusterName, registry } : { clusterName };
-  } catch {
-    // The file is missing or unreadable.
-    return undefined;
-  }
+  return hasDataFile(dataDir, 'state.db') ? { kind: 'unnamed' } : undefined;
 }
 
 /** Returns the addresses of the registry that a data directory was last used with, if it knows them. */
 export function knownRegistry(dataDir: string): readonly string[] | undefined {
-  return readSite(dataDir)?.registry?.addresses;
+  return readJson(dataDir, 'site.json')?.registry?.addresses;
 }
 
 /** Stores the name of the site in the data directory. Throws `data-dir.unusable`. */
 export function rememberName(dataDir: string, clusterName: string): void {
-  const known = readSite(dataDir);
-  if (known?.clusterName !== clusterName) writeSite(dataDir, { ...known, clusterName });
+  const known = readJson(dataDir, 'site.json');
+  if (known?.clusterName !== clusterName)
+    writeJson(dataDir, 'site.json', { ...known, clusterName });
 }
 
 /**
@@ -123,11 +100,11 @@ export function keptIdentity(
   addresses: readonly string[],
   identity: string,
 ): string {
-  const known = readSite(dataDir);
+  const known = readJson(dataDir, 'site.json');
   if (known === undefined) return identity;
   const kept = known.registry;
   if (kept?.addresses.join() === addresses.join()) return kept.identity;
-  writeSite(dataDir, { ...known, registry: { addresses, identity } });
+  writeJson(dataDir, 'site.json', { ...known, registry: { addresses, identity } });
   return identity;
 }
 
@@ -138,9 +115,5 @@ export function adoptSite(
   addresses: readonly string[],
   identity: string,
 ): void {
-  writeSite(dataDir, { clusterName, registry: { addresses, identity } });
-}
-
-function writeSite(dataDir: string, site: SiteFile): void {
-  writeJson(dataDir, fileName, site);
+  writeJson(dataDir, 'site.json', { clusterName, registry: { addresses, identity } });
 }

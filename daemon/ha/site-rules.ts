@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { SyncerError } from '../../proto/errors.ts';
 import { hasRules, pickValues, stricterValues, type RuleValues } from '../config/rule-values.ts';
-import { siteRulesSchema, type SiteRules } from '../config/rules-record.ts';
+import { siteRulesSchema, type SiteRules } from '../store/data-dir/rules-schema.ts';
 import type { Rule } from '../model/rules.ts';
 import {
   overridesPrefix,

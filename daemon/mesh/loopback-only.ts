@@ -1,11 +1,10 @@
 // A site that involves no other machine listens on loopback only, whatever the default addresses say. The daemon,
 // `doctor` and `config show` all decide that here.
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { goSyncerDirectory } from '../config/go-syncer/record.ts';
 import type { ConfigEntry } from '../config/load.ts';
 import type { Config } from '../config/schema.ts';
+import { hasDataFile } from '../store/data-dir/files.ts';
 import { hasPool } from './trust/pool-file.ts';
 import { hostPort } from '../support/address.ts';
 
@@ -30,7 +29,7 @@ export function isLoopbackOnly(config: Config, set: readonly string[]): boolean 
   const { dataDir, mode } = config;
   // Other sites may have joined the Go syncer, which listened on all addresses.
   if (goSyncerDirectory(config) !== undefined) return false;
-  const wasInPool = hasPool(dataDir) || existsSync(join(dataDir, snapshotName));
+  const wasInPool = hasPool(dataDir) || hasDataFile(dataDir, snapshotName);
   return mode === 'single' && !wasInPool && !set.some((key) => outwardKeys.includes(key));
 }
 

@@ -2,12 +2,12 @@
 // data directory.
 
 import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { hasChange } from '../../proto/compatibility.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import type { PoolSettings } from './gossip/pool.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
@@ -105,10 +105,10 @@ export async function choosePoolSetup(
     tls: tlsFiles(tls),
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),
     gossip: {
-      keyringFile: join(dataDir, 'keyring.json'),
+      keyringFile: dataPath(dataDir, 'keyring.json'),
       keys: gossip.keys,
       // With this file, the next start would listen on all addresses.
-      snapshotFile: isLocal ? undefined : join(dataDir, snapshotName),
+      snapshotFile: isLocal ? undefined : dataPath(dataDir, snapshotName),
     },
   };
 }
@@ -144,7 +144,11 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
     listen: (configured) => configured,
     certificates: certificatesOf(pool, config, parts),
     // The pool stores its keys in a file of its own.
-    gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
+    gossip: {
+      ...ring,
+      keyringFile: undefined,
+      snapshotFile: dataPath(config.dataDir, snapshotName),
+    },
   };
 }
 

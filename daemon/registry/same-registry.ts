@@ -2,15 +2,10 @@
 // `kubectl config use-context`. It works for every kind whose facts have an `identity`.
 
 import { hash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import path from 'node:path';
-import * as z from 'zod';
-import { writeJson } from '../support/write-json.ts';
+import { hasDataFile } from '../store/data-dir/files.ts';
+import { readJson, writeJson } from '../store/data-dir/json.ts';
 import type { Logger } from '../support/logger.ts';
 import type { RegistryDriver, RegistryObserver, WriteResult } from './driver.ts';
-
-const fileName = 'registry.json';
-const recordSchema = z.object({ settings: z.string(), identity: z.string() });
 
 /** The options that choose a registry. For external drivers, every option may. */
 const choosingOptions: Readonly<Record<string, readonly string[]>> = {
@@ -45,8 +40,9 @@ export function requireSameRegistry(
 ): SameRegistry {
   const { dataDir, logger } = parts;
   const settings = fingerprintOf(chosen);
-  const store = (identity: string): void => writeJson(dataDir, fileName, { settings, identity });
-  let known = knownIdentity(path.join(dataDir, fileName), settings);
+  const store = (identity: string): void =>
+    writeJson(dataDir, 'registry.json', { settings, identity });
+  let known = knownIdentity(dataDir, settings);
   let refused: string | undefined;
   let observer: RegistryObserver | undefined;
   let stopped: Promise<void> | undefined;
@@ -136,12 +132,9 @@ function fingerprintOf({ kind, addresses, options }: RegistrySettings): string {
 }
 
 /** Returns the registry that these settings have led to before. A damaged file matches no registry. */
-function knownIdentity(file: string, settings: string): string | undefined {
-  if (!existsSync(file)) return undefined;
-  try {
-    const record = recordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
-    return record.settings === settings ? record.identity : undefined;
-  } catch {
-    return `? (${fileName})`;
-  }
+function knownIdentity(dataDir: string, settings: string): string | undefined {
+  if (!hasDataFile(dataDir, 'registry.json')) return undefined;
+  const record = readJson(dataDir, 'registry.json');
+  if (record === undefined) return '? (registry.json)';
+  return record.settings === settings ? record.identity : undefined;
 }

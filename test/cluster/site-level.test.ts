@@ -2,7 +2,7 @@
 
 import { utimesSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
-import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
+import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 
 let site: RulesSite;
@@ -13,7 +13,7 @@ beforeEach(() => {
 /** Returns a machine on which 0.1.0 has run. */
 function upgraded(node: string): RulesMachine {
   const machine = site.machine(node);
-  writeFileSync(rulesRecordFile(machine.dataDir), '{"entries":[],"copies":0}');
+  writeFileSync(dataPath(machine.dataDir, 'rules-in-force.json'), '{"entries":[],"copies":0}');
   return machine;
 }
 

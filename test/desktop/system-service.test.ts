@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, it } from 'vitest';
-import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
+import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { stopInTray } from './flows.ts';
 import { furnish, isAlive, waitForProcess, type DrivenShell, type ShellOptions } from './shell.ts';
@@ -172,7 +172,10 @@ describeShell('the shell beside a system service', () => {
     const dataDirectory = path.join(folder, 'state', 'syncer', 'desktop');
     await mkdir(dataDirectory, { recursive: true, mode: 0o700 });
     // As 0.1.0 leaves it.
-    await writeFile(rulesRecordFile(dataDirectory), JSON.stringify({ entries: [], copies: 0 }));
+    await writeFile(
+      dataPath(dataDirectory, 'rules-in-force.json'),
+      JSON.stringify({ entries: [], copies: 0 }),
+    );
     const expectOwnDaemon = async (): Promise<DrivenShell> => {
       await shell?.close({ keep: true });
       const running = await start({ folder });

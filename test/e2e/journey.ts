@@ -1,7 +1,9 @@
 // What applications do in an ordinary day, on two or three sites, judged by the registries' own
 // answers. Run on lab registries and on real ServiceCenters.
 
+import { readdirSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { declarationOf } from '../../daemon/store/data-dir/table.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { daemonState } from '../support/daemon-state.ts';
 import { registryUnavailable, type RegistryKind } from '../support/registry.ts';
@@ -25,6 +27,8 @@ export function describeJourney(kind: RegistryKind): void {
       const quietSinceMs = Date.now();
       await nothingChangesByItself(sites);
       await provenEqual(sites, quietSinceMs);
+      const stored = sites.all.flatMap(({ dataDir }) => readdirSync(dataDir));
+      expect(stored.filter((name) => declarationOf(name) === undefined)).toEqual([]);
     });
   });
 }

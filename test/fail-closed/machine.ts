@@ -85,7 +85,7 @@ export class Machine {
       loaded,
       onApplied: () => undefined,
     });
-    const tokens = new Tokens(this.file('tokens.json'), clock, logger);
+    const tokens = new Tokens(dataDir, clock, logger);
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
     const server = new Server();
     this.#run = { place, tokens, server };

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
+import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
 import { blockWrites } from '../../proto/replace-file.fixture.ts';
@@ -68,7 +68,7 @@ row('rules', {
     'the command fails, and nothing changes',
     async () => {
       const one = await single();
-      blockWrites(rulesRecordFile(one.dataDir));
+      blockWrites(dataPath(one.dataDir, 'rules-in-force.json'));
       const unblock = blockWrites(one.file);
       await expect(one.set('rules.export', [])).rejects.toMatchObject({
         code: 'settings.unwritable',
@@ -211,7 +211,7 @@ describe('rules', () => {
 
   it('come from the file if their record in the data directory is damaged', async () => {
     const one = await single();
-    damage(rulesRecordFile(one.dataDir));
+    damage(dataPath(one.dataDir, 'rules-in-force.json'));
     expect((await one.start('single')).hidden).toEqual(hidden);
   });
 
@@ -219,7 +219,10 @@ describe('rules', () => {
     const one = site.machine('a', strict);
     const { entries } = loadChecked(one.input);
     const ofRules = entries.filter(({ key }) => /^(?:rules|guard)\./.test(key));
-    writeFileSync(rulesRecordFile(one.dataDir), JSON.stringify({ entries: ofRules, copies: 0 }));
+    writeFileSync(
+      dataPath(one.dataDir, 'rules-in-force.json'),
+      JSON.stringify({ entries: ofRules, copies: 0 }),
+    );
     empty(one.file);
     await expect(one.start('single')).rejects.toThrow('config.damaged');
   });

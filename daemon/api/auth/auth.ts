@@ -1,6 +1,5 @@
 // Identifies who is asking, and for how long they may. Used by both the control socket and the page.
 
-import { join } from 'node:path';
 import type { Caller } from '../../../proto/control/caller.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -27,7 +26,7 @@ export interface Auth {
 /** Reads the known people from the data directory. Throws like `Tokens`. */
 export function createAuth(dataDir: string, clock: Clock, logger: Logger): Auth {
   const revoker = new StreamRevoker(clock);
-  const tokens = new Tokens(join(dataDir, 'tokens.json'), clock, logger);
+  const tokens = new Tokens(dataDir, clock, logger);
   tokens.onChange(revoker.check);
   const byToken = (id: string): Person | undefined => {
     const token = tokens.get(id);

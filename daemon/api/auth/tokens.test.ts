@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const open = (at = file): Tokens => new Tokens(at, clock, silentLogger);
+const open = (at = folder): Tokens => new Tokens(at, clock, silentLogger);
 
 function codeOf(run: () => unknown): string {
   try {
@@ -59,7 +59,8 @@ it('a withdrawn token is gone at once, and stays gone', () => {
 });
 
 it('syncers of one site end with the same tokens, and none brings a withdrawn one back', () => {
-  const [here, there, away] = ['here', 'there', 'away'].map((name) => open(join(folder, name)));
+  const folders = ['here', 'there', 'away'].map((name) => mkdtempSync(join(folder, name)));
+  const [here, there, away] = folders.map((one) => open(one));
   if (here === undefined || there === undefined || away === undefined) throw new Error('three');
   const request = { role: 'viewer', forMs: undefined, by };
   const { secret } = here.create({ name: 'grafana', ...request });
@@ -81,7 +82,7 @@ it('syncers of one site end with the same tokens, and none brings a withdrawn on
   share(here, there);
   expect(changed).toHaveBeenCalledOnce();
   share(there, away, here);
-  for (const one of [here, there, away, open(join(folder, 'here'))]) {
+  for (const one of [here, there, away, open(folders[0])]) {
     expect(one.idOf(secret)).toBeUndefined();
     expect(one.idOf(other.secret)).toBeDefined();
   }

@@ -2,18 +2,17 @@
 // the file lets nobody in.
 
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import * as z from 'zod';
 import { Emitter } from '../../../proto/emitter.ts';
-import { errorCode, errorMessage } from '../../../proto/error-message.ts';
-import { isRole, roles, type Role } from '../../../proto/control/roles.ts';
+import { isRole, type Role } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import { renameWithRetry } from '../../../proto/replace-file.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { readJson, type ContentOf } from '../../store/data-dir/json.ts';
+import { schemas } from '../../store/data-dir/schemas.ts';
+import { StoredFile } from '../../store/data-dir/stored-file.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry } from '../../support/expiry.ts';
 import type { Logger } from '../../support/logger.ts';
-import { StoredFile } from '../../support/stored-file.ts';
 
 export interface Token {
   /** A unique name for people. */
@@ -33,27 +32,8 @@ export interface Token {
 /** Secret scanners recognise a leaked token by this. */
 const secretPrefix = 'syncer_';
 const formatVersion = 1;
-const person = z.object({ name: z.string(), via: z.string(), role: z.string() });
-const keptTokens = z.object({
-  format: z.number(),
-  tokens: z.array(
-    z.object({
-      hash: z.string(),
-      name: z.string(),
-      role: z.enum(roles),
-      createdMs: z.number(),
-      expiresMs: z.number().exactOptional(),
-      isOver: z.boolean().exactOptional(),
-      usedMs: z.number().exactOptional(),
-      by: person,
-    }),
-  ),
-  /** Kept because another syncer of this site may still have them. */
-  withdrawn: z
-    .array(z.object({ hash: z.string(), expiresMs: z.number().exactOptional() }))
-    .default([]),
-});
-type Kept = z.output<typeof keptTokens>;
+const keptTokens = schemas['tokens.json'];
+type Kept = ContentOf<'tokens.json'>;
 /** Each takes about 300 bytes. */
 const largestCount = 1_000;
 /** How many withdrawn tokens are remembered. */
@@ -78,11 +58,11 @@ export class Tokens {
   readonly #unreported = new Set<string>();
 
   /** Throws `store.unreadable` or `store.newer-version`. */
-  constructor(file: string, clock: Clock, logger: Logger) {
-    this.#file = new StoredFile(file);
+  constructor(dataDir: string, clock: Clock, logger: Logger) {
+    this.#file = new StoredFile(dataDir, 'tokens.json');
     this.#expiry = new Expiry(clock, clockToleranceMs);
     this.#clock = clock;
-    const { tokens, withdrawn } = readTokens(file, clock, logger);
+    const { tokens, withdrawn } = readTokens(dataDir, logger);
     this.#tokens = byHash(tokens);
     this.#withdrawn = byHash(withdrawn);
     this.retryWrites();
@@ -259,29 +239,14 @@ function rowsOf<Row extends object>(rows: ReadonlyMap<string, Row>): (Row & { ha
   return [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([hash, row]) => ({ ...row, hash }));
 }
 
-/** A damaged file is set aside. Then no token works, which is better than one that was withdrawn. */
-function readTokens(file: string, clock: Clock, logger: Logger): Kept {
-  const none: Kept = { format: formatVersion, tokens: [], withdrawn: [] };
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (thrown) {
-    if (errorCode(thrown) === 'ENOENT') return none;
-    const reason = errorMessage(thrown);
-    throw new SyncerError('store.unreadable', { file, reason }, thrown);
-  }
-  const kept = keptTokens.safeParse(parsed(text));
-  if (!kept.success) {
-    const aside = `${file}.broken-${clock.nowMs()}`;
-    renameWithRetry(file, aside);
-    logger.error({ aside }, 'the tokens were damaged, and none counts any more: make new ones');
-    return none;
-  }
-  const { format } = kept.data;
-  if (format > formatVersion) {
-    throw new SyncerError('store.newer-version', { file, found: format, known: formatVersion });
-  }
-  return kept.data;
+function readTokens(dataDir: string, logger: Logger): Kept {
+  const kept = readJson(dataDir, 'tokens.json', (aside) =>
+    logger.error({ aside }, 'the tokens were damaged, and none counts any more: make new ones'),
+  );
+  if (kept === undefined) return { format: formatVersion, tokens: [], withdrawn: [] };
+  if (kept.format <= formatVersion) return kept;
+  const file = dataPath(dataDir, 'tokens.json');
+  throw new SyncerError('store.newer-version', { file, found: kept.format, known: formatVersion });
 }
 
 function parsed(text: string): unknown {

@@ -12,17 +12,17 @@ it('keeps a session over a restart until it expires, without its secret in the f
     const file = join(folder, 'page-sessions.json');
     const clock = new VirtualClock();
     const visitor = { person: { name: 'li', via: 'local', role: 'viewer' }, sinceMs: 0 };
-    const first = createSessions(clock, () => true, file);
+    const first = createSessions(clock, () => true, folder);
     const { secret = '', validityMs = 0 } = first.open(first.makeLink(visitor).secret) ?? {};
     const name = first.find(secret)?.name;
     expect(name).toBeDefined();
     expect(readFileSync(file, 'utf8')).not.toContain(secret);
     const [kept = ''] = Object.keys(JSON.parse(readFileSync(file, 'utf8')) as object);
-    const restarted = createSessions(clock, () => true, file);
+    const restarted = createSessions(clock, () => true, folder);
     expect(restarted.find(secret)).toMatchObject({ name, person: visitor.person });
     expect(restarted.find(kept)).toBeUndefined();
     clock.advance(validityMs);
-    expect(createSessions(clock, () => true, file).find(secret)).toBeUndefined();
+    expect(createSessions(clock, () => true, folder).find(secret)).toBeUndefined();
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -32,7 +32,7 @@ function storedSession() {
   const folder = mkdtempSync(join(tmpdir(), 'syncer-sessions-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'page-sessions.json');
-  const restart = () => createSessions(new VirtualClock(), () => true, file);
+  const restart = () => createSessions(new VirtualClock(), () => true, folder);
   const visitor = { person: { name: 'li', via: 'sign-in', role: 'viewer' }, sinceMs: 0 };
   return { file, restart, secret: restart().begin(visitor, 'the.id.token').secret };
 }

@@ -3,10 +3,9 @@
 // the sessions file is of no use to an attacker. Sessions survive a restart, so open pages keep working.
 
 import { createHash, createHmac, randomBytes } from 'node:crypto';
-import { readFileSync, rmSync } from 'node:fs';
-import * as z from 'zod';
-import { replaceFile } from '../../../proto/replace-file.ts';
 import { createSealing, type Sealing } from '../../config/sealing.ts';
+import { removeDataFile } from '../../store/data-dir/files.ts';
+import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import type { Access } from '../auth/auth.ts';
 import type { Clock } from '../../support/clock.ts';
 
@@ -17,26 +16,10 @@ const sessionValidityMs = 12 * 60 * 60_000;
 /** Maximum number of links, and of sessions. Then the oldest is removed. Each needs about 300 bytes. */
 const maxCount = 1_000;
 
-const person = z.object({ name: z.string(), via: z.string(), role: z.string() });
-const sessionVisitor = z.object({
-  person,
-  sinceMs: z.number(),
-  groups: z.array(z.string()).exactOptional(),
-  policyId: z.string().exactOptional(),
-  /** The provider's ID token, encrypted with the secret of the session. */
-  sealedToken: z.string().exactOptional(),
-});
+type Kept = NonNullable<ContentOf<'page-sessions.json'>[string]>;
 
 /** The person of a link or session. */
-export type Visitor = z.infer<typeof sessionVisitor>;
-
-const unnamed = { name: '', via: 'local', role: 'administrator' };
-const keptSession = z.union([
-  // Versions without roles stored only the end. These sessions came from `syncer ui`.
-  z.number().transform((endMs) => ({ endMs, sinceMs: 0, person: unnamed })),
-  sessionVisitor.extend({ endMs: z.number() }),
-]);
-type Kept = Visitor & { readonly endMs: number };
+export type Visitor = Omit<Kept, 'endMs'>;
 
 export interface OpenedSession {
   readonly secret: string;
@@ -57,18 +40,18 @@ export interface Sessions {
 }
 
 /**
- * `mayStill` returns whether the guest still has access. `file` stores the sessions; without it, they end
+ * `mayStill` returns whether the guest still has access. `dataDir` stores the sessions; without it, they end
  * when the daemon stops.
  */
 export function createSessions(
   clock: Clock,
   mayStill: (visitor: Visitor) => boolean,
-  file?: string,
+  dataDir?: string,
 ): Sessions {
   /** Maps the hash of each secret to its link. The oldest is first. */
   const links = new Map<string, Kept>();
-  const sessions = new Map<string, Kept>(file === undefined ? [] : readSessions(file));
-  const save = (): boolean => file === undefined || writeSessions(file, sessions);
+  const sessions = new Map<string, Kept>(dataDir === undefined ? [] : readSessions(dataDir));
+  const save = (): boolean => dataDir === undefined || writeSessions(dataDir, sessions);
 
   const issue = (
     kept: Map<string, Kept>,
@@ -117,7 +100,7 @@ export function createSessions(
       const { sealedToken } = sessions.get(hashOf(secret)) ?? {};
       sessions.delete(hashOf(secret));
       // A restart must not bring the session back. Removing a file works even on a full disk.
-      if (!save() && file !== undefined) rmSync(file, { force: true });
+      if (!save() && dataDir !== undefined) removeDataFile(dataDir, 'page-sessions.json');
       return sealedToken === undefined ? undefined : sealingOf(secret).open(sealedToken);
     },
   };
@@ -134,21 +117,14 @@ function sealingOf(secret: string): Sealing {
 }
 
 /** Returns the stored sessions, or none if the file cannot be read. People can then sign in again. */
-function readSessions(file: string): readonly (readonly [string, Kept])[] {
-  try {
-    const kept = JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, unknown>>;
-    return Object.entries(kept).flatMap(([hash, value]) => {
-      const session = keptSession.safeParse(value);
-      return session.success ? [[hash, session.data] as const] : [];
-    });
-  } catch {
-    return [];
-  }
+function readSessions(dataDir: string): readonly (readonly [string, Kept])[] {
+  const stored = Object.entries(readJson(dataDir, 'page-sessions.json') ?? {});
+  return stored.flatMap(([hash, session]) => (session ? [[hash, session] as const] : []));
 }
 
-function writeSessions(file: string, sessions: ReadonlyMap<string, Kept>): boolean {
+function writeSessions(dataDir: string, sessions: ReadonlyMap<string, Kept>): boolean {
   try {
-    replaceFile(file, JSON.stringify(Object.fromEntries(sessions)));
+    writeJson(dataDir, 'page-sessions.json', Object.fromEntries(sessions));
     return true;
   } catch {
     // For example a full disk. The sessions still work, but end when the daemon stops.

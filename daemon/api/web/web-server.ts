@@ -57,7 +57,7 @@ export interface WebServerSettings {
   /** The address of the page if it is behind a proxy. Ends in `/`. */
   readonly publicUrl: URL | undefined;
   /** Stores sessions, so that they survive a restart. */
-  readonly sessionsFile?: string;
+  readonly dataDir?: string;
   /** Directory of the built page. Default: the one next to the program. */
   readonly page?: string;
 }
@@ -99,7 +99,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
       person.via === 'sign-in'
         ? suffices(signIn?.roleOf(groups, policyId) ?? '', person.role as Role)
         : auth.mayStill(person, sinceMs),
-    settings.sessionsFile,
+    settings.dataDir,
   );
   const api = createApi(
     {

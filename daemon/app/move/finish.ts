@@ -13,6 +13,7 @@ import type { ReadReport } from '../../api/control/move/ports.ts';
 import { folderName } from '../../config/node-name.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { finishPlan, stepOf } from './plan.ts';
 import type { RunningMove } from './record.ts';
 import type { MoveRun } from './run.ts';
@@ -99,7 +100,10 @@ export async function retireOldSite(run: MoveRun, move: RunningMove): Promise<vo
 
 function backupOf({ context }: MoveRun, site: string): string {
   const day = new Date(context.clock.nowMs()).toISOString().slice(0, 10);
-  const usual = path.resolve(context.config.dataDir, 'retired', `${folderName(site)}-${day}`);
+  const usual = path.resolve(
+    dataPath(context.config.dataDir, 'retired'),
+    `${folderName(site)}-${day}`,
+  );
   let backup = usual;
   for (let number = 2; existsSync(backup); number += 1) backup = `${usual}-${number}`;
   return backup;

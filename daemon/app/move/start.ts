@@ -2,7 +2,6 @@
 
 import { copyFileSync, existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import path from 'node:path';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type {
   StartMoveRequest,
@@ -21,6 +20,7 @@ import { joinPool } from '../../mesh/trust/join.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import { likenessOf } from '../../model/registry-sample.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
 import { goBack } from './cancel.ts';
@@ -209,8 +209,8 @@ async function prepareDirectory(run: MoveRun, second: Config, text: string): Pro
   holdDataDir(second.dataDir, clock.nowMs()).release();
   replaceFile(secondSettingsFile(config.dataDir), text);
   // The gossip keys may have been changed since they were configured.
-  const keyring = path.join(config.dataDir, 'keyring.json');
-  if (existsSync(keyring)) copyFileSync(keyring, path.join(second.dataDir, 'keyring.json'));
+  const keyring = dataPath(config.dataDir, 'keyring.json');
+  if (existsSync(keyring)) copyFileSync(keyring, dataPath(second.dataDir, 'keyring.json'));
   if (run.parts.site.security.pool === undefined) return;
   const addresses = [run.localAddress('rpc')];
   const { code } = await run.parts.poolAdmin.invite({ forMs: invitationMs, addresses });

@@ -18,7 +18,8 @@ import type { ConfigEdit } from '../../config/live/types.ts';
 import type { ConfigInput } from '../../config/load.ts';
 import { readConfigText } from '../../config/machine.ts';
 import { differingKeys } from '../../config/rule-values.ts';
-import { readRulesRecord, rulesRecordFile } from '../../config/rules-record.ts';
+import { readRulesRecord } from '../../config/rules-record.ts';
+import { declarationOf, type DataFileName } from '../../store/data-dir/table.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import { loadChecked } from '../load-checked.ts';
 import {
@@ -30,9 +31,6 @@ import {
 } from './record.ts';
 import { isSiteKey, siteFlagsOf } from './retired-flags.ts';
 
-/** The files of a data directory that belong to its site. People may keep files of their own beside them. */
-const siteFile =
-  /^(?:state\.db|go-syncer[\w-]*\.json|pool\.(?:json|key|joining)|(?:orders|site|sites|registry|place|duplicate)\.json)/;
 /** A second daemon whose parent was killed needs a moment to stop. */
 const orphanTimeoutMs = 30_000;
 
@@ -53,7 +51,8 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
       const ignored = [...new Set([...readMoveRecord(dataDir).ignored, ...siteFlagsOf(input)])];
       updateMoveRecord(dataDir, { current: { ...current, phase: 'switching' }, ignored });
     }
-    moveFiles(second, dataDir, (name) => siteFile.test(name));
+    // Its record of rules describes another settings file. The rules come along with `newSiteEdits`.
+    moveSiteFiles(second, dataDir, 'rules-in-force.json');
     const text = file.edited(readConfigText(file.path), newSiteEdits(dataDir, current));
     // As the previous version too: going back to the settings of the old site would mix the two.
     file.write(text, text);
@@ -83,12 +82,12 @@ function saveOldSite(file: ConfigFile, dataDir: string, backup: string): void {
       ({ key, value, source }) => isSiteKey(key) && isLocked(source) && value !== redacted,
     );
   replaceFile(path.join(backup, 'settings.yaml'), editedText(text, ofFlags));
-  const rules = path.basename(rulesRecordFile(dataDir));
-  moveFiles(dataDir, backup, (name) => siteFile.test(name) || name === rules);
+  moveSiteFiles(dataDir, backup);
 }
 
-function moveFiles(from: string, to: string, isMeant: (name: string) => boolean): void {
-  for (const name of readdirSync(from).filter(isMeant)) {
+function moveSiteFiles(from: string, to: string, except?: DataFileName): void {
+  for (const name of readdirSync(from)) {
+    if (declarationOf(name)?.owner !== 'site' || name === except) continue;
     renameWithRetry(path.join(from, name), path.join(to, name));
   }
 }

@@ -1,12 +1,12 @@
 // `syncer service`: the daemon that an installer has registered with the system.
 
-import path from 'node:path';
 import { accountName } from '../../../proto/control/caller.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { thisHost, type Host } from '../../../proto/service/host.ts';
 import type { ServiceState } from '../../../proto/service/manager.ts';
 import { failureLogName } from '../../../proto/service/scheduled-task.ts';
 import { installedService, type SystemService } from '../../../proto/service/service.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
 import type { Session } from '../session.ts';
@@ -86,7 +86,7 @@ const runCommand: CommandSpec = {
     const program = [...process.execArgv, ...process.argv.slice(1, 2)];
     return superviseDaemon({
       args: [...program, 'daemon', '--config', config, '--data-dir', dataDir],
-      logFile: path.join(dataDir, failureLogName),
+      logFile: dataPath(dataDir, failureLogName),
       restartDelayMs: 5_000,
       interrupt: session.io.interrupt,
     });

@@ -15,6 +15,7 @@ import { checkedSettings } from '../../app/move/second-settings.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { Config } from '../../config/schema.ts';
 import { knownName, knownRegistry } from '../../config/site-name.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import type { Session } from '../session.ts';
@@ -82,7 +83,7 @@ export async function startFirstDaemon(
   const before = existsSync(file.path) ? file.read() : undefined;
   const kept = existsSync(dataDir) ? readdirSync(dataDir) : undefined;
   file.write(text, before ?? '');
-  const errorFile = path.join(dataDir, 'start-errors.log');
+  const errorFile = dataPath(dataDir, 'start-errors.log');
   const errors = openSync(errorFile, 'w', 0o600);
   const { node, entry } = ownProgram();
   const child = spawn(node, [entry, 'daemon', '--data-dir', dataDir], {
@@ -110,6 +111,7 @@ export async function startFirstDaemon(
     if (kept?.includes('state.db') === true) return;
     const made = kept && readdirSync(dataDir).filter((name) => !kept.includes(name));
     for (const name of made ?? ['.'])
+      // oxlint-disable-next-line syncer/declared-data-files -- the name is from a listing of the directory
       rmSync(path.join(dataDir, name), { recursive: true, force: true });
   };
   const { clock, interrupt } = session.io;

@@ -5,6 +5,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { asSyncerError } from '../../../proto/errors.ts';
+import { readJson } from '../../store/data-dir/json.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { readEtcdDirectory } from '../../store/go-syncer/data.ts';
 import {
   isEtcdDirectory,
@@ -13,7 +15,7 @@ import {
   writtenAtMs,
 } from '../../store/go-syncer/directory.ts';
 import { knownName } from '../site-name.ts';
-import { contentsOf, readRecord, type GoSyncerRecord } from './record.ts';
+import { contentsOf, type GoSyncerRecord } from './record.ts';
 import type { GoSyncerFinding, GoSyncerMachine, GoSyncerSearch, GoVersion } from './types.ts';
 
 const defaultFolder = 'syncer-data';
@@ -23,7 +25,7 @@ export function goSyncerMachine(workingDirectory: string): GoSyncerMachine {
 }
 
 function find(search: GoSyncerSearch, workingDirectory: string): GoSyncerFinding {
-  const record = readRecord(search.dataDir);
+  const record = readJson(search.dataDir, 'go-syncer.json');
   const { named, fromFile, version } = search;
   if (named !== undefined) {
     const root = path.resolve(workingDirectory, named.directory);
@@ -82,8 +84,9 @@ function ofThisNode(all: readonly string[], { node, hostname }: GoSyncerSearch):
 /** Whether this site has already run since that Go syncer stopped, or runs beside it. Such a site keeps its names. */
 function isLeftOver(directory: string, dataDir: string): boolean {
   if (knownName(dataDir) === undefined) return false;
-  const ownMs = ['state.db', 'state.db-wal', 'site.json'].map(
-    (name) => statSync(path.join(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0,
+  const state = dataPath(dataDir, 'state.db');
+  const ownMs = [state, `${state}-wal`, dataPath(dataDir, 'site.json')].map(
+    (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0,
   );
   return isInUse(directory) || (writtenAtMs(directory) ?? 0) <= Math.max(...ownMs);
 }

@@ -2,40 +2,16 @@
 // directory nor its data.
 
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import * as z from 'zod';
+import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import type { GoSyncerData } from '../../store/go-syncer/data.ts';
 import { fieldsOf } from '../../store/go-syncer/fields.ts';
 import { openGoSyncerData } from '../../store/go-syncer/saved-data.ts';
-import { writeJson } from '../../support/write-json.ts';
 import type { Config } from '../schema.ts';
 import { rememberName } from '../site-name.ts';
 import type { ReplacedSyncer } from './types.ts';
 
-const fileName = 'go-syncer.json';
-
-const recordSchema = z.object({
-  directory: z.string().min(1),
-  version: z.enum(['1.3', '1.4']),
-  node: z.string().min(1),
-  tenants: z.array(z.string()),
-  eurekaSites: z.array(z.string()),
-  /** Of the data that `tenants` and `eurekaSites` come from. */
-  writtenAtMs: z.number(),
-});
-
-export type GoSyncerRecord = z.output<typeof recordSchema>;
+export type GoSyncerRecord = ContentOf<'go-syncer.json'>;
 type Contents = Pick<ReplacedSyncer, 'tenants' | 'eurekaSites'>;
-
-export function readRecord(dataDir: string): GoSyncerRecord | undefined {
-  try {
-    return recordSchema.parse(JSON.parse(readFileSync(path.join(dataDir, fileName), 'utf8')));
-  } catch {
-    // The file is missing or unreadable.
-    return undefined;
-  }
-}
 
 /** Returns the directory of the Go syncer that this syncer replaces, if any. */
 export function goSyncerDirectory({ goSyncer }: Pick<Config, 'goSyncer'>): string | undefined {
@@ -49,9 +25,10 @@ export function goSyncerDirectory({ goSyncer }: Pick<Config, 'goSyncer'>): strin
 export function takeOverGoSyncer(config: Config): GoSyncerData | undefined {
   const { dataDir, node, goSyncer } = config;
   const directory = goSyncerDirectory(config);
-  const data = directory === undefined ? undefined : openGoSyncerData(directory, dataDir);
+  if (directory === undefined) return undefined;
+  const data = openGoSyncerData(directory, dataDir);
   if (data === undefined) return undefined;
-  const before = readRecord(dataDir);
+  const before = readJson(dataDir, 'go-syncer.json');
   const { writtenAtMs } = data;
   if (
     before?.writtenAtMs !== writtenAtMs ||
@@ -59,8 +36,8 @@ export function takeOverGoSyncer(config: Config): GoSyncerData | undefined {
     before.node !== node
   ) {
     const contents = contentsOf(data, before);
-    const { version } = goSyncer;
-    writeJson(dataDir, fileName, { directory, version, node, ...contents, writtenAtMs });
+    const { version = '1.4' } = goSyncer;
+    writeJson(dataDir, 'go-syncer.json', { directory, version, node, ...contents, writtenAtMs });
     // With the record, later starts take the name from the data directory, even if this start fails.
     rememberName(dataDir, config.clusterName);
   }

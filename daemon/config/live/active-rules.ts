@@ -5,7 +5,13 @@ import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { defaultLevel, levelKey } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/emitter.ts';
-import { replaceFile } from '../../../proto/replace-file.ts';
+import { writeJson } from '../../store/data-dir/json.ts';
+import type {
+  ConfirmationReason,
+  RuleSettings,
+  RulesRecord,
+  SiteRules,
+} from '../../store/data-dir/rules-schema.ts';
 import { outlineOf } from '../file-outline.ts';
 import type { ConfigEntry, ConfigInput, LoadedConfig } from '../load.ts';
 import {
@@ -21,15 +27,7 @@ import {
   type RuleConfig,
   type RuleValues,
 } from '../rule-values.ts';
-import {
-  levelOfData,
-  readRulesRecord,
-  rulesRecordFile,
-  type ConfirmationReason,
-  type RuleSettings,
-  type RulesRecord,
-  type SiteRules,
-} from '../rules-record.ts';
+import { levelOfData, readRulesRecord } from '../rules-record.ts';
 import type { Config } from '../schema.ts';
 import type { RulesStatus } from './types.ts';
 import { ConfigFile } from './file.ts';
@@ -296,8 +294,7 @@ export class ActiveRules {
   #write(): void {
     const { dataDir, unstored } = this.#options;
     try {
-      if (dataDir !== undefined)
-        replaceFile(rulesRecordFile(dataDir), JSON.stringify(this.#record));
+      if (dataDir !== undefined) writeJson(dataDir, 'rules-in-force.json', this.#record);
     } catch (error) {
       // The change itself is in the configuration file or in etcd, and the next start finds it there.
       unstored?.(error);

@@ -1,8 +1,8 @@
 // The etcd that replicas run themselves, as one of them sees it: the program, the bootstrap, the member, and its
 // encryption in a closed pool.
 
-import path from 'node:path';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { EtcdAccess, EtcdClient } from '../../support/etcd/client.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -59,7 +59,7 @@ export interface ManagedEtcd {
 /** Rejects with `etcd.missing` or `etcd.unsupported`. */
 export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<ManagedEtcd> {
   const { cluster, node, closedPool, replicas, clock, random, logger, signal } = options;
-  const directory = path.join(options.dataDir, 'etcd');
+  const directory = dataPath(options.dataDir, 'etcd');
   let program = await findEtcd(options.etcdBinary);
   const host = storedPeerHost(directory, node, random);
   const hosts = new Set(host === undefined ? [] : [host]);

@@ -1,7 +1,6 @@
 // The guided way from one syncer to three: invitations, arrivals, checks, and the switch last (docs/three-syncers.md).
 
 import { rmSync } from 'node:fs';
-import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type {
@@ -18,6 +17,7 @@ import type {
 import { checkText } from '../../../proto/replica-checks.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
@@ -197,7 +197,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       try {
         for (const machine of machines) await handOver(machine);
         // It is from an earlier cluster or attempt. The two others admit a new member in its place.
-        rmSync(path.join(config.dataDir, 'etcd'), { recursive: true, force: true });
+        rmSync(dataPath(config.dataDir, 'etcd'), { recursive: true, force: true });
         await modeSwitch.begin();
       } catch (error) {
         isSwitching = false;

@@ -14,6 +14,7 @@ import { readTags } from '../../mesh/membership/tags.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
@@ -69,7 +70,7 @@ export async function joinSite(
         await applyEdits(configAccess, [...identity, ...edits]);
         const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;
         if (Array.isArray(addresses)) adoptSite(dataDir, site, addresses, registryIdentity);
-        rmSync(path.join(dataDir, 'etcd'), { recursive: true, force: true });
+        rmSync(dataPath(dataDir, 'etcd'), { recursive: true, force: true });
       },
     },
   );
@@ -135,6 +136,7 @@ export function standbyService(parts: GuideParts): StandbyService {
       const places = { dataDir: config.dataDir, configFile: file, stateRoot: root };
       const markers = config.pool.closed ? findMarkers(places) : [];
       for (const name of [`${file}.previous`, siteFilesFolder, snapshotName, ...markers]) {
+        // oxlint-disable-next-line syncer/declared-data-files -- some are outside the directory
         rmSync(path.resolve(config.dataDir, name), { recursive: true, force: true });
       }
       restartSoon(parts);

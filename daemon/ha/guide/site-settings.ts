@@ -12,6 +12,7 @@ import {
   type RuleValues,
 } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { isLoopback } from '../../support/address.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import { readConfigured } from '../../support/renewed-certificates.ts';
@@ -127,7 +128,7 @@ function seenFrom(address: string, inviterHost: string): string {
 }
 
 function storeFile(dataDir: string, key: string, content: string): string {
-  const file = path.join(dataDir, siteFilesFolder, `${key}.pem`);
+  const file = path.join(dataPath(dataDir, siteFilesFolder), `${key}.pem`);
   makeDirectory(path.dirname(file));
   replaceFile(file, content);
   return file;

@@ -1,22 +1,15 @@
 // The switch of a single syncer to cluster mode. A file in the data directory records that it is under way, so that the
 // syncer goes back to single mode if it does not become a working replica, even after a crash.
 
-import { readFileSync, rmSync } from 'node:fs';
-import path from 'node:path';
-import * as z from 'zod';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { SwitchFailure } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import type { ConfigAccess, ConfigEdit } from '../../config/live/types.ts';
+import { removeDataFile } from '../../store/data-dir/files.ts';
+import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { writeJson } from '../../support/write-json.ts';
 import type { ClusterView } from '../operations.ts';
-
-const fileName = 'switch.json';
-const recordSchema = z.object({
-  failure: z.object({ atMs: z.number(), reason: z.string(), detail: z.string() }).optional(),
-});
 
 const pollIntervalMs = 500;
 /** Usually the two other replicas lead meanwhile, so waiting costs nothing. */
@@ -33,15 +26,11 @@ export interface SwitchOptions {
 
 export class ModeSwitch {
   readonly #options: SwitchOptions;
-  #record: z.output<typeof recordSchema> | undefined;
+  #record: ContentOf<'switch.json'> | undefined;
 
   constructor(options: SwitchOptions) {
     this.#options = options;
-    try {
-      this.#record = recordSchema.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
-    } catch {
-      // There was no switch.
-    }
+    this.#record = readJson(options.dataDir, 'switch.json');
   }
 
   get isUnderWay(): boolean {
@@ -85,7 +74,7 @@ export class ModeSwitch {
   }
 
   forget(): void {
-    rmSync(this.#file, { force: true });
+    removeDataFile(this.#options.dataDir, 'switch.json');
     this.#record = undefined;
   }
 
@@ -120,12 +109,8 @@ export class ModeSwitch {
     return timer;
   }
 
-  get #file(): string {
-    return path.join(this.#options.dataDir, fileName);
-  }
-
-  #store(record: z.output<typeof recordSchema>): void {
-    writeJson(this.#options.dataDir, fileName, record);
+  #store(record: ContentOf<'switch.json'>): void {
+    writeJson(this.#options.dataDir, 'switch.json', record);
     this.#record = record;
   }
 }

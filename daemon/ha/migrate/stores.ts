@@ -1,8 +1,8 @@
 // The two stores between which a mapping is moved: the state file of a data directory, and the etcd that the
 // configuration names or that a replica runs here.
 
-import path from 'node:path';
 import { SyncerError } from '../../../proto/errors.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { createEtcdEndpoints } from '../etcd-member/endpoints.ts';
 import { memberAccess } from '../etcd-member/member.ts';
 import { announceSingle, etcdMigrationStore, type MigrationStore } from './migration.ts';
@@ -62,7 +62,7 @@ export function openMigrationStores(
 /** The etcd member of a replica that runs with this data directory. */
 function ownMember(dataDir: string): EtcdAccess {
   try {
-    return memberAccess(path.join(dataDir, 'etcd'));
+    return memberAccess(dataPath(dataDir, 'etcd'));
   } catch (cause) {
     throw new SyncerError('cluster.no-etcd', {}, cause);
   }

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { writeJson } from '../../support/write-json.ts';
+import { writeJson } from '../../store/data-dir/json.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
 import { readTags, rpcAddressOf } from './tags.ts';

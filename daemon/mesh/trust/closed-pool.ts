@@ -7,7 +7,7 @@ import { Emitter } from '../../../proto/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { StoredFile } from '../../support/stored-file.ts';
+import type { StoredFile } from '../../store/data-dir/stored-file.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import type { LinkService } from './link-service.ts';

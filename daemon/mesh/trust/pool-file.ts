@@ -1,61 +1,19 @@
 // What a syncer stores of its closed pool in the data directory: `pool.key`, its secret, and `pool.json`, which holds
 // the gossip keys and is private, too.
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import * as z from 'zod';
-import { errorMessage } from '../../../proto/error-message.ts';
+import { existsSync } from 'node:fs';
 import { SyncerError } from '../../../proto/errors.ts';
-import { StoredFile } from '../../support/stored-file.ts';
+import { hasDataFile, readDataFile, removeDataFile } from '../../store/data-dir/files.ts';
+import { parseJson, type ContentOf } from '../../store/data-dir/json.ts';
+import { StoredFile } from '../../store/data-dir/stored-file.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { Roster } from './roster.ts';
 import { makeSiteKey, readSiteKey, type SiteKey } from './site-key.ts';
 
-const poolKey = z.object({ number: z.int().min(0), key: z.string() });
-const neighbour = z.object({
-  site: z.string(),
-  gossip: z.string(),
-  rpc: z.string(),
-  /** The site has answered at `rpc`, although it announces another address or dials out. */
-  isReached: z.boolean().exactOptional(),
-});
-
-const contentSchema = z.object({
-  site: z.string(),
-  /** Its name in the pool, which differs from the configured one if another member already had that. */
-  node: z.string(),
-  asked: z.string(),
-  /** Root that all admissions go back to. */
-  founder: z.string(),
-  statements: z.array(z.object({ text: z.string(), signature: z.string() })),
-  /** Of gossip; the highest number is in use. */
-  keys: z.array(poolKey).min(1),
-  invitations: z.array(
-    z.object({
-      /** Hash of the secret. */
-      hash: z.string(),
-      madeMs: z.number().optional(),
-      endsMs: z.number(),
-      /** It was seen to have expired. */
-      isOver: z.boolean().optional(),
-      /** It is for another syncer of this site, which gets the site's settings. */
-      isForReplica: z.boolean().optional(),
-      usedBy: z.object({ site: z.string(), root: z.string() }).optional(),
-    }),
-  ),
-  /** Where the others were last seen, for a syncer that was away. */
-  neighbours: z.array(neighbour),
-  /** Other sites could not dial this syncer when they last tried. */
-  dialsOut: z.boolean().exactOptional(),
-});
-
-export type PoolContent = z.output<typeof contentSchema>;
-export type PoolKey = z.output<typeof poolKey>;
-export type Neighbour = z.output<typeof neighbour>;
+export type PoolContent = ContentOf<'pool.json'>;
+export type PoolKey = PoolContent['keys'][number];
+export type Neighbour = PoolContent['neighbours'][number];
 export type StoredInvitation = PoolContent['invitations'][number];
-
-const contentName = 'pool.json';
-const keyName = 'pool.key';
-const joiningName = 'pool.joining';
 
 /** A membership, and where its changes go. */
 export interface StoredPool {
@@ -68,37 +26,34 @@ export interface StoredPool {
 
 /** Whether the syncer of this data directory belongs to a closed pool, or to one that is being closed. */
 export function hasPool(dataDir: string): boolean {
-  return existsSync(join(dataDir, contentName));
+  return hasDataFile(dataDir, 'pool.json');
 }
 
 /** Returns the key file if the rest of the membership is missing. */
 export function findOrphanedKey(dataDir: string): readonly string[] {
-  const file = join(dataDir, keyName);
+  const file = dataPath(dataDir, 'pool.key');
   return existsSync(file) && !hasPool(dataDir) ? [file] : [];
 }
 
 /** Throws `pool.damaged` if a file is missing or damaged: without it, we do not know whom to trust. */
 export function readPool(dataDir: string): StoredPool {
-  const read = <Read>(name: string, parse: (text: string) => Read): Read => {
-    const file = join(dataDir, name);
-    try {
-      return parse(readFileSync(file, 'utf8'));
-    } catch (thrown) {
-      const reason = errorMessage(thrown);
-      throw new SyncerError('pool.damaged', { file, reason }, thrown);
-    }
+  const read = <Read>(name: 'pool.json' | 'pool.key', parse: (text: string) => Read): Read => {
+    const found = readDataFile(dataDir, name, parse);
+    if (found !== undefined) return found;
+    throw new SyncerError('pool.damaged', {
+      file: dataPath(dataDir, name),
+      reason: 'it is missing',
+    });
   };
   return {
-    ...read(contentName, parseContent),
-    key: read(keyName, readSiteKey),
-    file: new StoredFile(join(dataDir, contentName)),
+    ...read('pool.json', parseContent),
+    key: read('pool.key', readSiteKey),
+    file: new StoredFile(dataDir, 'pool.json'),
   };
 }
 
 function parseContent(text: string): Pick<StoredPool, 'content' | 'roster'> {
-  const parsed = contentSchema.safeParse(JSON.parse(text));
-  if (!parsed.success) throw new Error('it is incomplete');
-  const content = parsed.data;
+  const content = parseJson('pool.json', text);
   const roster = new Roster(content.founder, content.statements);
   // The damaged statement may be an expulsion.
   if (roster.texts.length < content.statements.length) throw new Error('a signature is invalid');
@@ -111,23 +66,23 @@ export function poolText(content: PoolContent): string {
 
 /** Stores a new membership. Throws `store.unwritable`, after which the previous one is unchanged. */
 export function beginPool(dataDir: string, content: PoolContent, key: SiteKey): void {
-  const keyFile = join(dataDir, keyName);
-  const previous = existsSync(keyFile) ? readFileSync(keyFile, 'utf8') : undefined;
+  const previous = readDataFile(dataDir, 'pool.key', (text) => text);
   // The key comes first, because a crash in between must not leave a membership without one.
-  new StoredFile(keyFile).write(key.secret);
+  new StoredFile(dataDir, 'pool.key').write(key.secret);
   try {
-    new StoredFile(join(dataDir, contentName)).write(poolText(content));
+    new StoredFile(dataDir, 'pool.json').write(poolText(content));
   } catch (error) {
-    if (previous === undefined) rmSync(keyFile);
-    else new StoredFile(keyFile).save(previous);
+    if (previous === undefined) removeDataFile(dataDir, 'pool.key');
+    else new StoredFile(dataDir, 'pool.key').save(previous);
     throw error;
   }
-  rmSync(join(dataDir, joiningName), { force: true });
+  removeDataFile(dataDir, 'pool.joining');
 }
 
 /** Deletes the membership and its key. */
 export function leavePool(dataDir: string): void {
-  for (const name of [contentName, keyName]) rmSync(join(dataDir, name), { force: true });
+  removeDataFile(dataDir, 'pool.json');
+  removeDataFile(dataDir, 'pool.key');
 }
 
 /**
@@ -136,15 +91,12 @@ export function leavePool(dataDir: string): void {
  * `store.unwritable`.
  */
 export function joiningKey(dataDir: string, invitation: string): SiteKey {
-  const file = join(dataDir, joiningName);
   const head = `${invitation}\n`;
-  try {
-    const text = readFileSync(file, 'utf8');
-    if (text.startsWith(head)) return readSiteKey(text.slice(head.length));
-  } catch {
-    // There was no earlier attempt, or its key is damaged.
-  }
+  const earlier = readDataFile(dataDir, 'pool.joining', (text) =>
+    text.startsWith(head) ? readSiteKey(text.slice(head.length)) : undefined,
+  );
+  if (earlier !== undefined) return earlier;
   const key = makeSiteKey();
-  new StoredFile(file).write(head + key.secret);
+  new StoredFile(dataDir, 'pool.joining').write(head + key.secret);
   return key;
 }

@@ -1,12 +1,12 @@
 // What the self-checks look at, taken from the configuration and from a running daemon.
 
 import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { findEtcd } from '../../ha/etcd-member/binary.ts';
 import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
 import type { Config } from '../../config/schema.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { CheckContext, RegistryProbe } from './check.ts';
 import type { RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
@@ -20,9 +20,6 @@ import { systemRandom } from '../../support/random.ts';
 import { etcdAccess, registryAccess } from '../../config/registry-access.ts';
 import { isLoopbackOnly, onLoopback } from '../../mesh/loopback-only.ts';
 import { rememberedSites } from './other-sites.ts';
-
-/** The store's file in the data directory. */
-const storeFileName = 'state.db';
 
 /**
  * Returns the context of a check run. If no daemon runs, `running` is `undefined`, and `set` has the keys that
@@ -44,7 +41,7 @@ export function checkContextOf(
   return {
     clock,
     dataDirectory: config.dataDir,
-    storeFile: join(config.dataDir, storeFileName),
+    storeFile: dataPath(config.dataDir, 'state.db'),
     isLocal,
     bind: isLocal ? onLoopback(config.gossip.bind) : config.gossip.bind,
     rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -45,6 +45,12 @@ class Site {
     onTestFinished(() => rmSync(this.folder, { recursive: true }));
   }
 
+  dataDirOf(node: string): string {
+    const dataDir = join(this.folder, node);
+    mkdirSync(dataDir, { recursive: true });
+    return dataDir;
+  }
+
   start(node = 'one', urls = ['http://a/']): Notifier {
     const { clock } = this;
     const notifier: Notifier = startNotifier(
@@ -56,7 +62,7 @@ class Site {
         clock,
         logger: silentLogger,
         random: seededRandom(1),
-        file: join(this.folder, node),
+        dataDir: this.dataDirOf(node),
         conditions: () => [
           ...this.problems(node).map(silent),
           ...notifyConditions(notifier.failures()),
@@ -199,7 +205,7 @@ describe('after a restart', () => {
     ['that is damaged', '{"told":[null]}', ['+wuhan']],
   ])('with a file %s', async (_, content, sent) => {
     const site = new Site();
-    writeFileSync(join(site.folder, 'one'), content);
+    writeFileSync(join(site.dataDirOf('one'), 'notified.json'), content);
     site.start();
     await site.pass(5);
     expect(site.delivered()).toEqual(sent);

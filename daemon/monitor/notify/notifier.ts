@@ -1,6 +1,7 @@
 // Notifies people by webhook when somebody is needed, and when it is over.
 
 import { createTranslator } from '../../../proto/translate.ts';
+import { readJson, writeJson } from '../../store/data-dir/json.ts';
 import type { FailingWebhook } from '../health/notify-conditions.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -10,17 +11,24 @@ import { AlertTracker, type Notification, type Alert } from './alerts.ts';
 import { Channel } from './channel.ts';
 import { deliver } from './deliver.ts';
 import { messageOf, type Sender } from './formats.ts';
-import { readNotified, writeNotified } from './notified-file.ts';
 import { hasChanges } from './outbox.ts';
 import { digestOf, type Receipt, type Receipts } from './receipts.ts';
 import { receiversOf, type NotifySettings, type Receiver } from './receivers.ts';
+
+/** What is stored, so that a restart neither repeats nor loses a message. */
+interface Notified {
+  /** The problems that have been reported, or wait for that, and are not over. */
+  readonly told: readonly Alert[];
+  /** By the id of the receiver. Missing in the files of earlier versions. */
+  readonly waiting?: Readonly<Record<string, readonly Notification[]>>;
+}
 
 export interface NotifierOptions {
   readonly cluster: string;
   readonly node: string;
   readonly version: string;
   /** Keeps what has been reported and what waits, over a restart. */
-  readonly file: string;
+  readonly dataDir: string;
   readonly conditions: () => readonly Alert[];
   readonly incident: Sender['incident'];
   /** Only one replica sends messages. The others keep theirs until it reports them delivered. */
@@ -54,7 +62,7 @@ const receiptLastsMs = 30_000;
 /** Starts the notifications. No receiver can affect another one, or the rest of the daemon. */
 export function startNotifier(settings: NotifySettings, parts: NotifierOptions): Notifier {
   const { clock, random, logger, speaks } = parts;
-  const kept = readNotified(parts.file);
+  const kept = (readJson(parts.dataDir, 'notified.json') ?? { told: [] }) as Notified;
   const tracker = new AlertTracker(settings.afterSeconds * 1000, kept.told);
   const ended = new AbortController();
   const send = senderOf(settings, parts, ended.signal);
@@ -70,7 +78,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
     const state = JSON.stringify([tracker.told.map(digestOf), waiting]);
     if (state === saved) return;
     try {
-      writeNotified(parts.file, { told: tracker.told, waiting });
+      writeJson(parts.dataDir, 'notified.json', { told: tracker.told, waiting });
       saved = state;
     } catch (error) {
       logger.warn({ error: String(error) }, 'the state of notifications could not be saved');

@@ -227,7 +227,7 @@ describe('the notifier', () => {
         version: '1',
         clock,
         random: systemRandom,
-        file: join(directory, 'notified.json'),
+        dataDir: directory,
         conditions: () => [silent('shanghai')],
         incident: () => [],
         speaks: () => true,

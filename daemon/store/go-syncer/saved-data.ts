@@ -1,20 +1,11 @@
 // A copy of the Go syncer's data in our data directory. It is small, because it has only the live revisions, and it
 // stays when somebody deletes the Go syncer's directory.
 
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { writeJson } from '../../support/write-json.ts';
+import { readJson, writeJson, type ContentOf } from '../data-dir/json.ts';
 import { readGoSyncerData, type GoSyncerData } from './data.ts';
 import { isInUse, writtenAtMs } from './directory.ts';
 
-const fileName = 'go-syncer-data.json';
-
-type Encoded = readonly (readonly [id: string, base64: string])[];
-
-interface SavedData extends Omit<GoSyncerData, 'exported'> {
-  readonly services: Encoded;
-  readonly instances: Encoded;
-}
+type Encoded = ContentOf<'go-syncer-data.json'>['services'];
 
 /** Like `readGoSyncerData`, but reads `directory` only if it has changed since the last call with this `dataDir`. */
 export function openGoSyncerData(directory: string, dataDir: string): GoSyncerData | undefined {
@@ -25,19 +16,19 @@ export function openGoSyncerData(directory: string, dataDir: string): GoSyncerDa
   if (data === undefined) return undefined;
   const { exported, ...rest } = data;
   const services = encoded(exported.services);
-  writeJson(dataDir, fileName, { ...rest, services, instances: encoded(exported.instances) });
+  writeJson(dataDir, 'go-syncer-data.json', {
+    ...rest,
+    services,
+    instances: encoded(exported.instances),
+  });
   return data;
 }
 
 function readSaved(dataDir: string): GoSyncerData | undefined {
-  try {
-    const text = readFileSync(path.join(dataDir, fileName), 'utf8');
-    const { services, instances, ...rest } = JSON.parse(text) as SavedData;
-    return { ...rest, exported: { services: decoded(services), instances: decoded(instances) } };
-  } catch {
-    // Missing or damaged, so the original is read.
-    return undefined;
-  }
+  const saved = readJson(dataDir, 'go-syncer-data.json');
+  if (saved === undefined) return undefined;
+  const { services, instances, ...rest } = saved;
+  return { ...rest, exported: { services: decoded(services), instances: decoded(instances) } };
 }
 
 function encoded(messages: ReadonlyMap<string, Uint8Array>): Encoded {

@@ -1,10 +1,10 @@
 // Reads the mapping and the held removals from a data directory, even while a daemon is writing to it.
 
 import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { openSqlite, type Database } from '../../support/sqlite/open.ts';
+import { dataPath } from '../data-dir/table.ts';
 import type { HeldRemoval, Mapping } from '../ports.ts';
 import { readHeld, readMappings } from './rows.ts';
 
@@ -22,7 +22,7 @@ function readFrom<Row>(
   directory: string,
   read: (database: Database) => Iterable<Row>,
 ): readonly Row[] | undefined {
-  const file = path.join(directory, 'state.db');
+  const file = dataPath(directory, 'state.db');
   if (!existsSync(file)) return undefined;
   let database: Database | undefined;
   try {

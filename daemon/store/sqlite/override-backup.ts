@@ -1,10 +1,10 @@
 // A second copy of the overrides, beside the state file. Everything else in that file can be rebuilt from the registry
 // and the other sites, but nobody else knows what a person has paused or closed.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Database } from '../../support/sqlite/open.ts';
-import { StoredFile } from '../../support/stored-file.ts';
+import { readDataFile } from '../data-dir/files.ts';
+import { StoredFile } from '../data-dir/stored-file.ts';
 import type { Operation } from './operations.ts';
 import { isOverride } from '../overrides.ts';
 import { readState } from './rows.ts';
@@ -15,9 +15,9 @@ export class OverrideBackup {
   readonly #file: StoredFile;
 
   constructor(stateFile: string) {
-    const file = path.join(path.dirname(stateFile), 'orders.json');
-    this.#file = new StoredFile(file);
-    this.found = read(file);
+    const dataDir = path.dirname(stateFile);
+    this.#file = new StoredFile(dataDir, 'orders.json');
+    this.found = readDataFile(dataDir, 'orders.json', parseOverrides);
   }
 
   /** Copies the overrides of the database. If the disk refuses, `retry` tries again. */
@@ -31,15 +31,10 @@ export class OverrideBackup {
   }
 }
 
-function read(file: string): readonly Operation[] | undefined {
-  try {
-    const overrides = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
-    return Object.entries(overrides).map(([key, value]) => {
-      if (!isOverride(key) || typeof value !== 'string')
-        throw new Error(`${key} is not an override`);
-      return { type: 'put-state', key, value };
-    });
-  } catch {
-    return undefined;
-  }
+function parseOverrides(text: string): readonly Operation[] {
+  const overrides = JSON.parse(text) as Record<string, unknown>;
+  return Object.entries(overrides).map(([key, value]) => {
+    if (!isOverride(key) || typeof value !== 'string') throw new Error(`${key} is not an override`);
+    return { type: 'put-state', key, value };
+  });
 }

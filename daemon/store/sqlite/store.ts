@@ -1,7 +1,6 @@
 // The store on SQLite. Writes are queued in memory, and a worker thread brings them to the file in
 // transactions, so that nothing else waits for the disk.
 
-import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { backoff } from '../../support/backoff.ts';
@@ -9,6 +8,7 @@ import type { Backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import { dataPath } from '../data-dir/table.ts';
 import { mappingOfRow, rowOfMapping, type MappingRow } from './mapping-row.ts';
 import type { Operation } from './operations.ts';
 import type {
@@ -58,7 +58,7 @@ export async function openSqliteStore(
   context: StoreContext,
 ): Promise<Store> {
   const workerSettings = {
-    file: path.join(settings.directory, 'state.db'),
+    file: dataPath(settings.directory, 'state.db'),
     maxAuditEntries: settings.maxAuditEntries ?? 100_000,
     maxPages: settings.maxPages,
   };

@@ -3,16 +3,19 @@
 //   a grant         is written first, and takes effect only if that worked    `write`
 //   a restriction   takes effect first, and is written as soon as possible    `save`, then `confirm`
 
-import { errorMessage } from '../../proto/error-message.ts';
-import { SyncerError } from '../../proto/errors.ts';
-import { replaceFile } from '../../proto/replace-file.ts';
+import { errorMessage } from '../../../proto/error-message.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { writeDataFile } from './files.ts';
+import { dataPath, type DataFileName } from './table.ts';
 
 export class StoredFile {
-  readonly #file: string;
+  readonly #dataDir: string;
+  readonly #name: DataFileName;
   #unsaved: { readonly text: string; readonly reason: string } | undefined;
 
-  constructor(file: string) {
-    this.#file = file;
+  constructor(dataDir: string, name: DataFileName) {
+    this.#dataDir = dataDir;
+    this.#name = name;
   }
 
   /** Why the file lacks something that is in force, if it does. */
@@ -45,10 +48,14 @@ export class StoredFile {
       throw new SyncerError('store.not-durable', { file: this.#file, reason });
   }
 
+  get #file(): string {
+    return dataPath(this.#dataDir, this.#name);
+  }
+
   /** Returns the reason if it fails. */
   #replace(text: string): string | undefined {
     try {
-      replaceFile(this.#file, text);
+      writeDataFile(this.#dataDir, this.#name, text);
     } catch (thrown) {
       return errorMessage(thrown);
     }

@@ -1,0 +1,225 @@
+// The formats of the JSON files in table.ts. Released versions read and write them too, so only add optional fields.
+// They are lazy, because a command reads few of them.
+
+import * as z from 'zod';
+import { roles } from '../../../proto/control/roles.ts';
+import { rulesFileSchema } from './rules-schema.ts';
+import type { DataFileName } from './table.ts';
+
+const strings = () => z.array(z.string()).readonly();
+const person = () => z.object({ name: z.string(), via: z.string(), role: z.string() });
+
+export const schemas = {
+  'site.json': z.lazy(() =>
+    z.object({
+      clusterName: z.string().min(1),
+      /** The identity that peers know the registry by, and the addresses it was made from. */
+      registry: z
+        .object({ addresses: strings(), identity: z.string() })
+        .optional()
+        .catch(undefined),
+    }),
+  ),
+
+  /** Where other sites were last seen. */
+  'sites.json': z.lazy(() => {
+    const address = z.object({
+      node: z.string(),
+      /** Missing for a site outside the pool (`peers.static`). */
+      gossip: z.string().optional(),
+      rpc: z.string(),
+      tls: z.boolean(),
+      isGoSyncer: z.literal(true).optional(),
+      /** Who dials out, if either does. Trying the addresses then says nothing about the site. */
+      dialsOut: z.enum(['there', 'here']).optional(),
+    });
+    return z.object({ sites: z.array(z.tuple([z.string(), z.array(address).readonly()])) });
+  }),
+
+  'rules-in-force.json': rulesFileSchema,
+
+  /** The registry that the settings, given by their hash, have led to. */
+  'registry.json': z.lazy(() => z.object({ settings: z.string(), identity: z.string() })),
+
+  /** A hash of where this syncer last ran. */
+  'place.json': z.lazy(() => z.object({ place: z.string() })),
+
+  /** A file of its own, so that the verdict still holds if its content is damaged. */
+  'duplicate.json': z.lazy(() => z.object({ cluster: z.string(), suffix: z.string() }).partial()),
+
+  'pool.json': z.lazy(() => {
+    const poolKey = z.object({ number: z.int().min(0), key: z.string() });
+    const neighbour = z.object({
+      site: z.string(),
+      gossip: z.string(),
+      rpc: z.string(),
+      /** The site has answered at `rpc`, although it announces another address or dials out. */
+      isReached: z.boolean().exactOptional(),
+    });
+    return z.object({
+      site: z.string(),
+      /** Its name in the pool, which differs from the configured one if another member already had that. */
+      node: z.string(),
+      asked: z.string(),
+      /** Root that all admissions go back to. */
+      founder: z.string(),
+      statements: z.array(z.object({ text: z.string(), signature: z.string() })),
+      /** Of gossip; the highest number is in use. */
+      keys: z.array(poolKey).min(1),
+      invitations: z.array(
+        z.object({
+          /** Hash of the secret. */
+          hash: z.string(),
+          madeMs: z.number().optional(),
+          endsMs: z.number(),
+          /** It was seen to have expired. */
+          isOver: z.boolean().optional(),
+          /** It is for another syncer of this site, which gets the site's settings. */
+          isForReplica: z.boolean().optional(),
+          usedBy: z.object({ site: z.string(), root: z.string() }).optional(),
+        }),
+      ),
+      /** Where the others were last seen, for a syncer that was away. */
+      neighbours: z.array(neighbour),
+      /** Other sites could not dial this syncer when they last tried. */
+      dialsOut: z.boolean().exactOptional(),
+    });
+  }),
+
+  /** The Go syncer that was replaced. */
+  'go-syncer.json': z.lazy(() =>
+    z.object({
+      directory: z.string().min(1),
+      version: z.enum(['1.3', '1.4']),
+      node: z.string().min(1),
+      tenants: strings(),
+      eurekaSites: strings(),
+      /** Of the data that `tenants` and `eurekaSites` come from. */
+      writtenAtMs: z.number(),
+    }),
+  ),
+
+  /** See `GoSyncerData`. */
+  'go-syncer-data.json': z.lazy(() => {
+    const mapping = z.object({
+      cluster: z.string(),
+      domainProject: z.string(),
+      originServiceId: z.string(),
+      originInstanceId: z.string(),
+      serviceId: z.string(),
+      instanceId: z.string(),
+    });
+    const base64ById = z.array(z.tuple([z.string(), z.string()]));
+    return z.object({
+      mappings: z.array(mapping).readonly(),
+      services: base64ById,
+      instances: base64ById,
+      clusters: strings(),
+      writtenAtMs: z.number(),
+      revision: z.number().default(0),
+    });
+  }),
+
+  /** Names the mapping that was adopted. A Go syncer that has run again since has a newer one. */
+  'go-syncer-adopted.json': z.lazy(() => z.object({ writtenAtMs: z.number() })),
+
+  'node.json': z.lazy(() =>
+    z.object({
+      /** The default name of the node, even if `--node` overrides it. */
+      name: z.string().min(1),
+      /** The host name at the first start. */
+      hostname: z.string(),
+      /** `gossip.bind` at the last start. */
+      bind: z.object({ host: z.string(), port: z.number() }),
+      /** Tells a renamed machine from a clone, or from another one with the same home directory. Empty if unknown. */
+      machineId: z.string(),
+    }),
+  ),
+
+  'tokens.json': z.lazy(() =>
+    z.object({
+      format: z.number(),
+      tokens: z.array(
+        z.object({
+          hash: z.string(),
+          name: z.string(),
+          role: z.enum(roles),
+          createdMs: z.number(),
+          expiresMs: z.number().exactOptional(),
+          isOver: z.boolean().exactOptional(),
+          usedMs: z.number().exactOptional(),
+          by: person(),
+        }),
+      ),
+      /** Kept because another syncer of this site may still have them. */
+      withdrawn: z
+        .array(z.object({ hash: z.string(), expiresMs: z.number().exactOptional() }))
+        .default([]),
+    }),
+  ),
+
+  /** By the hash of their secret. A damaged session does not end the others. */
+  'page-sessions.json': z.lazy(() => {
+    const session = z.object({
+      person: person(),
+      sinceMs: z.number(),
+      endMs: z.number(),
+      groups: z.array(z.string()).exactOptional(),
+      policyId: z.string().exactOptional(),
+      /** The provider's ID token, encrypted with the secret of the session. */
+      sealedToken: z.string().exactOptional(),
+    });
+    // Versions without roles stored only the end. These sessions came from `syncer ui`.
+    const unnamed = { name: '', via: 'local', role: 'administrator' };
+    const endOnly = z
+      .number()
+      .transform((endMs): z.output<typeof session> => ({ endMs, sinceMs: 0, person: unnamed }));
+    return z.record(z.string(), z.union([session, endOnly]).optional().catch(undefined));
+  }),
+
+  /** See `Notified`. */
+  'notified.json': z.lazy(() => {
+    const text = z.object({ key: z.string(), arguments: z.array(z.looseObject({})) });
+    const alert = z.object({ code: z.string(), subject: z.string(), text, remedy: text });
+    const alerts = z.array(z.custom<object>((value) => alert.safeParse(value).success)).readonly();
+    const message = z.object({
+      begun: alerts,
+      over: alerts,
+      standing: alerts,
+      atMs: z.number().exactOptional(),
+    });
+    return z.object({
+      told: alerts,
+      waiting: z.record(z.string(), z.array(message).readonly()).exactOptional(),
+    });
+  }),
+
+  'move.json': z.lazy(() => {
+    const site = z.object({ name: z.string(), kind: z.string() });
+    const runningMove = z.object({
+      from: site,
+      to: site,
+      /** Whether this daemon runs the daemon of the new site. */
+      hasSecond: z.boolean(),
+      /** `saving` and `switching` are the two halves of app/move/switch-site.ts. */
+      phase: z.enum(['starting', 'running', 'cancelling', 'finishing', 'saving', 'switching']),
+      /** Set from `saving` on. */
+      backup: z.string().optional(),
+    });
+    return z.object({
+      current: runningMove.optional(),
+      finished: z
+        .object({ from: site, to: site, finishedMs: z.number(), backup: z.string() })
+        .optional(),
+      /** Hashes of the flags and variables that describe a retired site (app/move/retired-flags.ts). */
+      ignored: z.array(z.string()).default([]),
+    });
+  }),
+
+  /** A switch to cluster mode, which is under way unless it has failed. */
+  'switch.json': z.lazy(() =>
+    z.object({
+      failure: z.object({ atMs: z.number(), reason: z.string(), detail: z.string() }).optional(),
+    }),
+  ),
+} satisfies Partial<Record<DataFileName, z.ZodType>>;
