@@ -3,7 +3,6 @@
 
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
-import path from 'node:path';
 import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -135,9 +134,12 @@ export function standbyService(parts: GuideParts): StandbyService {
       const root = stateRoot(process.platform, homedir(), process.env);
       const places = { dataDir: config.dataDir, configFile: file, stateRoot: root };
       const markers = config.pool.closed ? findMarkers(places) : [];
-      for (const name of [`${file}.previous`, siteFilesFolder, snapshotName, ...markers]) {
-        // oxlint-disable-next-line syncer/declared-data-files -- some are outside the directory
-        rmSync(path.resolve(config.dataDir, name), { recursive: true, force: true });
+      const inside = [
+        dataPath(config.dataDir, siteFilesFolder),
+        dataPath(config.dataDir, snapshotName),
+      ];
+      for (const one of [`${file}.previous`, ...inside, ...markers]) {
+        rmSync(one, { recursive: true, force: true });
       }
       restartSoon(parts);
       return {};
