@@ -29,7 +29,7 @@ export const layers = [
   ...['driver-kit/examples', 'driver-kit/template', 'driver-kit'],
   ...['registry/catalog', 'registry/drivers', 'registry/plugin', 'registry/assemble.ts'],
   ...['registry/writer', 'registry/informer', 'registry/http', 'registry/codec', 'registry'],
-  ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store'],
+  ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store', 'store/data-dir'],
   'model',
   'support',
 ];
@@ -40,9 +40,9 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   lab: [],
   'monitor/explain': ['sync/', 'registry', 'store', 'model'],
   'mesh/links': ['mesh/directory', 'mesh/trust', 'mesh/transport', 'mesh/gossip'],
-  'mesh/membership': ['mesh/directory', 'mesh/gossip', 'model'],
-  'mesh/directory': ['mesh/trust', 'mesh/replication', 'mesh/gossip', 'model'],
-  'mesh/trust': ['mesh/replication', 'mesh/transport', 'mesh/gossip'],
+  'mesh/membership': ['mesh/directory', 'mesh/gossip', 'store/data-dir', 'model'],
+  'mesh/directory': ['mesh/trust', 'mesh/replication', 'mesh/gossip', 'store/data-dir', 'model'],
+  'mesh/trust': ['mesh/replication', 'mesh/transport', 'mesh/gossip', 'store/data-dir'],
   'mesh/replication': ['mesh/transport', 'model'],
   'mesh/transport': [],
   // Examples and the template show what an outside author can do: they import the kit by its package name.

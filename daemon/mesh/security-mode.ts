@@ -2,7 +2,6 @@
 // data directory.
 
 import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { hasChange } from '../../proto/compatibility.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/translate.ts';
@@ -10,6 +9,7 @@ import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Random } from '../support/random.ts';
 import type { Directory } from './directory/directory.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 import type { PoolSettings } from './gossip/pool.ts';
 import { linkProtocol } from './links/handshake.ts';
 import { Transport } from './transport/transport.ts';
@@ -109,10 +109,10 @@ export async function choosePoolSetup(
     tls: tlsFiles(tls),
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),
     gossip: {
-      keyringFile: join(dataDir, 'keyring.json'),
+      keyringFile: dataPath(dataDir, 'keyring.json'),
       keys: gossip.keys,
       // With this file, the next start would listen on all addresses.
-      snapshotFile: isLocal ? undefined : join(dataDir, snapshotName),
+      snapshotFile: isLocal ? undefined : dataPath(dataDir, snapshotName),
     },
   };
 }
@@ -148,7 +148,11 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
     listen: (configured) => configured,
     trusted: pool,
     // The pool stores its keys in a file of its own.
-    gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
+    gossip: {
+      ...ring,
+      keyringFile: undefined,
+      snapshotFile: dataPath(config.dataDir, snapshotName),
+    },
   };
 }
 

@@ -3,7 +3,6 @@
 
 import { rmSync } from 'node:fs';
 import { homedir } from 'node:os';
-import path from 'node:path';
 import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -13,6 +12,7 @@ import { snapshotName } from '../../mesh/loopback-only.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
@@ -67,7 +67,7 @@ export async function joinSite(
         await applyEdits(configAccess, [...identity, ...edits]);
         const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;
         if (Array.isArray(addresses)) adoptSite(dataDir, site, addresses, registryIdentity);
-        rmSync(path.join(dataDir, 'etcd'), { recursive: true, force: true });
+        rmSync(dataPath(dataDir, 'etcd'), { recursive: true, force: true });
       },
     },
   );
@@ -132,8 +132,12 @@ export function standbyService(parts: GuideParts): StandbyService {
       const root = stateRoot(process.platform, homedir(), process.env);
       const places = { dataDir: config.dataDir, configFile: file, stateRoot: root };
       const markers = config.pool.closed ? findMarkers(places) : [];
-      for (const name of [`${file}.previous`, siteFilesFolder, snapshotName, ...markers]) {
-        rmSync(path.resolve(config.dataDir, name), { recursive: true, force: true });
+      const inside = [
+        dataPath(config.dataDir, siteFilesFolder),
+        dataPath(config.dataDir, snapshotName),
+      ];
+      for (const one of [`${file}.previous`, ...inside, ...markers]) {
+        rmSync(one, { recursive: true, force: true });
       }
       restartSoon(parts);
       return {};
