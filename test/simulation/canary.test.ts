@@ -19,7 +19,7 @@ import { canaryOf, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
-import { MemoryStream } from './memory-link.ts';
+import { MemoryStream } from './memory-stream.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';

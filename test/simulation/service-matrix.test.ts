@@ -15,7 +15,7 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
-import { MemoryStream } from './memory-link.ts';
+import { MemoryStream } from './memory-stream.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';

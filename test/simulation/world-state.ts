@@ -4,7 +4,7 @@ import type { Clock } from '../../daemon/support/clock.ts';
 import type { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';
 import type { Application } from './application.ts';
-import type { MemoryLink } from './memory-link.ts';
+import type { MemoryStream } from './memory-stream.ts';
 import type { MemoryDisk, MemoryStore } from './memory-store.ts';
 import type { ModelRegistry } from './model-registry.ts';
 import type { SiteClock } from './site-clock.ts';
@@ -28,5 +28,5 @@ export interface WorldState {
   readonly story: Story;
   readonly sites: readonly Site[];
   readonly apps: readonly Application[];
-  readonly links: ReadonlyMap<string, MemoryLink>;
+  readonly links: ReadonlyMap<string, MemoryStream>;
 }

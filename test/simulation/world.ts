@@ -12,7 +12,7 @@ import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { differencesIn, originOf, removalViolation } from './invariants.ts';
-import { MemoryStream } from './memory-link.ts';
+import { MemoryStream } from './memory-stream.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { SiteClock } from './site-clock.ts';

@@ -112,7 +112,8 @@ export class MoveRun {
   /** Where a process on this machine reaches a port of this daemon. */
   localAddress(port: 'gossip' | 'rpc'): string {
     const { host } = this.parts.site.security.listen(this.context.config[port].bind);
-    return hostPort(isWildcard(host) ? '127.0.0.1' : host, this.parts[port].port);
+const bound = port === 'rpc' ? this.parts.rpc : this.parts.gossipAddress;
+    return hostPort(isWildcard(host) ? '127.0.0.1' : host, bound.port);
   }
 
   startSecond(site: string): SecondDaemon {

@@ -1,5 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import type { Member } from '../../mesh/directory/types.ts';
+import { withInfo } from '../../mesh/directory/members.ts';
 import { verbatim } from '../../model/reason.ts';
 import { createServer as createHttp, type Server } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
@@ -124,7 +124,7 @@ describe('the self-checks', () => {
     expect((await check('ports', { bind: rpc, rpc, running })).status).toBe('ok');
     // The system has chosen the ports.
     const any = { host: '127.0.0.1', port: 0 };
-    const own: Member = {
+    const own = withInfo({
       name: 'n',
       address: '127.0.0.1',
       port: rpc.port,
@@ -132,7 +132,7 @@ describe('the self-checks', () => {
       tags: { 'syncer-cluster-name': 'a', 'syncer-rpc-port': String(rpc.port) },
       roundTripMs: undefined,
       sinceMs: 0,
-    };
+    });
     const chosen = { bind: any, rpc: any, running: { ...running, members: [own] } };
     const held = await check('ports', chosen);
     expect(held.status).toBe('ok');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { withInfo } from '../../mesh/directory/members.ts';
 import { writeTags } from '../../mesh/directory/tags.ts';
-import type { Member } from '../../mesh/directory/types.ts';
 import { assess } from './assess.ts';
 import { input, nowMs, peer } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
@@ -15,7 +15,7 @@ it('tells a renamed site that its name is refused, not that the others are silen
 });
 
 it('tells the other sites too, but not of one that has just joined or was expelled', () => {
-  const member = (cluster: string, sinceMs: number): Member => ({
+  const member = (cluster: string, sinceMs: number) => withInfo({
     name: cluster,
     address: '10.0.0.1',
     port: 1,

@@ -73,6 +73,7 @@ const member = (name: string, memberStatus: 'alive' | 'failed') => ({
   port: 1,
   status: memberStatus,
   tags: {},
+info: undefined,
   sinceMs: 0,
   roundTripMs: undefined,
 });
