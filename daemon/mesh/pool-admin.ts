@@ -61,7 +61,7 @@ export interface PoolAdminOptions {
   readonly gossip: Pick<GossipPool, 'join' | 'setKeys'>;
   readonly calls: Pick<MemberCalls, 'forceLeave'>;
   /** Only in a closed pool, and not at every compatibility level. */
-  readonly links?: Pick<Links, 'hasFailed' | 'rejoin'> | undefined;
+  readonly links?: Pick<Links, 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;
   /** Closes a site, which removes its copies, or reopens it. */
@@ -191,11 +191,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   });
 
   if (pool !== undefined && ring !== undefined) {
-    exchange = startExchange(pool, acquaintances, {
-      ...parts,
-      paths: parts.transport.paths,
-      isUnlinked: (member) => parts.links?.hasFailed(member) === true,
-    });
+    exchange = startExchange(pool, acquaintances, { ...parts, paths: parts.transport.paths });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));

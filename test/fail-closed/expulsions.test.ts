@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { takeProof } from '../../daemon/mesh/trust/proof.ts';
 import { backUp, empty, lose } from './disk.ts';
 import { blockWrites } from '../../proto/replace-file.fixture.ts';
 import { closedPool, hourMs, outcomeOf, type Machine } from './machine.ts';
@@ -109,6 +110,6 @@ row('expulsions', {
 it('an expelled site cannot bring statements of its own to a member', async () => {
   const [a, stolen] = await afterExpulsion();
   stolen.pool.expel('a', false);
-  a.pool.recall(stolen.pool.knowledge.statements);
+  takeProof(a.pool, stolen.pool.knowledge.statements);
   expect(a.pool.expulsion).toBeUndefined();
 });

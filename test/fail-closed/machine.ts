@@ -121,7 +121,7 @@ this.#run = { place, tokens, transport };
     const peers = () => [{ site: other.site, address: other.address.rpc }];
     const exchange = startExchange(this.pool, peers, {
       paths: this.#run!.transport.paths,
-isUnlinked: () => false,
+
       clock: this.clock,
       random: seededRandom(1),
       logger,

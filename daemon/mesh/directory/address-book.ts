@@ -105,6 +105,7 @@ export class AddressBook {
       edges: edges.map(({ info }) => info.cluster),
       expelled: closedPool.roster.expelledSites,
       own,
+dialsOut: closedPool.dialsOut,
     });
   }
 }

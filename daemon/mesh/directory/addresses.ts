@@ -17,17 +17,21 @@ interface Sighting {
   readonly edges: readonly string[];
   readonly expelled: readonly string[];
   readonly own: Neighbour | undefined;
+/** Whether we do. */
+readonly dialsOut?: boolean;
 }
 
 /** Returns the list to store. A site that is away keeps its addresses, and every site the one that has worked. */
 export function updatedNeighbours(
   stored: readonly Neighbour[],
-  { neighbours, edges, expelled, own }: Sighting,
+  { neighbours, edges, expelled, own, dialsOut }: Sighting,
 ): readonly Neighbour[] {
   const seen = new Set([...neighbours.map(({ site }) => site), ...edges]);
+// Until another address is known, that of an expelled site may be an edge's only way back into the pool.
+const hasOther = dialsOut !== true || [...neighbours, ...stored].some(({ site }) => site !== own?.site && !expelled.includes(site));
   const kept = stored.filter(
     ({ site, rpc, isReached }) =>
-      !expelled.includes(site) && rpc !== own?.rpc && (isReached === true || !seen.has(site)),
+      !(hasOther && expelled.includes(site)) && rpc !== own?.rpc && (isReached === true || !seen.has(site)),
   );
   return [...neighbours, ...kept];
 }

@@ -3,7 +3,7 @@
 import type { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { readTags } from '../directory/tags.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
-import { isGenuineMember } from './member-record.ts';
+import { isGenuineMember, provenName } from './member-record.ts';
 import type { MemberRoute, Network } from './network.ts';
 
 export interface RouteFollower {
@@ -21,7 +21,9 @@ export function followRoutes(
   pool: ClosedPool,
   follower: RouteFollower,
 ): () => void {
-  const genuine = new WeakSet<Member>();
+  /** The records whose signature is right, with their proven names. */
+const genuine = new WeakMap<Member, string>();
+const nameOf = (member: Member): string => genuine.get(member) ?? member.node;
   /** By name, as the follower knows them. */
   const known = new Map<string, { readonly member: Member; readonly isRouted: boolean }>();
 
@@ -34,12 +36,15 @@ export function followRoutes(
   };
 
   const follow = (changed: Member): void => {
-    if (!genuine.has(changed) && isGenuineMember(changed, pool.roster)) genuine.add(changed);
-    const before = known.get(changed.node);
-    const route = bestOf(({ node }) => node === changed.node);
+    if (!genuine.has(changed) && isGenuineMember(changed, pool.roster)) {
+genuine.set(changed, provenName(changed, pool.roster));
+}
+const node = nameOf(changed);
+    const before = known.get(node);
+    const route = bestOf((other) => nameOf(other) === node);
     const member = route?.member ?? before?.member;
     if (member === undefined) return;
-    known.set(member.node, { member, isRouted: route !== undefined });
+    known.set(node, { member, isRouted: route !== undefined });
     const moved = before !== undefined && before.member.rpc !== member.rpc ? [before.member] : [];
     for (const one of [...moved, member]) {
       const isThere = ({ site, rpc }: Member): boolean => site === one.site && rpc === one.rpc;
@@ -49,16 +54,18 @@ export function followRoutes(
         bestOf(isThere);
       follower.address(shared?.member ?? one, shared);
     }
-    follower.member(member, route);
+    // Where gossip reaches it, it is listed already, under the name that it runs with.
+    const isListed = node !== member.node && !member.dialsOut && !network.self.dialsOut;
+    if (!isListed) follower.member({ ...member, node }, route);
     const isNew = before?.isRouted !== true || before.member.id !== member.id;
     if (route !== undefined && isNew) follower.found(member.site);
   };
 
   const stopRoutes = network.onRoutes((changes) => {
     for (const { before, now } of changes) {
-      // Only a forged record changes the name of a run.
-      if (before !== undefined && before.member.node !== now?.member.node) follow(before.member);
       if (now !== undefined) follow(now.member);
+      const isGone = before !== undefined && (now === undefined || nameOf(now.member) !== nameOf(before.member));
+      if (isGone) follow(before.member);
     }
   });
   // A route may come before the admission of its member.

@@ -4,9 +4,9 @@ import { randomBytes } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { Hello, Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
-import { handshakeTimeoutMs, withHandshakeTimeout } from '../transport/tls-client.ts';
-import type { Transport } from '../transport/transport.ts';
-import type { Endpoint, Identity } from '../transport/types.ts';
+import { handshakeTimeoutMs } from '../transport/tls-client.ts';
+import type { Connection } from '../transport/transport.ts';
+import type { Identity } from '../transport/types.ts';
 import { encodeFrame, FrameSocket } from './frame-socket.ts';
 import type { MemberLink, Network } from './network.ts';
 
@@ -18,23 +18,19 @@ export class OlderVersionError extends Error {
   override readonly name = 'OlderVersionError';
 }
 
-/** Connects to a member, and resumes our suspended link to that address if there is one. */
-export async function dialLink(
+/** Makes a link on a connection that we have dialled, or resumes our suspended link to that address. */
+export async function openLink(
   network: Network,
-  transport: Transport,
-  { site, address }: Endpoint,
-  options: { readonly signal: AbortSignal; readonly preferProxy: boolean },
+  address: string,
+  { socket, peer: { site, root }, proxy }: Connection,
+  signal: AbortSignal,
 ): Promise<MemberLink> {
-  const signal = withHandshakeTimeout(options.signal);
-  const way = { ...options, at: address, signal };
-const { socket, peer: identity, proxy } = await transport.connect(site, linkProtocol, way);
   const abort = (): void => void socket.destroy();
   signal.addEventListener('abort', abort);
   try {
     if (socket.alpnProtocol !== linkProtocol) {
       throw new OlderVersionError('it runs a version without links');
     }
-    const { root } = identity;
     const frames = new FrameSocket(socket);
     const old = network.links.find((one) => one.direction === 'out' && one.address === address);
     sendHello(frames, network.self, old);

@@ -18,7 +18,9 @@ export function introduceRelays(network: Network, onChange: () => void): () => r
       member.relays ? { site: member.site, address: member.rpc } : [],
     );
     for (const to of network.links) {
-      if (to.direction !== 'in' || isDeepStrictEqual(sent.get(to) ?? [], relays)) continue;
+      // A replica may not know yet that its hub has another address.
+const isTold = to.direction === 'in' || to.peer.site === network.self.site;
+if (!isTold || isDeepStrictEqual(sent.get(to) ?? [], relays)) continue;
       sent.set(to, relays);
       to.link.send({ $case: 'introductions', introductions: { relays } });
     }

@@ -29,8 +29,9 @@ const patiently = { timeout: 50_000 };
 
 async function start(
   site: string,
-  options: { code?: string; isEdge?: boolean; mayRelay?: boolean } = {},
+  options: { code?: string; isEdge?: boolean; mayRelay?: boolean; node?: string } = {},
 ) {
+const { node = site } = options;
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-links-'));
   const place = { dataDir, site, node: site };
   if (options.code === undefined) createPool(place, { isClosed: true, neighbours: [] }, Date.now());
@@ -45,14 +46,14 @@ transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller
   const rpcAddress = `${host}:${options.isEdge === true ? (router.address() as AddressInfo).port : port}`;
   const facts = { cluster: site, rpcPort: port, tls: true, clusterPort: 0, api: 1, registry: '' };
   const own = {
-    name: site,
+    name: node,
     address: host,
     port: 1,
     status: 'alive',
     tags: writeTags({ ...facts, rpcAddress, hasLinks: true }),
   };
   const gossip = {
-    node: site,
+    node,
     members: () => [own],
     onEvent: () => () => undefined,
     answer: () => undefined,
@@ -60,7 +61,7 @@ transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller
     join: async () => ({ joined: 0, failures: [] }),
   } as unknown as BlockingPool;
   const settings = { mayRelay: options.mayRelay ?? true, through: [], onRoute: () => undefined };
-const { directory } = directoryWith({ site, node: site, closedPool, members: gossip.members });
+const { directory } = directoryWith({ site, node, closedPool, members: gossip.members });
   const links = new Links({
     closedPool,
     gossip,
@@ -87,6 +88,11 @@ calls,
 directory,
 transport,
 closedPool,
+address: rpcAddress,
+stop: () => {
+links.stop(false);
+return transport.close();
+},
     invite: () => closedPool.inviter.invite([rpcAddress], 60_000).code,
     statusOf: (node: string) => directory.members().find(({ name }) => name === node)?.status,
     async ask(node: string) {
@@ -167,9 +173,7 @@ it('tells the other edges of an expulsion, and keeps the new key from the expell
   north.closedPool.expel('south', false);
   await expect.poll(() => hub.closedPool.keys, patiently).toEqual(north.closedPool.keys);
   await expect.poll(() => north.statusOf('south'), patiently).toBe('failed');
-  await expect
-    .poll(() => south.links.status().failures[0]?.reason, patiently)
-    .toMatch(/^north has expelled this site/);
+  await expect.poll(() => south.closedPool.expulsion?.by, patiently).toBe('north');
   expect(south.closedPool.keys).toEqual(oldKeys);
 });
 
@@ -206,4 +210,37 @@ it('shows an edge that has left as left', async () => {
   const { north, south } = await startHubWithEdges();
   south.links.stop(true);
   await expect.poll(() => north.statusOf('south'), patiently).toBe('left');
+});
+
+it('links with a member at the address of its hub, although it has missed that admission and the end of the hub', async () => {
+  const hub = await start('hub');
+  const edge = await start('edge', { code: hub.invite(), isEdge: true });
+  await expect.poll(() => edge.closedPool.dialsOut, patiently).toBe(true);
+  hub.links.stop(true);
+  const next = await start('next', { code: hub.invite() });
+  await hub.stop();
+  next.closedPool.expel('hub', false);
+  expect(edge.closedPool.roster.has('next')).toBe(false);
+  edge.closedPool.neighbours = [{ site: 'hub', gossip: '127.0.0.1:1', rpc: next.address }];
+  await edge.links.rejoin();
+  await expect.poll(() => edge.ask('next'), patiently).toHaveLength(1);
+  await expect.poll(() => edge.closedPool.keys, patiently).toEqual(next.closedPool.keys);
+});
+
+it('proves its admission to a hub that has missed it, through two inviters', async () => {
+  const hub = await start('hub');
+  const second = await start('second', { code: hub.invite() });
+  second.links.stop(true);
+  const third = await start('third', { code: second.invite() });
+  third.links.stop(true);
+  expect(hub.closedPool.roster.has('third')).toBe(false);
+  const edge = await start('edge', { code: third.invite(), isEdge: true });
+  await expect.poll(() => edge.ask('hub'), patiently).toHaveLength(1);
+});
+
+it('lists an edge that runs under the name of another site’s syncer by its admission', async () => {
+  const { hub } = await startHubWithEdges();
+  await start('north-2', { code: hub.invite(), isEdge: true, node: 'north' });
+  await expect.poll(() => hub.statusOf('north-2'), patiently).toBe('alive');
+  expect(hub.directory.members().find(({ name }) => name === 'north')?.info?.cluster).toBe('north');
 });

@@ -12,21 +12,23 @@ import type { Directory } from '../directory/directory.ts';
 import { readTags, rpcAddressOf } from '../directory/tags.ts';
 import type { LinksStatus } from '../directory/types.ts';
 import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
-import type { Transport } from '../transport/transport.ts';
+import { withHandshakeTimeout } from '../transport/tls-client.ts';
+import { NotAMemberError, type Transport } from '../transport/transport.ts';
 import type { Endpoint } from '../transport/types.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
+import { exchangeProofs } from '../trust/exchange.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
 import { GossipScope, seesOlderSyncer } from './gossip-scope.ts';
-import { acceptLink, dialLink, linkProtocol, OlderVersionError } from './handshake.ts';
+import { acceptLink, linkProtocol, OlderVersionError, openLink } from './handshake.ts';
 import { introduceRelays } from './introductions.ts';
 import { LinkDialer } from './link-dialer.ts';
 import { signMember } from './member-record.ts';
-import { Network, type MemberLink, type MemberRoute } from './network.ts';
+import { Network, type MemberRoute } from './network.ts';
 import { shareStatements } from './statements.ts';
 import { statusOf } from './status.ts';
-import { findSpareLink, chooseTargets } from './targets.ts';
+import { chooseTargets, findSpareLink, isWorthLinking } from './targets.ts';
 import { answersPing, asAnnounced, asTunnelRoute, serveTunnel } from './tunnel-services.ts';
 
 export interface LinksOptions {
@@ -136,11 +138,6 @@ this.#report();
 
   status(): LinksStatus {
     return statusOf(this.#network, this.#dialer.failures);
-  }
-
-  /** Whether our last attempt at a link with this member has failed. It may have expelled or forgotten us. */
-  hasFailed({ site, address }: Endpoint): boolean {
-    return this.#dialer.failures.some((one) => one.site === site && one.address === address);
   }
 
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
@@ -284,24 +281,35 @@ this.#report();
     });
   }
 
-  async #connect(target: Endpoint, signal: AbortSignal): Promise<void> {
-    const { transport } = this.#options;
-    const network = this.#network;
-    const preferProxy = this.#needsProxy;
-    let link: MemberLink;
-    try {
-      link = await dialLink(network, transport, target, { signal, preferProxy });
-    } catch (error) {
+  /** Any member may answer, because a site that is moved or set up anew hands its address on. */
+  async #connect(target: Endpoint, stop: AbortSignal): Promise<void> {
+    const { closedPool, transport } = this.#options;
+    const { address } = target;
+    const signal = withHandshakeTimeout(stop);
+    const connection = await transport
+      .connectAt(address, linkProtocol, { signal, preferProxy: this.#needsProxy })
+      .catch(async (error: unknown) => {
+        if (error instanceof NotAMemberError) await exchangeProofs(closedPool, address, []);
+        throw error;
+      });
+    const { site } = connection.peer;
+    if (site !== target.site && !isWorthLinking(this.#network, this.#pinned, site)) {
+      connection.socket.destroy();
+      throw new Error(`cluster '${site}' answered instead of '${target.site}'`);
+    }
+    const link = await openLink(this.#network, address, connection, signal).catch(async (error: unknown) => {
       if (error instanceof OlderVersionError) {
-        this.#scope.older.add(target.address);
+        this.#scope.older.add(address);
         transport.paths.foundOlder(target);
         this.#decide();
+      } else if (!signal.aborted) {
+        await exchangeProofs(closedPool, address, closedPool.roster.rootsOf(site));
       }
       throw error;
-    }
-    if (this.#scope.older.delete(target.address)) this.#schedule();
+    });
+    if (this.#scope.older.delete(address)) this.#schedule();
     this.#needsProxy = link.proxy !== undefined;
-    if (target.address !== link.peer.rpc) this.#remember(link.peer, target.address);
+    if (address !== link.peer.rpc) this.#remember(link.peer, address);
   }
 
   /** Stores an address that has worked, and that would otherwise be forgotten. */

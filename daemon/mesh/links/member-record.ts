@@ -14,16 +14,22 @@ export function signMember(member: Member, { root, signer }: ClosedPool): Member
 
 /** False also while the admission of its root is not known here. */
 export function isGenuineMember(member: Member, roster: Roster): boolean {
-  const { site, node, host, signature } = member;
+  const { site, host, signature } = member;
   const root = roster.rootOf(member.root);
   if (root === undefined || roster.siteOf(root.id) !== site) return false;
   if (readTags(member)?.cluster !== site || isIP(host) === 0) return false;
-  const isOwnName =
-    roster.admissionOf(root.id)?.node === node ||
-    roster.sites.every(
-      ({ name, members }) => name === site || members.every((one) => one.node !== node),
-    );
-  return isOwnName && hasSigned(root, signedText(member), signature);
+  return hasSigned(root, signedText(member), signature);
+}
+
+/**
+ * Returns the name by which the pool may know a member. The new site of a move runs under the name of the old one's
+ * syncer, which it must not be able to speak for. So it keeps the name with which it was admitted.
+ */
+export function provenName({ site, node, root }: Member, roster: Roster): string {
+  const admitted = roster.admissionOf(root)?.node ?? node;
+  if (admitted === node) return node;
+  const isTaken = roster.sites.some(({ name, members }) => name !== site && members.some((one) => one.node === node));
+  return isTaken ? admitted : node;
 }
 
 function signedText({ id, site, node, host, port, tags, rpc, dialsOut, hasLeft }: Member): string {

@@ -32,7 +32,8 @@ export function chooseTargets(
     ...stored.filter(({ site }) => !routedSites.has(site)),
     ...alive.filter(({ site, address }) => !routedMembers.has(`${site} ${address}`)),
   ]
-    .filter(({ site }) => order.includes(site) && sites.includes(site))
+    // The address of an expelled site may be the only one that we know, and belong to a member now.
+.filter(({ site }) => (sites.includes(site) ? order.includes(site) : self.dialsOut && routedSites.size === 1))
     .filter(({ address }) => !dialled.some((link) => link.address === address))
     .sort((a, b) => order.indexOf(a.site) - order.indexOf(b.site));
   const suspended = dialled.filter(({ isOpen }) => !isOpen);
@@ -40,6 +41,12 @@ export function chooseTargets(
     ...suspended.map(({ peer: { site }, address }) => ({ site, address, resumes: true })),
     ...missing.map(({ site, address }) => ({ site, address, resumes: false })),
   ];
+}
+
+/** Whether to link with a site that has answered at the address of another one. */
+export function isWorthLinking({ self, routes }: Pick<Network, 'self' | 'routes'>, pinned: readonly string[], site: string): boolean {
+  const hasRoute = [...routes.best.values()].some(({ member, link }) => member.site === site && link.isOpen);
+  return site !== self.site && !hasRoute && (pinned.length === 0 || pinned.includes(site));
 }
 
 /** Returns a link that a member that dials out can do without. Each costs it a few megabytes a day. */

@@ -30,15 +30,15 @@ export interface TransportOptions {
   readonly logger: Logger;
 }
 
-export interface ConnectOptions extends DialOptions {
-  /** Dials this `host:port`, and never uses a tunnel. */
-  readonly at?: string;
+/** Who has answered is no member, as far as this syncer knows. */
+export class NotAMemberError extends Error {
+  override readonly name = 'NotAMemberError';
 }
 
 export interface Connection {
   /** Its `alpnProtocol` is another one if the other end does not know the protocol. */
   readonly socket: TLSSocket;
-  readonly peer: Identity;
+  readonly peer: { readonly site: string; readonly root: string };
   /** `host:port` of the HTTP proxy, if one is used. */
   readonly proxy: string | undefined;
 }
@@ -97,12 +97,15 @@ export class Transport {
   }
 
   /** Opens a stream with mutual TLS to a site of the closed pool, on the best path. */
-  async connect(site: string, protocol: string, options: ConnectOptions): Promise<Connection> {
-    const { at, signal } = options;
-    const { address, route } = at === undefined ? this.paths.best(site) : { address: at };
-    const { socket, proxy } = route ? { socket: route.open() } : await dial(address, options);
-    const secured = await secure(socket, this.#trust.tls(site), protocol, signal);
-    return { socket: secured, peer: this.#trust.identify(secured), proxy };
+  async connect(site: string, protocol: string, options: DialOptions): Promise<Connection> {
+    const { address, route } = this.paths.best(site);
+    const opened = route ? { socket: route.open(), proxy: undefined } : await dial(address, options);
+    return this.#secure(opened, site, protocol, options.signal);
+  }
+
+  /** The same to whichever member answers at an address, without a tunnel. */
+  async connectAt(address: string, protocol: string, options: DialOptions): Promise<Connection> {
+    return this.#secure(await dial(address, options), undefined, protocol, options.signal);
   }
 
   /** Takes the streams of one of the offered protocols, on whichever path they come. */
@@ -150,6 +153,21 @@ export class Transport {
     this.#certificates.close();
     this.#gate?.close();
     await this.#servers.shutDown();
+  }
+
+  async #secure(
+    { socket: plain, proxy }: Pick<Connection, 'proxy'> & { readonly socket: Duplex },
+    wanted: string | undefined,
+    protocol: string,
+    signal: AbortSignal,
+  ): Promise<Connection> {
+    // `identify` checks the result, and also learns from a certificate that it refuses.
+    const tls = { ...this.#trust.tls(wanted), rejectUnauthorized: false };
+    const socket = await secure(plain, tls, protocol, signal);
+    const { site, root } = this.#trust.identify(socket);
+    if (site !== undefined) return { socket, peer: { site, root }, proxy };
+    socket.destroySoon();
+    throw new NotAMemberError('what answers there has no valid certificate of this pool');
   }
 
   get #trust(): Trust {

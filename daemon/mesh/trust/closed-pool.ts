@@ -22,14 +22,7 @@ import { newestOf, rotated } from './pool-keys.ts';
 import type { Roster } from './roster.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
-import {
-  readStatement,
-  signStatement,
-  type Admission,
-  type Expulsion,
-  type SignedText,
-  type Statement,
-} from './statement.ts';
+import { signStatement, type Admission, type Expulsion, type Statement } from './statement.ts';
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
@@ -196,16 +189,6 @@ export class ClosedPool {
     const before = JSON.stringify(this.#keys);
     this.#keys = newestOf([...this.#keys, ...keys]);
     if (added.length > 0 || JSON.stringify(this.#keys) !== before) this.#changed(added, false);
-  }
-
-  /**
-   * Takes in admissions that we signed ourselves, and have lost with a restored backup. Anybody may bring them, but no
-   * other statements: an expelled site could sign those.
-   */
-  recall(texts: readonly SignedText[]): void {
-    const isOurs = (one: Statement | undefined): boolean =>
-      one?.kind === 'admit' && one.by === this.root;
-    this.learn({ statements: texts.filter((text) => isOurs(readStatement(text))), keys: [] });
   }
 
   /**

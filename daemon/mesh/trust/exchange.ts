@@ -1,24 +1,25 @@
 // Members exchange what they know of the pool: new statements at once, and everything from time to time, so that members that
 // were away learn it within seconds. Members that cannot be dialled learn it over their links (mesh/links/statements.ts).
 
-import { Metadata } from '@grpc/grpc-js';
+import { ChannelCredentials, Metadata } from '@grpc/grpc-js';
+import { createSecureContext } from 'node:tls';
 import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import { credentialsFor } from '../transport/certificates.ts';
 import type { Paths } from '../transport/paths.ts';
-import type { Endpoint, Path } from '../transport/types.ts';
+import type { Endpoint } from '../transport/types.ts';
 import { callPool } from './call.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { expulsionTrailer } from './pool-service.ts';
-import { signedTexts } from './statement.ts';
+import { ownProof, takeProof } from './proof.ts';
+import { pemOf } from './site-key.ts';
+import { signedTexts, type SignedText } from './statement.ts';
 
 export interface ExchangeOptions {
   /** Members to which these have no direct path are only asked by `broadcast`. */
   readonly paths: Pick<Paths, 'use' | 'isDirect'>;
-  /** Whether a member is dialled in any case: one that refuses a link may have expelled or forgotten us. */
-  isUnlinked(member: Endpoint): boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -69,33 +70,50 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   pool.inviter.caughtUp();
 }
 
-/** Asks for new statements. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
-function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
-  const admission = roster.admissionOf(root);
-  return { statements: admission === undefined ? [] : [admission.signed], keys: [], digest };
+/** Asks for new statements. The proof is for a member that has missed our admission. */
+function inquiry(pool: ClosedPool): Knowledge {
+  return { statements: ownProof(pool), keys: [], digest: pool.digest };
+}
+
+/**
+ * Settles who belongs to the pool with a syncer that refuses us, or that we refuse. Only one with a certificate of these
+ * roots is told anything. Never rejects.
+ */
+export async function exchangeProofs(pool: ClosedPool, address: string, roots: readonly Uint8Array[]): Promise<void> {
+  const isKnown = roots.length > 0;
+  const context = createSecureContext({ ...pool.tls(pool.site), ca: roots.map(pemOf) });
+  const credentials = ChannelCredentials.createFromSecureContext(context, {
+    rejectUnauthorized: isKnown,
+    checkServerIdentity: () => undefined,
+  });
+  const question = isKnown ? inquiry(pool) : { statements: [], keys: [], digest: '' };
+  const answer = callPool('exchange', question, { address, credentials, timeoutMs });
+  takeProof(pool, await answer.then(({ statements }) => statements, expulsionIn));
+}
+
+/** Returns the statement with which a refusal tells us of our expulsion. It is signed, so it cannot be forged. */
+function expulsionIn(error: unknown): SignedText[] {
+  const metadata = error instanceof Error && 'metadata' in error ? error.metadata : undefined;
+  return metadata instanceof Metadata ? signedTexts(metadata.get(expulsionTrailer)[0]?.toString()) : [];
 }
 
 export function startExchange(
   pool: ClosedPool,
   acquaintances: () => readonly Endpoint[],
-  options: ExchangeOptions,
+  { paths, clock, random, logger }: ExchangeOptions,
 ): Exchange {
-const { paths, clock, random, logger } = options;
   let timer: Timer | undefined;
   const known = (): readonly Endpoint[] =>
     acquaintances().filter(({ site }) => pool.roster.has(site));
 
-  const isDirect = (peer: Endpoint): boolean => options.isUnlinked(peer) || paths.isDirect(peer);
+  const isDirect = (peer: Endpoint): boolean => paths.isDirect(peer);
 
   /** `isPush` is true if the member does not know everything that we know. */
   const ask = async (peer: Endpoint, isPush: boolean): Promise<boolean> => {
 const { site, address } = peer;
     try {
-      const call = (question: Knowledge): Promise<Knowledge> => {
-        const credentials = credentialsFor(pool, site);
-        const over = (path: Path): Promise<Knowledge> => callPool('exchange', question, { ...path, credentials, timeoutMs });
-        return options.isUnlinked(peer) ? over({ address }) : paths.use(peer, over);
-      };
+      const call = (question: Knowledge): Promise<Knowledge> =>
+        paths.use(peer, (path) => callPool('exchange', question, { ...path, credentials: credentialsFor(pool, site), timeoutMs }));
       const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
       pool.inviter.caughtUp();
@@ -103,12 +121,7 @@ const { site, address } = peer;
       if (answer.digest !== pool.digest) await call(pool.knowledge);
       return true;
     } catch (error) {
-      const [proof] =
-        error instanceof Error && 'metadata' in error && error.metadata instanceof Metadata
-          ? error.metadata.get(expulsionTrailer)
-          : [];
-      // It is signed, so it cannot be forged.
-      pool.learn({ statements: signedTexts(proof?.toString()), keys: [] });
+      pool.learn({ statements: expulsionIn(error), keys: [] });
       logger.debug({ site, address, error: String(error) }, 'exchange with a member failed');
       return false;
     }

@@ -10,6 +10,7 @@ import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Identity } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
+import { takeProof } from './proof.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 import type { StandbyService } from './site-service.ts';
 
@@ -57,7 +58,7 @@ function serveOutsiders(server: Server, { pool, transport, logger }: PoolService
       }
     }) satisfies handleUnaryCall<PreviewRequest, PreviewResponse>,
     exchange: ((call, callback) => {
-      pool.recall(call.request.statements.slice(0, 1));
+      takeProof(pool, call.request.statements);
       callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
     }) satisfies handleUnaryCall<Knowledge, Knowledge>,
     shareTokens: ((call, callback) => {

@@ -2,11 +2,11 @@
 // the product's links, transport and replication, but no gossip, sync engine or registry.
 
 import { Buffer } from 'node:buffer';
+import { linkProtocol, openLink } from '../../../daemon/mesh/links/handshake.ts';
 import { asAnnounced, asTunnelRoute, serveTunnel } from '../../../daemon/mesh/links/tunnel-services.ts';
 import { canaryQuietMs } from '../../../daemon/mesh/replication/limits.ts';
 import { transportOf } from '../../../daemon/mesh/trust/transport.fixture.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
-import { dialLink } from '../../../daemon/mesh/links/handshake.ts';
 import { signMember } from '../../../daemon/mesh/links/member-record.ts';
 import { Network, type MemberRoute } from '../../../daemon/mesh/links/network.ts';
 import { TunnelStream } from '../../../daemon/mesh/links/tunnels.ts';
@@ -84,9 +84,9 @@ transport.paths.updateSelf(asAnnounced(network.self));
     }
   });
 
-  const [{ site: hub, rpc: address } = { site: '', rpc: '' }] = content.neighbours;
-  const options = { signal: new AbortController().signal, preferProxy: false };
-  const dial = (): Promise<unknown> => dialLink(network, transport, { site: hub, address }, options);
+  const [{ rpc: address } = { rpc: '' }] = content.neighbours;
+  const { signal } = new AbortController();
+  const dial = async (): Promise<unknown> => openLink(network, address, await transport.connectAt(address, linkProtocol, { signal }), signal);
   network.onLink(({ link }) => {
     if (link.state !== 'suspended') return;
     interruptions++;

@@ -1,0 +1,50 @@
+// How a member proves its admission to one that has missed it, because that one was away or is restored from a backup.
+// Statements are signed, so it does not matter who brings them.
+
+import type { ClosedPool } from './closed-pool.ts';
+import type { Root, RootId } from './site-key.ts';
+import { isGenuine, readStatement, type SignedText, type Statement } from './statement.ts';
+
+/** Of the new statements from one unproven source. Each costs three checks of a signature. The rest comes next time. */
+const maxStatements = 32;
+
+/** Returns our admission, which earlier versions expect first, and what it rests on. */
+export function ownProof({ roster, root }: ClosedPool): SignedText[] {
+  const proof = new Set<Statement>();
+  const add = (statement: Statement | undefined): void => {
+    if (statement === undefined || proof.has(statement)) return;
+    proof.add(statement);
+    if (statement.by !== roster.founder) add(roster.admissionOf(statement.by));
+    if (statement.kind !== 'admit') return;
+    // A name is only free once its earlier owner is known to be expelled.
+    for (const [earlier, expulsion] of roster.expelled) {
+      if (roster.admissionOf(earlier)?.site === statement.site) add(expulsion);
+    }
+  };
+  add(roster.admissionOf(root));
+  return [...proof].slice(0, maxStatements).map(({ signed }) => signed);
+}
+
+/** Takes in the statements that go back to a present member, who could have told us itself. An expelled one could not. */
+export function takeProof(pool: ClosedPool, texts: readonly SignedText[]): void {
+  const { roster } = pool;
+  const known = new Set(roster.texts.map(({ text }) => text));
+  const fresh = texts.filter(({ text }) => !known.has(text)).slice(0, maxStatements);
+  const bySigner = Map.groupBy(fresh.flatMap((text) => readStatement(text) ?? []), ({ by }) => by);
+  const signers = new Map<RootId, Root>();
+  for (const { admits } of roster.sites.flatMap(({ members }) => members)) {
+    if (admits !== undefined) signers.set(admits.id, admits);
+  }
+  const statements: SignedText[] = [];
+  // The loop also visits the signers that it adds.
+  for (const signer of signers.values()) {
+    for (const statement of bySigner.get(signer.id) ?? []) {
+      if (!isGenuine(statement, signer)) continue;
+      const { admits, signed } = statement;
+      statements.push(signed);
+      if (admits !== undefined && !roster.expelled.has(admits.id)) signers.set(admits.id, admits);
+    }
+  }
+  // All at once, so that no statement counts for a moment which another one voids.
+  pool.learn({ statements, keys: [] });
+}
