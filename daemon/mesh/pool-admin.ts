@@ -26,7 +26,7 @@ import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
-import { joinPool, type AdoptSettings } from './trust/join.ts';
+import { joinPool, locateInviter, type AdoptSettings } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { Statement } from './trust/statement.ts';
@@ -44,7 +44,7 @@ export interface PoolAdmin {
     request: Pick<InviteRequest, 'forMs' | 'addresses'>,
     kind?: 'replica',
   ): Promise<InviteResponse>;
-  /** Joins a pool and restarts the daemon. Rejects with `invite.…` or `pool.in-another`. */
+  /** Joins a pool and restarts the daemon, or learns a new address of its own pool. Rejects with `invite.…` or `pool.in-another`. */
   join(
     request: JoinPoolRequest,
     asReplica?: { readonly site: string; readonly adopt: AdoptSettings },
@@ -180,6 +180,25 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     const { by, atMs } = pool.expulsion;
     throw new SyncerError('pool.expelled', { by, at: new Date(atMs).toISOString() });
   };
+  /** The other sites of our pool. None if this site was expelled or renamed, or an earlier join was interrupted. */
+  const otherMembers = (): readonly string[] =>
+    pool?.roster.siteOf(pool.root) === self.site ? pool.roster.siteNames.filter((name) => name !== self.site) : [];
+  const findInviter = async (own: ClosedPool, code: string): Promise<Neighbour | undefined> => {
+    // The others may have expelled this site a moment ago.
+    const [inviter] = await Promise.all([locateInviter(own, code, clock.nowMs()), exchange?.broadcast()]);
+    return inviter;
+  };
+  /** Throws `pool.in-another` unless the inviter is a member at a new address. */
+  const takeAddress = (inviter: Neighbour | undefined): JoinPoolResponse => {
+    const isKnown = [...own(), ...(pool?.neighbours ?? [])].some(({ site, rpc }) => site === inviter?.site && rpc === inviter.rpc);
+    if (inviter === undefined || isKnown) {
+      throw new SyncerError('pool.in-another', { sites: otherMembers().join(', ') });
+    }
+    directory.reportReached(inviter);
+    pool?.confirm();
+    checkInBackground();
+    return { site: inviter.site, sites: view().sites, newAddress: inviter.rpc };
+  };
   const view = (): Pool => ({
     standing: pool === undefined ? place.mode : pool.roster.isClosed ? 'closed' : 'closing',
     sites: [...(pool?.roster.siteNames ?? [])],
@@ -229,18 +248,12 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       const invited = (known ?? found(true)).inviter.invite(reachable, forMs, kind === 'replica');
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
-    async join({ code }, asReplica) {
+    async join({ code, leavePool = false }, asReplica) {
       if (place.mode === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
-      const otherSites = pool?.roster.siteNames.filter((name) => name !== self.site);
-      // It may have been expelled a moment ago.
-      await exchange?.broadcast();
-      // Otherwise it was expelled or renamed, or an earlier join was interrupted.
-      const isMember = pool?.roster.siteOf(pool.root) === self.site;
-      if (otherSites !== undefined && otherSites.length > 0 && isMember) {
-        throw new SyncerError('pool.in-another', { sites: otherSites.join(', ') });
-      }
+      const inviter = pool && otherMembers().length > 0 ? await findInviter(pool, code) : undefined;
+      if (otherMembers().length > 0 && (inviter !== undefined || !leavePool)) return takeAddress(inviter);
       const isReplica = config.mode === 'cluster' || asReplica !== undefined;
       const { site, sites } = await joinPool(
         code,

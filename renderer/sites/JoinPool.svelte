@@ -2,16 +2,20 @@
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
+  import Switch from '../components/Switch.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import CodeField from '../wizard/CodeField.svelte';
   import { readInviteCode } from '../wizard/invitation.ts';
 
+  const { isMember }: { isMember: boolean } = $props();
+
   const { t } = language;
   const { daemon } = getHost();
   let typed = $state('');
   let confirmedCode = $state<string>();
+  let leavePool = $state(false);
   let busy = $state(false);
   /** Nobody joins before they have seen whom. */
   const isReady = $derived(!busy && confirmedCode === readInviteCode(typed));
@@ -19,8 +23,9 @@
   async function join(): Promise<void> {
     if (!isReady) return;
     busy = true;
-    const isIn = await carryOut(daemon.joinPool({ code: readInviteCode(typed) }), t, ({ site }) =>
-      t('ui.invite.joined', { site }),
+    const request = { code: readInviteCode(typed), ...(leavePool && { leavePool }) };
+const isIn = await carryOut(daemon.joinPool(request), t, ({ site, newAddress: address }) =>
+address === undefined ? t('ui.invite.joined', { site }) : t('cli.say.join-new-address', { site, address }),
     );
     busy = false;
     if (isIn) typed = '';
@@ -28,6 +33,7 @@
 </script>
 
 <Card title={t('ui.invite.join-title')} padded>
+  {#if isMember}<p class="quiet">{t('ui.invite.join-as-member')}</p>{/if}
   <form
     onsubmit={(event) => {
       event.preventDefault();
@@ -41,6 +47,12 @@
       {busy ? t('ui.invite.joining') : t('ui.invite.join')}
     </Button>
   </form>
+  {#if isMember}
+    <label>
+      <Switch checked={leavePool} onchange={(checked: boolean) => (leavePool = checked)} />
+      {t('cli.option.join-leave-pool')}
+    </label>
+  {/if}
 </Card>
 
 <style>
@@ -49,5 +61,14 @@
     grid-template-columns: minmax(0, 480px) max-content;
     align-items: start;
     gap: var(--space-2);
+  }
+  p {
+    margin-bottom: var(--space-3);
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    margin-top: var(--space-3);
   }
 </style>

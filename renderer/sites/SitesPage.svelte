@@ -51,9 +51,11 @@
     ),
   );
   const pool = $derived(current?.pool);
+  /** A member that hears nobody may need a new address of its pool, or another pool. */
+  const isCutOff = $derived(pool?.standing === 'closed' && pool.expelledBy === '' && pool.sites.length > 1 && sites.every(({ peer }) => peer?.link !== 'connected'));
   const mayJoin = $derived(
     pool !== undefined &&
-      (pool.expelledBy !== '' ||
+      (isCutOff || pool.expelledBy !== '' ||
         pool.standing === 'local' ||
         pool.standing === 'waiting' ||
         (pool.standing === 'open' && members.length < 2)),
@@ -127,7 +129,7 @@
         {/if}
       </Card>
     {/if}
-    {#if mayJoin && access.may('joinPool')}<JoinPool />{/if}
+    {#if mayJoin && access.may('joinPool')}<JoinPool isMember={isCutOff} />{/if}
     <OwnSite {current} />
     {#if strangers.length > 0}<MemberTable
         members={strangers}

@@ -63,27 +63,28 @@ export const joinCommand: CommandSpec = {
   arguments: '<code...>',
   about: 'cli.about.join',
   examples: ['syncer join 4G51A-0A00A-7ZQY1-…', 'syncer join --dry-run @invitation.txt'],
-  options: [{ flags: '--dry-run', about: 'cli.option.join-dry-run' }],
+  options: [{ flags: '--dry-run', about: 'cli.option.join-dry-run' }, { flags: '--leave-pool', about: 'cli.option.join-leave-pool' }],
   exits: ['permission', 'config'],
-  async run(session, parts, { dryRun }) {
+  async run(session, parts, { dryRun, leavePool }) {
     const { t } = session;
     const typed = parts.join(' ');
     // Other users of the machine can read a command line.
     const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
     if (dryRun === true) return preview(session, code);
     const client = await session.connect();
-    const { site, sites, replica } = await client
-      .call('joinPool', { code })
+    const { site, sites, replica, newAddress } = await client
+      .call('joinPool', { code, leavePool: leavePool === true })
       .catch((error: unknown) => {
         throw withShellProxy(error, session.io.environment);
       });
     if (replica === true) return joinedAsReplica(session, client, { site, sites });
-    if (!session.json) session.line(t('cli.say.joined', { site, sites: sites.join(', ') }));
-    const back = await afterRestart(session, client);
+    const done = newAddress === undefined ? t('cli.say.joined', { site, sites: sites.join(', ') }) : t('cli.say.join-new-address', { site, address: newAddress });
+if (!session.json) session.line(done);
+const back = newAddress === undefined ? await afterRestart(session, client) : client;
     const connected = back === undefined ? [] : await connectedSites(session, back);
     back?.close();
     const isConnected = connected.length > 0;
-    if (session.json) session.printJson({ site, sites, connected });
+    if (session.json) session.printJson({ site, sites, connected, newAddress });
     else if (isConnected)
       session.line(t('cli.say.join-connected', { sites: connected.join(', ') }));
     else session.paragraph(t('cli.say.join-waits'));

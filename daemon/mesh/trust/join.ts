@@ -9,12 +9,14 @@ import type {
   SiteSettings,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { readAddress } from '../../support/address.ts';
+import type { ClosedPool } from './closed-pool.ts';
 import { enterPool, type EnrolmentTarget } from './enrolment.ts';
 import { callPool } from './call.ts';
 import { readCode } from './code.ts';
+import { exchangeProofs } from './exchange.ts';
 import { findInviter } from './find-inviter.ts';
 import { hashOf } from './invitations.ts';
-import { joiningKey } from './pool-file.ts';
+import { joiningKey, type Neighbour } from './pool-file.ts';
 import { consentText } from './statement.ts';
 import { pemOf, type Root } from './site-key.ts';
 
@@ -63,12 +65,35 @@ export async function joinPool(
     await place.adopt?.(answer.siteSettings, readAddress(address).host);
   }
   // We can reach the address that answered, whatever address the other side knows of itself.
+const isOuter = answer.neighbours.every(({ rpc }) => rpc !== address);
   const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>
-    name === answer.site ? [{ site: name, rpc: address, gossip: otherPort(address, gossip) }] : [],
+    name === answer.site ? [{ site: name, rpc: address, gossip: otherPort(address, gossip), ...(isOuter && { isReached: true }) }] : [],
   );
   const neighbours = [...reached.slice(0, 1), ...answer.neighbours];
   const sites = enterPool(place, key, { ...answer, neighbours });
   return { site: answer.site, sites };
+}
+
+/**
+ * For a member: returns where the inviter is, or `undefined` if it is in another pool. The invitation stays unused, because
+ * the inviter's certificate proves all that a member needs. Throws `invite.…`.
+ */
+export async function locateInviter(pool: ClosedPool, typed: string, nowMs: number): Promise<Neighbour | undefined> {
+  const invitation = readCode(typed);
+  const isKnown = pool.roster.sites.some(({ members }) => members.some(({ admits }) => admits?.id.startsWith(invitation.root)));
+  const found = findInviter(invitation, nowMs, isKnown ? retryTimeoutMs : 0);
+  const inviter = await (isKnown ? found : found.catch(() => undefined));
+  if (inviter === undefined) return undefined;
+  const { address, root } = inviter;
+  const exchange = (): Promise<void> => exchangeProofs(pool, address, [root.bytes]);
+  await exchange();
+  // If each had missed the admission of the other, it has only now learnt ours.
+  if (pool.roster.siteOf(root.id) === undefined) await exchange();
+  const site = pool.roster.siteOf(root.id);
+  if (site === undefined) return undefined;
+  // The port of gossip is a guess until the site announces it.
+  const { gossip = address } = pool.neighbours.find((one) => one.site === site) ?? pool.neighbours[0] ?? {};
+  return { site, rpc: address, gossip: otherPort(address, gossip) };
 }
 
 /**
