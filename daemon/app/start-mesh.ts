@@ -129,8 +129,8 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const calls = createMemberCalls({ gossip, directory, transport, closedPool: security.pool, links });
   calls.answer(lookupQuery, answer);
   parts.gossipListens(ownGossipAddress(config.gossip, gossipAddress));
-  const leavePool = (isAnnounced: boolean): Promise<void> => {
-    links?.stop(isAnnounced);
+  const leavePool = (isAnnounced: boolean, awayForMs?: number): Promise<void> => {
+    links?.stop(isAnnounced, awayForMs);
     return isAnnounced ? gossip.leave() : gossip.close();
   };
   // A duplicate does not announce its departure: it may have the node name of the original, and has to find the pool
@@ -214,11 +214,13 @@ ping: parts.calls.ping,
   /** `syncer leave`. Returns how many leases of copies end before the announced return. */
   const leave = async (forMs: number | undefined): Promise<number> => {
     awayForMs = forMs;
-    const tooShort = forMs !== undefined && isLast() ? await engine.extendLeases(forMs) : 0;
+const ofSite = isLast() ? forMs : undefined;
+const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
     membership.stop();
     goSites.stop();
     await sayGoodbye();
-    await parts.leavePool(true);
+    if (ofSite !== undefined) await membership.announceAbsence(ofSite);
+await parts.leavePool(true, ofSite);
     context.requestExit('leave');
     return tooShort;
   };

@@ -87,11 +87,13 @@ export interface CanaryChange {
   readonly spreadMs: number;
 }
 
-/** A link to a site, as seen by the importing end. */
+/** The import from a site, as the importer reports it to all others. Times are by its clock. */
 export interface ReportedImport {
   readonly cluster: string;
   readonly state: StreamState;
   readonly sinceMs: number;
+  /** What that site has announced, and when it was last heard. */
+  readonly absence?: { readonly sinceMs: number; readonly untilMs: number } | undefined;
 }
 
 /** A position in an export log. */

@@ -1,7 +1,6 @@
 // Everything that happens arrives here, whether in the local registry, at other sites or to our own writes. Each event
 // updates the state (plan/state.ts) and marks the affected services as dirty. reconciler.ts then decides what to do.
 
-import type { ReportedImport } from '../model/records.ts';
 import { leaseSecondsOf, type Instance, type Service, type ServiceKey } from '../model/service.ts';
 import { stampKeys } from '../model/stamp.ts';
 import type {
@@ -28,14 +27,12 @@ import type { ConsumerViews } from './measure/consumer-views.ts';
 import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
+import { reportImports } from './peers/reported-imports.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { Plans } from './plan/plans.ts';
 import type { SyncState } from './plan/state.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { Role } from './role.ts';
-
-/** How many links each heartbeat reports at most. In a larger pool it reports only broken ones. */
-const maxReportedLinks = 10;
 
 interface EventDependencies {
   readonly state: SyncState;
@@ -178,14 +175,7 @@ export class Events implements RegistryObserver {
   peerChanged(peer: PeerState): void {
     const { state, dirty, decisions, log } = this.#deps;
     decisions.peer(peer);
-    const { all } = state.peers;
-    const reported = [...all.values()]
-      .filter(({ streamState }) => all.size <= maxReportedLinks || streamState === 'silent')
-      .slice(0, maxReportedLinks);
-    const links = reported.map(({ cluster, streamState: state, sinceMs }): ReportedImport => {
-      return { cluster, state, sinceMs };
-    });
-    log.updateHealth({ links });
+    log.updateHealth({ links: reportImports(state.peers.all) });
     if (state.moves.refresh()) dirty.markAll();
     dirty.markPeer(peer.cluster);
     this.#deps.changed();

@@ -75,7 +75,10 @@ function withUnheard(sync: SyncStatus, { directory, engine }: SiteViewSources): 
   const known = new Set([...sync.peers.map(({ cluster }) => cluster), ...(sync.retired ?? [])]);
   const unknown = directory.expected.filter((name) => !known.has(name));
   if (unknown.length === 0) return sync;
-  const away = engine.incidents.filter(({ kind, toMs }) => kind === 'away' && toMs === undefined);
+  const away = [
+    ...engine.incidents.filter(({ kind, toMs }) => kind === 'away' && toMs === undefined),
+    ...sync.peers.flatMap(({ link, links = [] }) => links.filter(({ state }) => link === 'connected' && state === 'left')),
+  ];
   const hasLeft = ({ name, syncers }: SiteEntry): boolean =>
     syncers.length > 0 ? syncers.every(({ status }) => status === 'left') : away.some(({ cluster }) => cluster === name);
   const unheard = [...directory.sites().values()]

@@ -1,6 +1,7 @@
 // The tags by which syncers recognise each other in the pool. The first four are the Go syncer's
 // (go-syncer.md §2), so that both kinds share a pool; the others are ours.
 
+import { longestAbsenceMs } from '../../model/records.ts';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
 
@@ -27,6 +28,8 @@ const keys = {
   rpcAddress: 'syncer-rpc-address',
   /** The highest supported version of `syncer.link`. */
   links: 'syncer-links',
+  /** For how many milliseconds its site will be away. Set just before it leaves. */
+  awayFor: 'syncer-away-for',
   /** Other sites cannot dial it. Never gossiped: the directory adds it to the list of members. */
   dialsOut: 'syncer-dials-out',
 } as const;
@@ -60,6 +63,8 @@ export interface SyncerTags {
   readonly hasLinks?: boolean;
   /** Set if other sites cannot dial it. */
   readonly dialsOut?: boolean;
+  /** Set by `syncer leave --for`. */
+  readonly awayForMs?: number;
   /** Random for each start. Only gossip reads it. */
   readonly runId?: string;
 }
@@ -93,6 +98,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
   const [rpcAddress] =
     /^(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}$/i.exec(tags[keys.rpcAddress] ?? '') ?? [];
+const awayForMs = Math.min(Number(tags[keys.awayFor]), longestAbsenceMs);
   return {
     cluster,
     rpcPort,
@@ -106,6 +112,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(version === undefined ? {} : { version }),
     ...claimOf(tags[keys.claim] ?? ''),
     ...(rpcAddress === undefined ? {} : { rpcAddress }),
+...(awayForMs > 0 ? { awayForMs } : {}),
     ...(keys.links in tags ? { hasLinks: true } : {}),
     ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
@@ -118,6 +125,10 @@ export function hasCluster({ tags }: Pick<PoolMember, 'tags'>, cluster: string):
 
 export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {
   return { ...tags, [keys.dialsOut]: 'true' };
+}
+
+export function withAbsence(tags: PoolMember['tags'], forMs: number | undefined): PoolMember['tags'] {
+return forMs === undefined ? tags : { ...tags, [keys.awayFor]: String(forMs) };
 }
 
 /** Returns `host:port` at which other sites dial a syncer. */

@@ -206,10 +206,11 @@ it('checks its links again only if its stored addresses have changed', async () 
   expect([await checksOfRejoin(), await checksOfRejoin()]).toEqual([1, 0]);
 });
 
-it('shows an edge that has left as left', async () => {
+it('shows an edge that has left as left, with the absence that it has announced', async () => {
   const { north, south } = await startHubWithEdges();
-  south.links.stop(true);
+  south.links.stop(true, 60_000);
   await expect.poll(() => north.statusOf('south'), patiently).toBe('left');
+expect(north.directory.sites().get('south')?.syncers[0]?.info.awayForMs).toBe(60_000);
 });
 
 it('links with a member at the address of its hub, although it has missed that admission and the end of the hub', async () => {

@@ -9,7 +9,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Directory } from '../directory/directory.ts';
-import { readTags, rpcAddressOf } from '../directory/tags.ts';
+import { readTags, rpcAddressOf, withAbsence } from '../directory/tags.ts';
 import type { LinksStatus } from '../directory/types.ts';
 import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
 import { withHandshakeTimeout } from '../transport/tls-client.ts';
@@ -158,14 +158,15 @@ this.#report();
     return answers.then((tcp) => ({ udp: false, tcp }));
   }
 
-  stop(hasLeft: boolean): void {
+  stop(hasLeft: boolean, awayForMs?: number): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#dialer.stop();
     this.#stopSharing();
     this.#stopFollowing();
     const { routes } = this.#network;
-    routes.self = signMember({ ...routes.self, hasLeft }, this.#options.closedPool);
+    const tags = withAbsence(routes.self.tags, awayForMs);
+routes.self = signMember({ ...routes.self, tags, hasLeft }, this.#options.closedPool);
     this.#network.close('the syncer stops');
   }
 

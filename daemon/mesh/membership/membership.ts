@@ -3,6 +3,7 @@
 import { Emitter } from '../../../proto/emitter.ts';
 import type { Directory } from '../directory/directory.ts';
 import type { MemberEvent } from '../directory/members.ts';
+import { withAbsence, writeTags, type SyncerTags } from '../directory/tags.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -15,7 +16,6 @@ import { viewPool } from './peers.ts';
 import type { IdentityConflict, PeerCluster, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
-import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
 /** The part of replication that membership controls. */
 interface PeerConnector {
@@ -27,7 +27,7 @@ interface PeerConnector {
     readonly liveNodes: readonly string[];
   }): void;
   /** `left` is true if the cluster has announced its departure. */
-  disconnect(cluster: string, left: boolean): void;
+  disconnect(cluster: string, left: boolean, awayForMs?: number): void;
 }
 
 export interface MembershipOptions {
@@ -60,6 +60,8 @@ export interface Membership {
   problems(): readonly RecentProblem[];
   start(): void;
   stop(): void;
+  /** Tells gossip for how long this site will be away, because the news that it has left may overtake its goodbye. */
+  announceAbsence(forMs: number): Promise<void>;
   onChange(listener: () => void): () => void;
 }
 
@@ -125,7 +127,8 @@ const isGone = isRenamed || !directory.admits(cluster);
       if (!clusters.has(cluster) && !isGone) continue;
       connected.delete(cluster);
       const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
-      connector.disconnect(cluster, left || isGone);
+      const [last] = members.filter(({ info }) => info?.cluster === cluster).sort((a, b) => b.sinceMs - a.sinceMs);
+connector.disconnect(cluster, left || isGone, left ? last?.info?.awayForMs : undefined);
     }
     options.followGoSites(view.peers.filter(({ replicates }) => !replicates));
     for (const conflict of view.conflicts) nameConflict(conflict);
@@ -155,11 +158,13 @@ const isGone = isRenamed || !directory.admits(cluster);
     );
   };
 
+const currentTags = () => writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+
   /** Publishes our tags if they have changed. A failure is tried again with the next call. */
   const publish = (): void => {
     // A clone recognises itself by our sample, so the first sample does not wait for `sample`.
     if (hashesIn(holds).length === 0) holds = options.registrySample();
-    const tags = writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+    const tags = currentTags();
     if (JSON.stringify(tags) === published) return;
     published = JSON.stringify(tags);
     gossip.setTags(tags).catch((error: unknown) => {
@@ -228,6 +233,10 @@ changed();
       claim.stop();
       sampleTimer?.cancel();
     },
+    announceAbsence: (forMs) =>
+      gossip.setTags(withAbsence(currentTags(), forMs)).catch((error: unknown) => {
+        logger.debug({ error: String(error) }, 'the absence could not be gossiped');
+      }),
     onChange: changes.on,
   };
 }

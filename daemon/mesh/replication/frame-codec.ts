@@ -384,11 +384,11 @@ function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
 }
 
 /** Ignores states that a later version may have added. */
-function linkOf({ cluster, state, sinceMs }: SiteLinkMessage): readonly ReportedImport[] {
+function linkOf({ cluster, state, sinceMs, absence }: SiteLinkMessage): readonly ReportedImport[] {
   const known = streamStates.find((each) => each === state);
-  return known === undefined || !Number.isFinite(sinceMs)
+  return known === undefined || ![sinceMs, ...Object.values({ ...absence })].every(Number.isFinite)
     ? []
-    : [{ cluster: shorten(cluster), state: known, sinceMs }];
+    : [{ cluster: shorten(cluster), state: known, sinceMs, ...(absence && { absence }) }];
 }
 
 function digestList(digests: readonly number[]): readonly number[] {

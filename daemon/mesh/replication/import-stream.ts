@@ -222,9 +222,11 @@ export class ImportStream {
   /**
    * Ends the connection to a peer that has left the pool or no longer takes part in replication.
    */
-  close(left: boolean, reason: string): void {
+  close(left: boolean, reason: string, awayForMs?: number): void {
+const away = awayForMs === undefined ? {} : { awayForMs };
+if (awayForMs !== undefined) this.#options.sink.away?.(awayForMs);
     this.#silence?.cancel();
-    this.#session?.abort({ code: left ? 'left' : 'stopped', reason });
+    this.#session?.abort({ code: left ? 'left' : 'stopped', reason, ...away });
     this.#silence?.cancel();
     this.#set(left ? 'left' : 'silent', reason);
   }

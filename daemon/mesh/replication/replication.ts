@@ -83,7 +83,7 @@ export interface Replication {
   /** Starts pulling from a peer, or changes its addresses. */
   connect(peer: ReplicationPeer): void;
   /** Ends replication with a peer. `left` means that it has announced leaving. */
-  disconnect(cluster: string, left: boolean): void;
+  disconnect(cluster: string, left: boolean, awayForMs?: number): void;
   /** Skips the back-off of a peer that is not connected, because there is a new path to it. */
   hurry(cluster: string): void;
   /** Notes that the health of the export or a report of a sink may have changed. Quiet streams then pass that on. */
@@ -287,13 +287,13 @@ onChange();
       known.pusher?.update(peer.addresses);
     },
 
-    disconnect(name, left) {
+    disconnect(name, left, awayForMs) {
       const known = peers.get(name);
       if (known === undefined) return;
       peers.delete(name);
       remove(known);
       const reason = left ? 'the cluster has left the pool' : 'no longer replicated with';
-      known.stream.close(left, reason);
+      known.stream.close(left, reason, awayForMs);
       options.onImport?.(name, undefined);
       exports.forget(name);
     },

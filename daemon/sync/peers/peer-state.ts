@@ -36,12 +36,19 @@ export interface PeerObserver {
   canaryChanged?(peer: PeerState, change: CanaryChange): void;
 }
 
+/** The most by which the stored time of the last contact is too late (peer-registry.ts). */
+const storedAheadMs = 130_000;
+
 export class PeerState implements ImportSink {
   readonly cluster: string;
   /** Set if a person has closed the site, or withdrawn all copies here: then none of its instances is wanted. */
   closed: 'retired' | 'withdrawn' | undefined;
   /** Whether no earlier process has heard this site. */
   readonly isNew: boolean;
+  /** When its last stream began, by the wall clock. For a stream of an earlier process, a time before its end. */
+  connectedMs: number;
+  /** When it has left the pool, according to another site. Only for display. */
+  reportedLeftMs: number | undefined;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #records = new PeerRecords();
@@ -82,6 +89,7 @@ export class PeerState implements ImportSink {
   ) {
     this.cluster = cluster;
     this.isNew = lastHeardMs === undefined;
+    this.connectedMs = (lastHeardMs ?? 0) - storedAheadMs;
     this.#clock = clock;
     this.#clockWatch = new ClockWatch(clock);
     this.#observer = observer;
@@ -296,8 +304,11 @@ export class PeerState implements ImportSink {
     this.#linkReason = reason;
     // A closed site reopens when it connects again.
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
-    if (state === 'connected') this.#silence.heard(this.#clock.nowMs());
-    else {
+    if (state === 'connected') {
+this.connectedMs = this.#clock.nowMs();
+this.reportedLeftMs = undefined;
+this.#silence.heard(this.connectedMs);
+} else {
       this.#silence.excused(this.#intervalMs);
       this.#intervalMs = 0;
       this.#announced = 0;
@@ -308,6 +319,8 @@ export class PeerState implements ImportSink {
 
   away(forMs: number): void {
     this.#silence.away(forMs);
+// Otherwise the end of its stream follows.
+if (this.#link !== 'connected') this.#observer.peerChanged(this);
   }
   /** See `SilenceClock`. */
   frozen(forMs: number): void {

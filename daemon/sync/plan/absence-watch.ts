@@ -1,6 +1,7 @@
 // Plans the copies of a silent peer again when its absence policy enters another phase: nothing else would mark them.
 
 import type { Clock, Timer } from '../../support/clock.ts';
+import { learnDepartures } from '../peers/reported-imports.ts';
 import { absencePhase, startGraceMs } from '../rules/absence.ts';
 import type { DirtySet } from './dirty-set.ts';
 import type { SyncState } from './state.ts';
@@ -36,6 +37,7 @@ export class AbsenceWatch {
 
   #tick(): void {
     const { rules, peers } = this.#state;
+    learnDepartures(peers.all, this.#clock.nowMs());
     for (const [cluster, peer] of peers.all) {
       // Once the grace after our start is over, other clusters may take its copies over (evidence.ts).
       const isNew = peer.listeningForMs < startGraceMs;

@@ -113,9 +113,9 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
   return {
     cluster,
-    link: peer.streamState,
+    link: peer.reportedLeftMs === undefined ? peer.streamState : 'left',
     linkReason: peer.linkReason,
-    sinceMs: peer.sinceMs,
+    sinceMs: peer.streamState === 'left' ? peer.sinceMs : (peer.reportedLeftMs ?? peer.sinceMs),
     lastHeardMs: peer.heardHere ? peer.lastHeardMs : undefined,
     intervalMs: peer.intervalMs,
     wasHeard: peer.lastHeardMs !== undefined,
