@@ -34,6 +34,8 @@ export const healthTable = {
   'peer-paused': 'info',
   'paused-there': 'info',
   'refused-there': 'warning',
+  'export-unread': 'warning',
+  'clocks-apart': 'warning',
   'peer-foreign-version': 'warning',
   'go-syncer': 'info',
   'go-near-limit': 'warning',
@@ -125,8 +127,8 @@ export function stopsWriting({ code }: { readonly code: string }): boolean {
   return ['no-leader', 'etcd-away', 'withdrawn'].includes(code) || code.startsWith('registry-');
 }
 
-/** The conditions under which a Go site receives nothing from here. */
-export const goCutOffCodes: readonly string[] = ['go-too-large', 'go-ambiguous', 'go-not-pulling'];
+/** The conditions under which a site that is heard receives nothing from here. */
+export const oneWayCodes: readonly string[] = ['export-unread', 'go-too-large', 'go-ambiguous', 'go-not-pulling'];
 
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =

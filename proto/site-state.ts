@@ -228,6 +228,7 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   const has = (code: string) => facts.conditions.find((one) => one.code === code);
   if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
   if (has('peer-foreign-version') !== undefined) return { kind: 'foreign' };
+  if (has('clocks-apart') !== undefined) return { kind: 'unreachable' };
   const absence = absenceOf(peer, has);
   if (absence !== undefined && tones[absence.kind] === 'silent') return absence;
   if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };
@@ -245,7 +246,7 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   if (!isWritten) return { kind: 'unknown' };
   const { state, sinceMs } = facts.out ?? {};
   if (state === 'refused') return { kind: 'refused-there', values: {} };
-  if (state === 'silent') return { kind: 'one-way', sinceMs, values: {} };
+  if (state === 'silent' || has('export-unread') !== undefined) return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
   const isRefused = has('writes-refused') !== undefined;
   if (isRefused || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)

@@ -2,7 +2,7 @@
 // tray and the command line all show these words.
 
 import type { Condition, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
-import { goCutOffCodes, textOf } from './health.ts';
+import { oneWayCodes, textOf } from './health.ts';
 import {
   isInTrouble,
   siteStates,
@@ -192,13 +192,13 @@ function sitesVerdict(
 const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   refused: ['peer-too-large'],
   silent: ['peer-silent', 'peer-overdue'],
-  unreachable: ['peer-connecting', 'unknown-copies'],
+  unreachable: ['peer-connecting', 'unknown-copies', 'clocks-apart'],
   unheard: ['peer-unheard'],
   'registry-down': ['peer-origin-unknown'],
   'registry-incomplete': ['peer-origin-unknown'],
   'registry-unknown': ['peer-origin-unknown'],
   'refused-there': ['refused-there'],
-  'one-way': goCutOffCodes,
+  'one-way': oneWayCodes,
   foreign: ['peer-foreign-version'],
   differs: ['writes-refused', 'impaired-copies', 'unexported-there'],
   'differs-there': ['impaired-there', 'unexported-services'],

@@ -191,7 +191,7 @@ export function createTransport(
 ): Transport {
   if (pool === undefined) return new Transport({ ...parts, tls });
   const closed = {
-    trust: trustIn(pool, parts.clock),
+    trust: trustIn(pool, parts.clock, (site, aheadMs) => parts.directory.reportClock(site, aheadMs)),
     protocols: usesLinks(config) ? [linkProtocol] : [],
     greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
   };

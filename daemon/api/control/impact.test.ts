@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { InstanceRow, SyncStatus } from '../../sync/types.ts';
 import { impactOf, type ImpactSources } from './impact.ts';
 import { instanceRow, peerStatus, syncStatus } from './samples.fixture.ts';
@@ -29,7 +30,7 @@ function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): I
       instances: () => rows.map(row),
       services: () => [],
     },
-    importStatuses: () => [{ cluster: 'edge', relay: 'shanghai' }],
+    sites: directoryWith({ imports: [{ cluster: 'edge', relay: 'shanghai', via: 'pull' }] }).directory,
     consumersOf: undefined,
   };
 }
@@ -38,6 +39,11 @@ const ask = (sources: ImpactSources, cluster = 'shanghai', limit = 0) =>
   impactOf(sources, { cluster, limit }, new AbortController().signal);
 
 describe('if shanghai fails', () => {
+it('what is reached only through it is listed, also if it has no service itself', async () => {
+const { services } = await ask(sourcesOf(['camera edge', 'orders edge', 'orders wuxi']));
+expect(services).toMatchObject([{ name: 'camera', outcome: 'uncertain', remainingAt: ['edge'] }]);
+});
+
   it.each([
     ['nothing else', [], 'lost'],
     ['an instance here', ['orders beijing'], undefined],

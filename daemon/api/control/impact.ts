@@ -8,16 +8,17 @@ import type {
   ImpactRequest,
 } from '../../../proto/gen/syncer/control/v1/impact.ts';
 import { textArgument } from '../../../proto/health.ts';
-import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
+import { reachedThrough } from '../../mesh/directory/routes.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { askCallers, type CallerSources } from './callers.ts';
+import type { SiteViews } from './site-views.ts';
 
 export interface ImpactSources extends CallerSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
-  importStatuses(): readonly Pick<StreamStatus, 'cluster' | 'relay'>[];
+  readonly sites: Pick<SiteViews, 'routes'>;
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
@@ -29,7 +30,7 @@ const outcomes = ['lost', 'uncertain', 'version-lost'];
 /** The instances of one service that are up. */
 interface Supply {
   readonly key: ServiceKey;
-  /** At the failing site. */
+  /** At the failing site, or behind it. */
   instances: number;
   readonly failingVersions: Set<string>;
   readonly remainingVersions: Set<string>;
@@ -75,15 +76,13 @@ export async function impactOf(
   };
 }
 
-/** Returns the services that have an instance up at the failing site. */
+/** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
 function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
+const { through, only } = reachedThrough(sources.sites.routes(), failing);
   const unreliable = new Set(
-    [
-      ...status.peers.filter(
+    [...through, ...status.peers.filter(
         (peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused,
-      ),
-      ...sources.importStatuses().filter(({ relay }) => relay === failing),
-    ].map(({ cluster }) => cluster),
+      ).map(({ cluster }) => cluster)],
   );
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
@@ -96,9 +95,11 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
     const supply = supplies.get(id) ?? emptySupply(key);
     supplies.set(id, supply);
     if (state !== 'left-out' && state !== 'pending') supply.serviceIds.add(row.instance.serviceId);
-    if (originCluster === failing) {
+    if (originCluster === failing || only.includes(originCluster)) {
       supply.instances += 1;
       supply.failingVersions.add(key.version);
+// Its applications go on running, and the absence policy decides about their copies.
+if (originCluster !== failing) supply.uncertainSites.add(originCluster);
     } else if (unreliable.has(originCluster) || isDoubtful(row)) {
       supply.uncertainSites.add(originCluster);
     } else supply.remainingVersions.add(key.version);

@@ -62,7 +62,7 @@ const { directory, admit } = directoryWith({ clock, admitted: expected, members:
 directory,
     mayProbe: () => situation.mayProbe === true,
   });
-  const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: [...expected] });
+  const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: ['beijing', ...expected, ...peers.flatMap(({ cluster }) => cluster ?? [])] });
   const backend = {
     ...fixture,
     audit: { ...fixture.audit, read: async () => [] },
@@ -73,6 +73,7 @@ directory,
   const english = createTranslator('en');
   return {
     backend,
+directory,
     clock,
     admit,
     say: (text: Text | undefined) => text && renderText(text, english, clock.nowMs()),
@@ -99,6 +100,13 @@ describe('a site in the member list that is not heard', () => {
     const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };
     expect((await runQuery(backend, request)).silent).toContain('lab');
     expect(backend.engine.status().peers).toHaveLength(1);
+  });
+
+  it('is named before a similar name of a service', async () => {
+    const { backend, clock } = start({ expected });
+    clock.advance(30_000);
+    expect((await why(backend, 'payments2')).code).toBe('not-heard');
+    expect((await why(start({}).backend, 'payments2')).code).toBe('near-name');
   });
 
   it('has that time from its admission', () => {

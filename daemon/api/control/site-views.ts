@@ -15,13 +15,14 @@ export interface SiteViews {
   /** Returns the status of the engine, with the sites of a closed pool that it has not heard. */
   status(): SyncStatus;
   routes(): Routes;
+  admissions: Directory['admissions'];
   privateCopies(sync?: SyncStatus, routes?: Routes): readonly PrivateCopies[];
 }
 
 export interface SiteViewSources {
   readonly engine: Pick<SyncEngine, 'status' | 'incidents' | 'originalEndpoints'>;
   readonly clock: Clock;
-  readonly directory: Pick<Directory, 'expected' | 'sites' | 'routes'>;
+  readonly directory: Pick<Directory, 'expected' | 'sites' | 'routes' | 'admissions'>;
   /** Whether the syncer finds out by itself if that host of a site can be reached. */
   mayProbe(site: string, host: string): boolean;
 }
@@ -55,8 +56,9 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   };
 
   const views: SiteViews = {
-    status: () => withUnheard(engine.status(), sources),
+    status: () => withUnheard(withExpelled(engine.status(), sources), sources),
     routes: () => sources.directory.routes(),
+admissions: () => sources.directory.admissions(),
     privateCopies: (sync = engine.status(), routes = views.routes()) =>
       sync.peers.flatMap(({ cluster, copies, link }) => {
         const route = routes.sites.get(cluster);
@@ -68,6 +70,16 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
       }),
   };
   return views;
+}
+
+/** Nobody waits for an expelled site, even if that happened before this syncer has heard it. */
+function withExpelled(sync: SyncStatus, { directory }: SiteViewSources): SyncStatus {
+  if (sync.peers.every(({ link }) => link === 'connected')) return sync;
+  const admissions = directory.admissions();
+  const peers = sync.peers.map((peer): PeerStatus =>
+    admissions.get(peer.cluster)?.state === 'expelled' ? { ...peer, link: 'left', awayUntilMs: undefined } : peer,
+  );
+  return { ...sync, peers };
 }
 
 /** These rows are for people only, so nothing is decided because of them. Sites that have left or were retired get none. */

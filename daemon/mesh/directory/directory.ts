@@ -4,6 +4,7 @@
 import { Emitter } from '../../../proto/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { Clock } from '../../support/clock.ts';
+import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
@@ -24,6 +25,9 @@ export interface DirectoryOptions {
   readonly logger: Logger;
 }
 
+/** A site that is refused for its clock tries again well within the time for which that is shown. */
+const wrongClocks = { ttlMs: 90_000, max: 1_000 };
+
 export class Directory {
   readonly site: string;
   readonly node: string;
@@ -36,6 +40,7 @@ export class Directory {
   /** Each member as the last event has described it. */
   readonly #announced = new Map<string, PoolMember>();
   readonly #imports = new Map<string, ImportPath>();
+  readonly #clockAheadMs;
   readonly #events = new Emitter<[MemberEvent]>();
   readonly #admissionChanges = new Emitter();
   readonly onAdmissions = this.#admissionChanges.on;
@@ -50,6 +55,7 @@ export class Directory {
     this.node = node;
     this.#options = options;
     this.#startedMs = clock.nowMs();
+this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
     closedPool?.onChange(({ added }) => {
       for (const one of added) if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
       this.#admissionChanges.emit();
@@ -73,7 +79,7 @@ export class Directory {
   sites(): ReadonlyMap<string, SiteEntry> {
     const bySite = Map.groupBy(this.syncers(), ({ info }) => info.cluster);
     const routeTo = routesFrom(this.site, this.#links);
-    const admissions = this.#admissions();
+    const admissions = this.admissions();
     const state = this.#options.closedPool?.roster.isClosed === true ? 'refused' : 'open';
     const sources = [bySite, this.#imports, this.#links?.sites, admissions];
     const names = new Set(sources.flatMap((source) => [...(source?.keys() ?? [])]));
@@ -82,19 +88,36 @@ export class Directory {
       name,
       admission: admissions.get(name) ?? { state, sinceMs: this.#startedMs },
       syncers,
-      route: routeTo(name, syncers, this.#imports.get(name)),
+      route: { ...routeTo(name, syncers, this.#imports.get(name)), clockAheadMs: this.#clockAheadMs.get(name) },
     });
     return new Map([...names].map((name) => [name, entryOf(name)]));
   }
 
   routes(): Routes {
-    const { dialsOut, links } = this.#links ?? {};
+    const { dialsOut, refusesRelay, links } = this.#links ?? {};
     return {
       dialsOut,
+refusesRelay,
       links,
       uplink: links?.find(({ site, direction }) => direction === 'out' && site !== this.site),
       sites: new Map([...this.sites()].map(([name, { route }]) => [name, route])),
     };
+  }
+
+  /** Returns the present and the expelled sites of a closed pool. */
+  admissions(): ReadonlyMap<string, Admission> {
+    const { roster } = this.#options.closedPool ?? {};
+    const admissions = new Map<string, Admission>();
+    if (roster?.isClosed !== true) return admissions;
+    for (const [root, { atMs: sinceMs }] of roster.expelled) {
+      const site = roster.admissionOf(root)?.site;
+      if (site !== undefined) admissions.set(site, { state: 'expelled', sinceMs });
+    }
+    for (const site of roster.siteNames) {
+      const sinceMs = this.#admittedMs.get(site) ?? this.#startedMs;
+      admissions.set(site, { state: 'admitted', sinceMs });
+    }
+    return admissions;
   }
 
   /** Whether we may exchange instances with a site. */
@@ -166,6 +189,11 @@ export class Directory {
     if (closedPool) closedPool.neighbours = withReached(closedPool.neighbours, neighbour);
   }
 
+  reportClock(site: string, aheadMs: number | undefined): void {
+if (aheadMs === undefined) this.#clockAheadMs.delete(site);
+else this.#clockAheadMs.set(site, aheadMs);
+}
+
   reportImport(site: string, path: ImportPath | undefined): void {
     if (path === undefined) this.#imports.delete(site);
     else this.#imports.set(site, path);
@@ -178,21 +206,6 @@ export class Directory {
     if (prune) this.#linked.delete(node);
     else this.#linked.set(node, { ...linked, status: 'left' });
     this.#announce(node);
-  }
-
-  #admissions(): ReadonlyMap<string, Admission> {
-    const { roster } = this.#options.closedPool ?? {};
-    const admissions = new Map<string, Admission>();
-    if (roster?.isClosed !== true) return admissions;
-    for (const [root, { atMs: sinceMs }] of roster.expelled) {
-      const site = roster.admissionOf(root)?.site;
-      if (site !== undefined) admissions.set(site, { state: 'expelled', sinceMs });
-    }
-    for (const site of roster.siteNames) {
-      const sinceMs = this.#admittedMs.get(site) ?? this.#startedMs;
-      admissions.set(site, { state: 'admitted', sinceMs });
-    }
-    return admissions;
   }
 
   #merge(name: string, gossiped: PoolMember | undefined): PoolMember | undefined {

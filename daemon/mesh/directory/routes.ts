@@ -31,3 +31,18 @@ export function routesFrom(own: string, links: LinksStatus | undefined) {
 export function isLinked({ sites }: Routes): boolean {
   return [...sites.values()].some((site) => site.isLinked);
 }
+
+/** Returns the sites at the other end of our links that have `peers.relay` turned off. */
+export function refusingRelays({ sites }: Routes): readonly string[] {
+  return [...sites].flatMap(([name, { refusesRelay }]) => (refusesRelay ? name : []));
+}
+
+/** Returns the sites whose export comes through `relay`, and those of them for which no other relay is known. */
+export function reachedThrough({ sites }: Routes, relay: string): Record<'through' | 'only', readonly string[]> {
+  const through = [...sites].flatMap(([name, { relays }]) => (relays.includes(relay) ? name : []));
+  // A site that we only reach through that relay may be out of our reach without it.
+  const hasSpare = [...sites].some(
+    ([name, route]) => name !== relay && route.isLinked && route.dialsOut === false && !route.refusesRelay && !through.includes(name),
+  );
+  return { through, only: hasSpare ? [] : through };
+}

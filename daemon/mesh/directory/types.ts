@@ -35,6 +35,8 @@ export interface Routes {
   readonly dialsOut: boolean | undefined;
   /** `undefined` in a pool without links. */
   readonly links?: readonly OpenLink[] | undefined;
+  /** Whether this syncer could relay, and has `peers.relay` turned off. */
+  readonly refusesRelay?: boolean | undefined;
   /** The link that this syncer has dialled to another site. */
   readonly uplink: OpenLink | undefined;
   readonly sites: ReadonlyMap<string, SiteRoute>;
@@ -56,6 +58,8 @@ export interface SiteRoute {
   /** How many of its syncers are alive. */
   readonly syncers: number;
   readonly failures: readonly DialFailure[];
+  /** By about how much its clock is ahead of ours, if one of the two refuses the other's certificate for that. */
+  readonly clockAheadMs?: number | undefined;
 }
 
 /** How the export of a site comes here. */
@@ -64,6 +68,7 @@ export type ImportPath = Pick<StreamStatus, 'relay' | 'via' | 'isTunnelled'>;
 export interface LinksStatus {
   /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
   readonly dialsOut: boolean;
+  readonly refusesRelay?: boolean;
   /** Whether gossip has a syncer of a version without links. */
   readonly seesOlder?: boolean;
   readonly links: readonly OpenLink[];

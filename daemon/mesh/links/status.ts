@@ -15,6 +15,7 @@ export function statusOf(
   });
   return {
     dialsOut: self.dialsOut,
+refusesRelay: !self.relays && !self.dialsOut,
 seesOlder: self.seesOlder,
     links: links
       .filter(({ isInUse }) => isInUse)

@@ -4,20 +4,24 @@ import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../support/clock.ts';
 import type { Identity, Trust } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
+import { clockToleranceMs } from './site-key.ts';
+
+/** Gets by about how much the clock of a site is ahead of ours; `undefined` if certificates tolerate that. */
+type ClockListener = (site: string, aheadMs: number | undefined) => void;
 
 /** Returns what the transport needs of a closed pool. */
-export function trustIn(pool: ClosedPool, clock: Clock): Trust {
+export function trustIn(pool: ClosedPool, clock: Clock, onClock?: ClockListener): Trust {
   return {
     isClosed: () => pool.roster.isClosed,
     tls: (site) => pool.tls(site),
-    identify: (socket) => identify(pool, socket, clock.nowMs()),
+    identify: (socket) => identify(pool, socket, clock.nowMs(), onClock),
     siteOf: (root) => pool.roster.siteOf(root),
     onChange: (listener) => pool.onChange(listener),
   };
 }
 
 /** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
-function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number): Identity {
+function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number, onClock?: ClockListener): Identity {
   const certificate = socket.getPeerX509Certificate();
   const root = certificate?.issuer.replace(/^CN=/, '') ?? '';
   const known = pool.roster.rootOf(root);
@@ -34,11 +38,13 @@ function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number): Identity 
       refused: `${by} has expelled this site from the pool on ${at}`,
     };
   }
-  const { validFromDate: from, validToDate: to } = certificate;
-  if (nowMs < from.getTime() || nowMs > to.getTime()) {
-    const refused =
-      `the clocks differ by more than a day: the certificate is good from ${from.toISOString()} to ` +
-      `${to.toISOString()}, and here it is ${new Date(nowMs).toISOString()}`;
+  const name = pool.roster.admissionOf(root)?.site ?? root;
+  // A certificate is up to a day old, and valid from a day before it was made.
+  const aheadMs = certificate.validFromDate.getTime() + clockToleranceMs - nowMs;
+  onClock?.(name, aheadMs > clockToleranceMs || aheadMs < -2 * clockToleranceMs ? aheadMs : undefined);
+  if (aheadMs > clockToleranceMs || nowMs > certificate.validToDate.getTime()) {
+    const [ahead, behind] = aheadMs > 0 ? [name, pool.site] : [pool.site, name];
+    const refused = `the clock of '${ahead}' is more than a day ahead of that of '${behind}'`;
     return { root, site: undefined, refused };
   }
   const site = socket.authorized ? pool.roster.siteOf(root) : undefined;

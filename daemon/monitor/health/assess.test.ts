@@ -32,7 +32,7 @@ describe('conditions', () => {
   it('do not count a site as in sync that has no memory for the instances of this site', () => {
     const facts = input({}, { refusedThere: ['shanghai'] });
     expect(renderSentence(sentence(facts.sync, assess(facts), nowMs), english, nowMs)).toBe(
-      'In sync with 0 of 1 site; shanghai has too little memory for the instances of this site.',
+      'Not in sync with the other site; shanghai has too little memory for the instances of this site.',
     );
   });
 
@@ -40,7 +40,7 @@ describe('conditions', () => {
     const { sync } = input({});
     const leaderless = [condition('no-leader', { subject: '' })];
     expect(renderText(sentence(sync, leaderless, nowMs)[0]!, english, nowMs)).toBe(
-      'In sync with 0 of 1 site',
+      'Not in sync with the other site',
     );
   });
 
@@ -231,7 +231,7 @@ describe('conditions', () => {
     const conditions = assess(facts);
     expect(conditions.map(({ code }) => code)).toEqual(['pool-expelled']);
     expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
-      'In sync with 0 of 1 site; this site was expelled from its pool by shanghai.',
+      'Not in sync with the other site; this site was expelled from its pool by shanghai.',
     );
   });
 

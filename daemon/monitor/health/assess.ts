@@ -2,6 +2,7 @@
 // state of joining. Missing measurements count neither as good nor as bad.
 
 import { textOfProblem } from '../../config/problems.ts';
+import { unreadExports } from './export-conditions.ts';
 import type { HealthInput } from './input.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
@@ -16,7 +17,7 @@ import { notifyConditions } from './notify-conditions.ts';
 import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
-import { privateCopiesConditions, withRouteRemedy } from './route-conditions.ts';
+import { privateCopiesConditions, withCause } from './route-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
@@ -42,13 +43,14 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...registryConditions(input.sync),
     ...peers
       .flatMap((peer) =>
-        peerConditions(peer, input.nowMs, input.pool?.expelled).map((found) =>
-          withRouteRemedy(found, peer, input),
+        peerConditions(peer, input.nowMs, input.admissions?.get(peer.cluster)).map((found) =>
+          withCause(found, peer, input),
         ),
       )
       // A pause of all sites is one matter, and no site can be resumed by itself.
       .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
     ...linksBetween(peers),
+...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
     ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
       const facts = pauseFacts({ pausedSinceMs: sinceMs });

@@ -104,6 +104,8 @@ const clauseCodes = [
   'peer-paused',
   'paused-there',
   'refused-there',
+  'export-unread',
+  'clocks-apart',
   'go-too-large',
   'go-ambiguous',
   'go-not-pulling',

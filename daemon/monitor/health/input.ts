@@ -2,7 +2,7 @@
 
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
-import type { Member, Routes } from '../../mesh/directory/types.ts';
+import type { Admission, Member, Routes } from '../../mesh/directory/types.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
@@ -37,6 +37,7 @@ export interface HealthInput {
   readonly join: JoinState | undefined;
   readonly view: PoolView | undefined;
   readonly routes?: Routes;
+  readonly admissions?: ReadonlyMap<string, Admission>;
   readonly privateCopies?: readonly PrivateCopies[];
   /** `undefined` for a single syncer. */
   readonly lead?: LeadView | undefined;

@@ -1,6 +1,7 @@
 // Problems between us and one peer.
 
 import type { TextValue } from '../../../proto/health.ts';
+import type { Admission } from '../../mesh/directory/types.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
 import { causeOf } from '../../model/reason.ts';
 import type { PeerStatus } from '../../sync/types.ts';
@@ -22,9 +23,9 @@ const skewMs = 2_000;
 export function peerConditions(
   peer: PeerStatus,
   nowMs: number,
-  expelled: readonly string[] = [],
+  admission?: Admission,
 ): readonly Condition[] {
-  const found = [...linkConditions(peer, nowMs, expelled)];
+  const found = [...linkConditions(peer, nowMs, admission)];
   const subject = peer.cluster;
   // What a silent peer last said about its registry is outdated.
   if (peer.link === 'connected' && peer.originHealth === 'unknown') {
@@ -108,9 +109,12 @@ export function pauseFacts({
 function linkConditions(
   peer: PeerStatus,
   nowMs: number,
-  expelled: readonly string[],
+admission: Admission | undefined,
 ): readonly Condition[] {
   const subject = peer.cluster;
+if (admission?.state === 'expelled') {
+return [condition('peer-expelled', { subject, sinceMs: admission.sinceMs, values: countdown(peer) })];
+}
   // That has a condition of its own. Earlier copies still need their countdown.
   if (peer.linkReason === unsupportedReason && peer.copies === 0) return [];
   const detail = peer.linkReason === '' ? 'none' : peer.linkReason;
@@ -135,7 +139,7 @@ function linkConditions(
         const isLate = nowMs - peer.sinceMs >= unheardAfterMs;
         return isLate ? [condition('peer-unheard', { subject, sinceMs: peer.sinceMs })] : [];
       }
-      if (hasLeft(peer)) return [departure(peer, expelled)];
+      if (hasLeft(peer)) return [departure(peer)];
       if (nowMs - peer.sinceMs < connectTimeoutMs) return [];
       if (peer.wasHeard === false && peer.copies > 0) {
         const facts = { subject, sinceMs: peer.sinceMs, values: { count: peer.copies } };
@@ -149,7 +153,7 @@ function linkConditions(
         }),
       ];
     case 'left':
-      return [departure(peer, expelled)];
+      return [departure(peer)];
     case 'connected':
       if (!isStale(peer, nowMs)) return [];
       return [condition('peer-stale', { subject, sinceMs: peer.lastHeardMs ?? peer.sinceMs })];
@@ -169,8 +173,8 @@ export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
   );
 }
 
-function departure(peer: PeerStatus, expelled: readonly string[]): Condition {
-  return condition(expelled.includes(peer.cluster) ? 'peer-expelled' : 'peer-left', {
+function departure(peer: PeerStatus): Condition {
+  return condition('peer-left', {
     subject: peer.cluster,
     sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
     values: countdown(peer),

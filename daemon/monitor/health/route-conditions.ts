@@ -1,11 +1,12 @@
 // What the routes add to the conditions: copies in a private network of another site, and the remedy for an absent site.
 
-import { textOf } from '../../../proto/health.ts';
+import { textOf, type HealthCode } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
+import { isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
+import type { Routes } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
-import { isLinked } from '../../mesh/directory/routes.ts';
 import type { HealthInput, PrivateCopies } from './input.ts';
 
 /** More sites share one condition, or a hub would list hundreds. */
@@ -26,23 +27,48 @@ export function privateCopiesConditions(found: readonly PrivateCopies[]): readon
   );
 }
 
-/** Returns the condition of a peer with the remedy that fits the way in which the two sites connect. */
-export function withRouteRemedy(found: Condition, peer: PeerStatus, input: HealthInput): Condition {
-  if (found.code !== 'peer-silent' && found.code !== 'peer-connecting') return found;
-  const key = remedyOf(peer, input);
+const unreached: readonly HealthCode[] = ['peer-silent', 'peer-connecting', 'peer-unheard', 'unknown-copies'];
+const stopped: readonly HealthCode[] = ['peer-left', 'peer-away', 'peer-overdue'];
+const dayMs = 86_400_000;
+
+/** Returns the condition of an absent peer with what the directory knows of the cause. */
+export function withCause(found: Condition, peer: PeerStatus, input: HealthInput): Condition {
+  const { code, subject } = found;
+  if (!unreached.includes(code) && !stopped.includes(code)) return found;
+  const { routes = noRoutes } = input;
+  const clocks = clocksApart(subject, routes, input.sync.cluster);
+  if (clocks !== undefined) return clocks;
+  const key = chooseRemedy(code, peer, routes, input);
   if (key === undefined) return found;
-  return { ...found, remedy: textOf(key, { subject: shellWord(peer.cluster) }) };
+  const values = { subject: shellWord(subject), sites: refusingRelays(routes).join(', ') };
+  return { ...found, remedy: textOf(key, values) };
 }
 
-function remedyOf(peer: PeerStatus, { routes, pool }: HealthInput): MessageKey | undefined {
-  if (routes?.dialsOut === true && !isLinked(routes)) {
-    return 'health.route-remedy.cut-off';
+/** Neither side can tell which clock is wrong, so both say the same. */
+export function clocksApart(subject: string, routes: Routes, own: string): Condition | undefined {
+  const aheadMs = routes.sites.get(subject)?.clockAheadMs;
+  if (aheadMs === undefined) return undefined;
+  const [ahead, behind] = aheadMs > 0 ? [subject, own] : [own, subject];
+  const days = Math.round(Math.abs(aheadMs) / dayMs);
+  return condition('clocks-apart', { subject, values: { ahead, behind, days } });
+}
+
+function chooseRemedy(code: HealthCode, peer: PeerStatus, routes: Routes, { pool }: HealthInput): MessageKey | undefined {
+  const route = routes.sites.get(peer.cluster);
+  const isCutOff = routes.dialsOut === true && !isLinked(routes);
+  if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {
+    return 'health.route-remedy.outside';
   }
-  if (routes?.sites.get(peer.cluster)?.dialsOut === true) return 'health.route-remedy.edge';
+  if (stopped.includes(code)) return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
+  if (isCutOff) return 'health.route-remedy.cut-off';
+  if (route?.isLinked !== true && refusingRelays(routes).length > 0 && routes.links?.every(({ relays }) => !relays) === true) {
+    return 'health.route-remedy.no-relay';
+  }
+  if (route?.dialsOut === true) return 'health.route-remedy.edge';
   if (peer.lastHeardMs !== undefined) return undefined;
   if (pool?.standing === 'closed') return 'health.remedy.peer-unheard';
   // A site that was heard before can connect, so it needs no relay.
-  return pool?.standing === 'open' && peer.wasHeard === false
+  return pool?.standing === 'open' && code !== 'unknown-copies' && peer.wasHeard === false
     ? 'health.route-remedy.open'
     : undefined;
 }

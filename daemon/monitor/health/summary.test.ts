@@ -40,7 +40,7 @@ describe('the whole', () => {
 
   it('is not in sync with a site whose export is still being read', () => {
     expect(t({ peers: [peer({ isWhole: false })] })).toBe(
-      'Catching up: in sync with 0 of 1 site, the rest is on its way.',
+      'Catching up with 1 site, the rest is on its way.',
     );
   });
 
@@ -96,7 +96,7 @@ describe('a registry that cannot keep up', () => {
     const report = { backlogWrites: 1_180, backlogMs: 25_000 };
     const conditions = assess({ ...facts, exportStatuses: [{ cluster, state: 'connected', report }] });
     expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
-      'Catching up: in sync with 0 of 1 site, the rest is on its way; ' +
+      'Catching up with 1 site, the rest is on its way; ' +
         `changes from here have been waiting at ${cluster} for 25 s.`,
     );
   });

@@ -4,7 +4,7 @@
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { goCutOffCodes, stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
+import { oneWayCodes, stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isStale } from './peer-conditions.ts';
 
@@ -18,7 +18,7 @@ const clauseLimit = 2;
 const catchingUpAfterMs = 1_000;
 
 /** The conditions under which their site does not get what this one offers. */
-const lackingCodes = ['refused-there', 'backlog-there', 'impaired-there', ...goCutOffCodes];
+const lackingCodes = ['refused-there', 'backlog-there', 'impaired-there', ...oneWayCodes];
 
 /** Returns the overall state. Good states require recent figures. */
 export function overallOf(

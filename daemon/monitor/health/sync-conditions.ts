@@ -16,6 +16,7 @@ const backlogCount = 1_000;
 export interface ReportedExport {
   readonly cluster: string;
   readonly state: string;
+  readonly sinceMs?: number;
   readonly report: Pick<ImportReport, 'backlogWrites' | 'backlogMs' | 'impaired'> | undefined;
 }
 

@@ -2,9 +2,10 @@
 
 import { textOf } from '../../../../proto/health.ts';
 import { ownRouteText } from '../../../../proto/site-state.ts';
+import { isLinked, noRoutes, refusingRelays } from '../../../mesh/directory/routes.ts';
 import type { Routes } from '../../../mesh/directory/types.ts';
 import type { SyncStatus } from '../../../sync/types.ts';
-import { isLinked, noRoutes } from '../../../mesh/directory/routes.ts';
+import { clocksApart } from '../../health/route-conditions.ts';
 import { ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
 import { joined } from '../site-probe.ts';
 import { failureTexts } from '../site-route.ts';
@@ -14,18 +15,23 @@ export const relays: Check = {
   async run({ running }) {
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { routes = noRoutes, through = [], sync } = running;
-    if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes);
+    if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes, sync.cluster);
     const trouble = pinnedTrouble(through, routes, sync);
     if (trouble !== undefined) return trouble;
     if (routes.dialsOut === true) return ofEdge(routes, through, sync);
     const count = [...routes.sites.values()].filter(({ dialsOut }) => dialsOut).length;
+    const isOnlyHub = [...routes.sites.values()].every((site) => !site.isLinked || site.dialsOut === true || site.refusesRelay);
+    if (routes.refusesRelay === true && isOnlyHub && count > 1) return refused([sync.cluster]);
     if (count > 0) return ok('doctor.text.relays-edges', { count });
     if (through.length > 0) return ok('doctor.text.relays-pinned', { sites: through.join(', ') });
     return skipped('doctor.text.relays-none');
   },
 };
 
-function cutOff({ sites }: Routes): CheckFinding {
+function cutOff(routes: Routes, own: string): CheckFinding {
+const { sites } = routes;
+const [clocks] = [...sites.keys()].flatMap((site) => clocksApart(site, routes, own) ?? []);
+if (clocks !== undefined) return { status: 'fail', text: clocks.text, remedy: clocks.remedy };
   const failures = failureTexts(
     [...sites.values()].flatMap((site) => (site.dialsOut === true ? [] : site.failures)),
   );
@@ -59,7 +65,7 @@ function refused(sites: readonly string[]): CheckFinding {
 
 function ofEdge(routes: Routes, through: readonly string[], { peers }: SyncStatus): CheckFinding {
   const sites = [...routes.sites];
-  const refusing = sites.filter(([, { refusesRelay }]) => refusesRelay).map(([name]) => name);
+  const refusing = refusingRelays(routes);
   const isAnyMissing = peers.some(
     ({ cluster, link }) => link !== 'left' && routes.sites.get(cluster)?.isLinked !== true,
   );
