@@ -5,6 +5,7 @@ import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews } from '../api/control/site-views.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
+import { pinnedRelays } from '../mesh/security-mode.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
@@ -79,7 +80,7 @@ engine, directory, clock, mayProbe: (peer, host) => mayProbe(host, config.reach.
         hadAdvertised,
         sync: sites.status(),
         routes: sites.routes(),
-        through: config.peers.through,
+        through: pinnedRelays(config),
         members: directory.members(),
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,

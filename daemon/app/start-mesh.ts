@@ -17,7 +17,7 @@ import { createMembership } from '../mesh/membership/membership.ts';
 import { createOwnMember } from '../mesh/own-member.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
-import { createTransport, usesLinks } from '../mesh/security-mode.ts';
+import { createTransport, pinnedRelays, usesLinks } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
@@ -158,7 +158,7 @@ function startLinks(
 directory: site.directory,
 transport,
     mayRelay: config.peers.relay,
-    through: config.peers.through,
+    through: pinnedRelays(config),
     onRoute: (name) => replication.hurry(name),
     clock,
     random,

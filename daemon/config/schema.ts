@@ -195,6 +195,7 @@ export const configSchema = z.strictObject({
     static: sitePeers.prefault([]).register(keyFacts, {}),
     through: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
     relay: z.boolean().prefault(true).register(keyFacts, {}),
+    relayThrough: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
   }),
   move: z.strictObject({
     from: poolName.exactOptional().register(keyFacts, {}),

@@ -122,6 +122,11 @@ export function usesLinks({ compatibility, peers }: Config): boolean {
   return hasChange(compatibility, 'members-relay') || peers.relay;
 }
 
+/** Returns the only sites to use as relays; none if any will do. */
+export function pinnedRelays({ peers }: Config): readonly string[] {
+return peers.relayThrough.length > 0 ? peers.relayThrough : peers.through;
+}
+
 async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);

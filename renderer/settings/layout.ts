@@ -25,6 +25,7 @@ const layout = {
       'peers.static',
       'peers.through',
       'peers.relay',
+      'peers.relayThrough',
     ],
   },
   sync: {

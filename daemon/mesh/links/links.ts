@@ -39,7 +39,7 @@ export interface LinksOptions {
   readonly transport: Transport;
   /** `peers.relay`. */
   readonly mayRelay: boolean;
-  /** `peers.through`. */
+  /** The only sites to use as relays, if any. */
   readonly through: readonly string[];
   /** Called when a site has got a route. */
   onRoute(site: string): void;

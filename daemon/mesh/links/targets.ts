@@ -7,7 +7,7 @@ import type { WantedTarget } from './link-dialer.ts';
 export interface Surroundings {
   /** The sites of the pool. All members list them in nearly the same order, the founder first, and so meet at one relay. */
   readonly sites: readonly string[];
-  /** The only sites to dial, if any (`peers.through`). */
+  /** The only sites to dial, if any. */
   readonly pinned: readonly string[];
   /** Where members that can be dialled were last seen. */
   readonly stored: readonly Endpoint[];

@@ -114,7 +114,7 @@ export interface CheckContext {
         readonly hadAdvertised?: boolean;
         readonly sync: SyncStatus;
         readonly routes?: Routes;
-        /** `peers.through`. */
+        /** The only sites to use as relays, if any. */
         readonly through?: readonly string[];
         readonly members: readonly Member[];
         /** Absent if the daemon runs without a pool. */

@@ -92,7 +92,7 @@ it.each<[string, RegExp, Pool]>([
   ],
   [
     'relays',
-    /^warn peers.through names gone.*1 relay is left/,
+    /^warn .*peers.through names gone.*1 relay is left/,
     { through: ['hub', 'gone'], sites: { hub: {} } },
   ],
   [

@@ -1,4 +1,4 @@
-// Checks the relays: that a site that dials out has one, and that those in `peers.through` can serve.
+// Checks the relays: that a site that dials out has one, and that the configured ones can serve.
 
 import { textOf } from '../../../../proto/health.ts';
 import { ownRouteText } from '../../../../proto/site-state.ts';
