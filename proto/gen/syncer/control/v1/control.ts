@@ -87,6 +87,8 @@ export interface InviteResponse {
 
 export interface JoinPoolRequest {
   code: string;
+  /** If the invitation is to another pool than the closed one of this site, that one is left. */
+  leavePool?: boolean | undefined;
 }
 
 export interface JoinPoolResponse {
@@ -96,6 +98,8 @@ export interface JoinPoolResponse {
   sites: string[];
   /** This syncer has become a replica of that site, with its settings. */
   replica?: boolean | undefined;
+  /** This site was a member already, and has only learnt this address of the inviter. The daemon does not restart. */
+  newAddress?: string | undefined;
 }
 
 export interface ExpelRequest {
@@ -1620,13 +1624,16 @@ export const InviteResponse: MessageFns<InviteResponse> = {
 };
 
 function createBaseJoinPoolRequest(): JoinPoolRequest {
-  return { code: '' };
+  return { code: '', leavePool: undefined };
 }
 
 export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
   encode(message: JoinPoolRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.code !== '') {
       writer.uint32(10).string(message.code);
+    }
+    if (message.leavePool !== undefined) {
+      writer.uint32(16).bool(message.leavePool);
     }
     return writer;
   },
@@ -1652,6 +1659,14 @@ export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
             message.code = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leavePool = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1670,12 +1685,13 @@ export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
   fromPartial(object: DeepPartial<JoinPoolRequest>): JoinPoolRequest {
     const message = createBaseJoinPoolRequest();
     message.code = object.code ?? '';
+    message.leavePool = object.leavePool ?? undefined;
     return message;
   },
 };
 
 function createBaseJoinPoolResponse(): JoinPoolResponse {
-  return { site: '', sites: [], replica: undefined };
+  return { site: '', sites: [], replica: undefined, newAddress: undefined };
 }
 
 export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
@@ -1688,6 +1704,9 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
     }
     if (message.replica !== undefined) {
       writer.uint32(24).bool(message.replica);
+    }
+    if (message.newAddress !== undefined) {
+      writer.uint32(34).string(message.newAddress);
     }
     return writer;
   },
@@ -1729,6 +1748,14 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
             message.replica = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.newAddress = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1749,6 +1776,7 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
     message.site = object.site ?? '';
     message.sites = object.sites?.map((e) => e) || [];
     message.replica = object.replica ?? undefined;
+    message.newAddress = object.newAddress ?? undefined;
     return message;
   },
 };

@@ -361,6 +361,15 @@ export interface SiteLink {
   /** Those of a link: `connecting`, `connected`, `silent`, `left`. */
   state: string;
   sinceMs: number;
+  /** What that site has announced, for those who have missed it. */
+  absence?: Absence | undefined;
+}
+
+/** By the clock of the site that passes it on. */
+export interface Absence {
+  /** When the absent site was last heard. */
+  sinceMs: number;
+  untilMs: number;
 }
 
 export interface Heartbeat {
@@ -3681,7 +3690,7 @@ export const Canary: MessageFns<Canary> = {
 };
 
 function createBaseSiteLink(): SiteLink {
-  return { cluster: '', state: '', sinceMs: 0 };
+  return { cluster: '', state: '', sinceMs: 0, absence: undefined };
 }
 
 export const SiteLink: MessageFns<SiteLink> = {
@@ -3694,6 +3703,9 @@ export const SiteLink: MessageFns<SiteLink> = {
     }
     if (message.sinceMs !== 0) {
       writer.uint32(25).double(message.sinceMs);
+    }
+    if (message.absence !== undefined) {
+      Absence.encode(message.absence, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -3735,6 +3747,14 @@ export const SiteLink: MessageFns<SiteLink> = {
             message.sinceMs = reader.double();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.absence = Absence.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3755,6 +3775,77 @@ export const SiteLink: MessageFns<SiteLink> = {
     message.cluster = object.cluster ?? '';
     message.state = object.state ?? '';
     message.sinceMs = object.sinceMs ?? 0;
+    message.absence =
+      object.absence !== undefined && object.absence !== null
+        ? Absence.fromPartial(object.absence)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseAbsence(): Absence {
+  return { sinceMs: 0, untilMs: 0 };
+}
+
+export const Absence: MessageFns<Absence> = {
+  encode(message: Absence, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sinceMs !== 0) {
+      writer.uint32(9).double(message.sinceMs);
+    }
+    if (message.untilMs !== 0) {
+      writer.uint32(17).double(message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Absence {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAbsence();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.untilMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Absence>): Absence {
+    return Absence.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Absence>): Absence {
+    const message = createBaseAbsence();
+    message.sinceMs = object.sinceMs ?? 0;
+    message.untilMs = object.untilMs ?? 0;
     return message;
   },
 };
