@@ -3,7 +3,7 @@
 import { peerCheckId, peersCheckId } from '../../../proto/checks.ts';
 import { fail, ok, skipped, warn, type Check, type CheckContext, type OtherSite } from './check.ts';
 import { probeSite, type SiteFinding } from './site-probe.ts';
-import { findingByRoute, withRoute } from './site-route.ts';
+import { findingByClock, findingByRoute, withRoute } from './site-route.ts';
 
 /** Sites that are tried at a time. With the timeouts of a probe, 200 unreachable sites take 16 s. */
 const parallelSites = 64;
@@ -21,7 +21,7 @@ export function peerChecks({ others, clock, running }: CheckContext): readonly C
   const findingOf = (site: OtherSite): Promise<SiteFinding | undefined> => {
     const known = findings.get(site);
     if (known !== undefined) return known;
-    const byRoute = findingByRoute(site, running?.routes);
+    const byRoute = findingByClock(site, running) ?? findingByRoute(site, running?.routes);
     if (byRoute !== undefined) return Promise.resolve(byRoute);
     const lane = findings.size % parallelSites;
     const finding = Promise.allSettled([lanes[lane]]).then(() =>

@@ -6,12 +6,18 @@ import { routeText } from '../../../proto/site-state.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes } from '../../mesh/directory/types.ts';
-import { skipped } from './check.ts';
+import { clocksApart } from '../health/route-conditions.ts';
+import { skipped, type CheckContext, type OtherSite } from './check.ts';
 import { joined, type SiteFinding } from './site-probe.ts';
-import type { OtherSite } from './check.ts';
 
 /** More addresses of one site usually fail for the same reason. */
 const maxFailures = 3;
+
+export function findingByClock({ cluster, stream }: OtherSite, running: CheckContext['running']): SiteFinding | undefined {
+  const found = running?.routes && clocksApart(cluster, running.routes, running.sync.cluster);
+  if (found === undefined || stream !== undefined) return undefined;
+  return { answers: false, status: 'warn', text: found.text, remedy: found.remedy };
+}
 
 /** Returns `undefined` if the site's ports should be tried. Without a running daemon there are no `routes`. */
 export function findingByRoute(
