@@ -2,6 +2,7 @@
 // the text of the remedy, so a command that the product does not name is never run.
 
 import { changeIdentity, hasReplicas, isEdge, isMember, registriesOf } from '../model/model.ts';
+import type { Console } from '../pool/console.ts';
 import type { Pool } from '../pool/pool.ts';
 import { admit } from '../pool/set-up.ts';
 import type { ShownCondition, View } from './view.ts';
@@ -22,6 +23,15 @@ interface Advice {
 /** Whether the condition is about a name that a move has ended. */
 const isDecommissioned = ({ pool, condition }: Case): boolean =>
   !pool.model.sites.flatMap(registriesOf).includes(condition.subject);
+
+const memberDaemons = ({ pool }: Case) => pool.daemons(pool.model.sites.filter(isMember));
+
+const subjectOf = (given: Case): Console | undefined =>
+  memberDaemons(given).find(({ registry }) => registry === given.condition.subject)?.syncer;
+
+/** A restored backup may have an address from before the last recovery. */
+const movedHub = (given: Case): Console | undefined =>
+  memberDaemons(given).find(({ site, machine }) => site.recent.newAddress === true || (machine.hasMoved && given.site.wasRestored))?.syncer;
 
 const table: readonly Advice[] = [
   { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
@@ -47,6 +57,21 @@ const table: readonly Advice[] = [
       await restart(given);
     },
   },
+  {
+    remedy: /new address, run “syncer invite” there, and pass the code to “syncer join” here/,
+    applies: (given) => movedHub(given) !== undefined,
+    follow: (given) => admit(movedHub(given)!, given.syncer),
+  },
+  {
+    remedy: /new address, run “syncer invite” here, and pass the code to “syncer join” there/,
+    applies: (given) => given.site.recent.newAddress === true && subjectOf(given) !== undefined,
+    follow: (given) => admit(given.syncer, subjectOf(given)!),
+  },
+  {
+    remedy: /“syncer join CODE --leave-pool” at each of them/,
+    applies: ({ pool, site }) => !isEdge(site) && pool.model.sites.filter(isMember).every(isEdge),
+    follow: foundAnew,
+  },
   { remedy: /“syncer join CODE” here/, follow: joinAgain },
 ];
 
@@ -64,6 +89,23 @@ export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
 async function restart({ site, syncer }: Case): Promise<void> {
   site.recent.outage = true;
   await syncer.restart();
+}
+
+async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
+  const { sites } = pool.model;
+  sites.forEach(changeIdentity);
+  site.machines[0]!.hasLostKey = false;
+  for (const other of sites.filter((one) => one !== site)) {
+    if (other.standing !== 'member') {
+      Object.assign(other, { standing: 'uninvited', expulsion: undefined });
+      continue;
+    }
+    for (const [first, ...replicas] of Map.groupBy(pool.daemons([other]), ({ registry }) => registry).values()) {
+      await admit(syncer, first!.syncer, '--leave-pool');
+      for (const replica of replicas) await admit(first!.syncer, replica.syncer, '--leave-pool');
+    }
+    for (const machine of other.machines) machine.hasLostKey = false;
+  }
 }
 
 async function joinAgain({

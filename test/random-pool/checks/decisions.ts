@@ -53,7 +53,11 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
     if (isPaused && peer?.paused === false && peer.unheard !== true) undone('pause');
     const isExpelled = isMember(site) && other.expulsion?.knownAt.includes(site.id) === true;
     if (isExpelled && state.pool?.expelled.includes(name) !== true) undone('expulsion');
-    if (hasHeardAbsence(model, site, other) && peer?.awayUntilMs === undefined) undone('absence');
+    const isWitness = (one: Site): boolean =>
+      !one.isReleased && hasHeardAbsence(model, one, other) && state.peers?.peers.some(({ cluster, link }) => cluster === one.name && link === 'connected') === true;
+    const canBeTold = (peer?.copies ?? 0) > 0 && !site.isReleased && site.recent.clockJump !== true;
+    const knowsAbsence = hasHeardAbsence(model, site, other) || (canBeTold && model.sites.some(isWitness));
+    if (knowsAbsence && peer?.awayUntilMs === undefined) undone('absence');
   }
   return findings;
 }

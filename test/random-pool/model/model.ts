@@ -65,7 +65,7 @@ export interface Site {
   splitFrom: string[];
   wasRestored: boolean;
   /** What has happened since the pool last recovered. */
-  recent: { outage?: boolean; absence?: boolean; clockJump?: boolean; retired?: string[] };
+  recent: { outage?: boolean; absence?: boolean; clockJump?: boolean; newAddress?: boolean; retired?: string[] };
 }
 
 export const allSites = '*';
@@ -167,6 +167,10 @@ export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean
 
 export const isHealthy = (site: Site): boolean =>
   !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
+
+/** In the last release, an edge cannot follow a hub that changes, and a hub does not know an edge after its move. */
+export const canFollowChanges = ({ sites }: Model): boolean =>
+  !sites.some(isEdge) || !sites.some(({ isReleased }) => isReleased);
 
 /** Oldest first. */
 export const runningAt = ({ instances }: Model, { id }: Site): readonly Instance[] =>

@@ -1,17 +1,6 @@
 // What goes wrong with machines, networks and registries. A fault lasts until `repair`, or until the pool recovers.
 
-import {
-  decide,
-  endFaults,
-  hasFault,
-  hasReplicas,
-  isEdge,
-  isHealthy,
-  isMember,
-  runningAt,
-  type Machine,
-  type Site,
-} from '../model/model.ts';
+import { canFollowChanges, decide, endFaults, hasFault, hasReplicas, isEdge, isHealthy, isMember, runningAt, type Machine, type Site } from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import { stopped } from './maintenance.ts';
 import {
@@ -90,7 +79,7 @@ export const faults: Operations = {
   },
   'new-address': {
     // The members of etcd need fixed addresses.
-    choices: ({ site }) => when(isEdge(site) || !hasReplicas(site)),
+    choices: ({ model, site }) => when(isEdge(site) || (!hasReplicas(site) && canFollowChanges(model))),
     async run({ pool, site, real }) {
       const { router } = pool.routers.get(site.id) ?? {};
       if (router !== undefined) {
@@ -100,10 +89,14 @@ export const faults: Operations = {
       }
       await real.stop();
       real.host = pool.internet.addHost(real.host);
+real.hasMoved = true;
       pool.recorder.say(`${real.name}: gets the address ${real.host.address}`);
       await real.start();
     },
-    apply: outage,
+apply(target) {
+outage(target);
+target.site.recent.newAddress = !isEdge(target.site);
+},
   },
   'fill-disk': lasting('full-disk', ({ real }) => real.fillDisk()),
   'wrong-clock': {
@@ -141,8 +134,9 @@ export const faults: Operations = {
       const { model, site } = place;
       // Somebody has to admit it again. The data directory is also all that there is of the new site of a move.
       const hasInviter = model.sites.some((other) => other !== site && isMember(other));
+const canReturn = isEdge(site) || hasReplicas(site) || canFollowChanges(model);
       return when(
-        canLoseData(place) && isMember(site) && hasInviter && site.movingTo === undefined,
+        canLoseData(place) && isMember(site) && hasInviter && canReturn && site.movingTo === undefined,
       );
     },
     async run({ real }) {

@@ -1,16 +1,6 @@
 // A site moves to another registry.
 
-import {
-  addInstance,
-  changeIdentity,
-  commonService,
-  decide,
-  hasReplicas,
-  isMember,
-  runningAt,
-  servicesOf,
-  type Site,
-} from '../model/model.ts';
+import { addInstance, canFollowChanges, changeIdentity, commonService, decide, hasReplicas, isMember, runningAt, servicesOf, type Site } from '../model/model.ts';
 import { within } from '../pool/console.ts';
 import { Inconclusive } from '../pool/set-up.ts';
 import { values, when, type Operations, type Outcome, type RealTarget } from './operation.ts';
@@ -85,7 +75,7 @@ export const moves: Operations = {
   'finish-move': {
     requests: ['finishMove'],
     weight: 12,
-    choices: ({ site }) => when(isAllAt(site, site.movingTo)),
+    choices: ({ model, site }) => when(isAllAt(site, site.movingTo) && canFollowChanges(model)),
     run: (target) => end(target, 'finish'),
     apply({ site }) {
       Object.assign(site, { name: site.movingTo, movingTo: undefined });

@@ -53,7 +53,7 @@ export class Console {
 
   /** Runs a command, and records it. */
   async run(command: string): Promise<Reply> {
-    const words = command.replace(/^join .*/, 'join CODE').split(' ');
+    const words = command.replace(/^join \S+/, 'join CODE').split(' ');
     const comment = this.#recorder.say(
       `${this.name}$ syncer ${words.map((word) => shellWord(word)).join(' ')}`,
     );

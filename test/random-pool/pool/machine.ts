@@ -19,6 +19,8 @@ export class RealMachine {
   /** The daemon of the new site during a move. */
   readonly second: Console;
   host: Host;
+  /** Whether it has ever got a new address. */
+  hasMoved = false;
   program = syncerProgram;
   env: Readonly<Record<string, string>> = {};
   /** For the next start, as faketime takes it. */
