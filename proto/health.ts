@@ -128,7 +128,12 @@ export function stopsWriting({ code }: { readonly code: string }): boolean {
 }
 
 /** The conditions under which a site that is heard receives nothing from here. */
-export const oneWayCodes: readonly string[] = ['export-unread', 'go-too-large', 'go-ambiguous', 'go-not-pulling'];
+export const oneWayCodes: readonly string[] = [
+  'export-unread',
+  'go-too-large',
+  'go-ambiguous',
+  'go-not-pulling',
+];
 
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =

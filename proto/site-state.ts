@@ -246,7 +246,8 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   if (!isWritten) return { kind: 'unknown' };
   const { state, sinceMs } = facts.out ?? {};
   if (state === 'refused') return { kind: 'refused-there', values: {} };
-  if (state === 'silent' || has('export-unread') !== undefined) return { kind: 'one-way', sinceMs, values: {} };
+  if (state === 'silent' || has('export-unread') !== undefined)
+    return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
   const isRefused = has('writes-refused') !== undefined;
   if (isRefused || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)

@@ -97,8 +97,8 @@ function layerViolation(importer: string, imported: string): string | undefined 
       : 'A driver must not import another driver.';
   }
   if (!/^(mesh|ha)\//.test(importer) && ofGossip.some((each) => isWithin(imported, each))) {
-return 'Only mesh and ha read the members and tags of gossip. Ask the directory.';
-}
+    return 'Only mesh and ha read the members and tags of gossip. Ask the directory.';
+  }
   if (to === from || (to === 'support' && !from.startsWith('driver-kit/'))) return undefined;
   if (to === undefined || layers.indexOf(to) < layers.indexOf(from))
     return `${from} is below ${to ?? imported}.`;

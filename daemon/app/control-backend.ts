@@ -36,7 +36,11 @@ export function controlBackend(
   const { advertise } = config.gossip;
   const hadAdvertised = advertise !== undefined && isOwnAddress(advertise.host);
   const sites = createSiteViews({
-engine, directory, clock, mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)) });
+    engine,
+    directory,
+    clock,
+    mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)),
+  });
   return {
     ...listeners,
     identity: {
@@ -86,7 +90,11 @@ engine, directory, clock, mayProbe: (peer, host) => mayProbe(host, config.reach.
         etcd: parts.replicas?.view().etcd,
       }),
       others: runningSites(config, clock, {
-addresses: parts.addressBook.current(), peers: engine.status().peers, credentials: parts.transport.credentials, ping: calls.ping }),
+        addresses: parts.addressBook.current(),
+        peers: engine.status().peers,
+        credentials: parts.transport.credentials,
+        ping: calls.ping,
+      }),
       closedMarkers:
         parts.poolAdmin.view().standing === 'waiting'
           ? (parts.storage.state().markers ?? [])

@@ -16,7 +16,12 @@ const proofTimeoutMs = 5_000;
 
 export function createGoAdapter(
   { config, clock, loggerOf }: StartContext,
-  { site, engine, registryKind, transport }: Sync & { readonly site: Site; readonly transport: Transport },
+  {
+    site,
+    engine,
+    registryKind,
+    transport,
+  }: Sync & { readonly site: Site; readonly transport: Transport },
   claim: Claim,
   replication: Replication,
 ): GoAdapter {

@@ -61,7 +61,13 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
     clock,
   });
-  const transport = createTransport(config, security, { directory, tokens: site.auth.tokens, clock, random, logger: loggerOf('replication') });
+  const transport = createTransport(config, security, {
+    directory,
+    tokens: site.auth.tokens,
+    clock,
+    random,
+    logger: loggerOf('replication'),
+  });
   const streams = createReplication({
     mayExport: () => claim.mayExport(),
     leads: () => engine.leads,
@@ -84,7 +90,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     logger: loggerOf('replication'),
   });
   const goSites = createGoAdapter(context, { ...parts, transport }, claim, streams);
-transport.serve({ members: (server) => servePull(server, goSites.reply) });
+  transport.serve({ members: (server) => servePull(server, goSites.reply) });
   const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
   context.onStop('news for peers', engine.onChange(streams.review));
@@ -97,7 +103,7 @@ transport.serve({ members: (server) => servePull(server, goSites.reply) });
     ...parts,
     claim,
     moveFacts,
-transport,
+    transport,
     replication,
     goSites,
     rpc,
@@ -113,7 +119,14 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const rpcPort = context.forwardedRpcPort ?? parts.rpc.port;
   const { gossip, tags } = createOwnMember(config, security, {
     node,
-    tags: { ...coordinator.tags, cluster, registry, rpcPort, claim: claim.tag, version: context.version },
+    tags: {
+      ...coordinator.tags,
+      cluster,
+      registry,
+      rpcPort,
+      claim: claim.tag,
+      version: context.version,
+    },
     preferredHost: coordinator.preferredHost,
     alwaysRejoins: coordinator.alwaysRejoins,
     clock,
@@ -126,7 +139,13 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const gossipAddress = await gossip.start();
   directory.follow(gossip);
   const links = startLinks(context, parts, gossip);
-  const calls = createMemberCalls({ gossip, directory, transport, closedPool: security.pool, links });
+  const calls = createMemberCalls({
+    gossip,
+    directory,
+    transport,
+    closedPool: security.pool,
+    links,
+  });
   calls.answer(lookupQuery, answer);
   parts.gossipListens(ownGossipAddress(config.gossip, gossipAddress));
   const leavePool = (isAnnounced: boolean, awayForMs?: number): Promise<void> => {
@@ -135,7 +154,9 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   };
   // A duplicate does not announce its departure: it may have the node name of the original, and has to find the pool
   // again when it restarts after a verdict.
-  context.onStop('gossip', () => leavePool(!site.claimStore.isDuplicate && claim.tag !== 'duplicate'));
+  context.onStop('gossip', () =>
+    leavePool(!site.claimStore.isDuplicate && claim.tag !== 'duplicate'),
+  );
   gossip.onEvent((event) => {
     if (event.type !== 'evicted') return;
     loggerOf('membership').error({}, event.detail);
@@ -155,8 +176,8 @@ function startLinks(
   return new Links({
     closedPool,
     gossip,
-directory: site.directory,
-transport,
+    directory: site.directory,
+    transport,
     mayRelay: config.peers.relay,
     through: pinnedRelays(config),
     onRoute: (name) => replication.hurry(name),
@@ -169,13 +190,13 @@ transport,
 export function startMembership(context: StartContext, parts: WithGossip) {
   const { config, clock, random, loggerOf } = context;
   const { site, engine, replication, goSites, gossip, tags } = parts;
-const { directory } = site;
+  const { directory } = site;
   goSites.start(gossip);
   context.onStop('Go sites', () => goSites.stop());
   const membership = createMembership({
-directory,
-gossip,
-ping: parts.calls.ping,
+    directory,
+    gossip,
+    ping: parts.calls.ping,
     own: tags,
     claim: parts.claim,
     registrySample: () => engine.registrySample,
@@ -214,13 +235,13 @@ ping: parts.calls.ping,
   /** `syncer leave`. Returns how many leases of copies end before the announced return. */
   const leave = async (forMs: number | undefined): Promise<number> => {
     awayForMs = forMs;
-const ofSite = isLast() ? forMs : undefined;
-const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
+    const ofSite = isLast() ? forMs : undefined;
+    const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
     membership.stop();
     goSites.stop();
     await sayGoodbye();
     if (ofSite !== undefined) await membership.announceAbsence(ofSite);
-await parts.leavePool(true, ofSite);
+    await parts.leavePool(true, ofSite);
     context.requestExit('leave');
     return tooShort;
   };
@@ -243,10 +264,10 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
   const poolAdmin = createPoolAdmin({
     config,
     place: site.security,
-directory: site.directory,
-transport,
-gossip,
-calls,
+    directory: site.directory,
+    transport,
+    gossip,
+    calls,
     links: parts.links,
     rpcPort: parts.rpc.port,
     tokens: site.auth.tokens,
@@ -270,7 +291,7 @@ export function startGuide(
     ...parts,
     registry: parts.site.registry,
     closedPool: parts.site.security.pool,
-directory: parts.site.directory,
+    directory: parts.site.directory,
     syncers: () => parts.membership.view.replicas,
     restart: () => context.requestExit('restart'),
     logger: context.loggerOf('cluster'),

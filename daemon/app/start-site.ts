@@ -58,7 +58,14 @@ export async function openSite(context: StartContext) {
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const isMirror = config.peers.through.includes(cluster);
   const node = claimStore.nodeName;
-  const directory = new Directory({ site: cluster, node, closedPool: security.pool, named: config.peers.static, clock, logger: loggerOf('membership') });
+  const directory = new Directory({
+    site: cluster,
+    node,
+    closedPool: security.pool,
+    named: config.peers.static,
+    clock,
+    logger: loggerOf('membership'),
+  });
   return { cluster, node, registry, directory, isMirror, auth, security, claimStore, goSyncer };
 }
 

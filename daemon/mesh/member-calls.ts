@@ -3,7 +3,11 @@
 import { status, type handleUnaryCall } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../proto/control/error-transport.ts';
-import { PoolServiceService, type QueryRequest, type QueryResponse } from '../../proto/gen/syncer/pool/v1/pool.ts';
+import {
+  PoolServiceService,
+  type QueryRequest,
+  type QueryResponse,
+} from '../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Directory } from './directory/directory.ts';
 import { rpcAddressOf } from './directory/tags.ts';
 import type { GossipPool } from './gossip/pool.ts';
@@ -34,7 +38,10 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
     const { root = '' } = transport.callerAt(call.getPeer()).identity ?? {};
     const from = closedPool?.roster.admissionOf(root)?.node;
     if (from === undefined) {
-      callback({ code: status.PERMISSION_DENIED, details: 'no certificate of this pool was shown' });
+      callback({
+        code: status.PERMISSION_DENIED,
+        details: 'no certificate of this pool was shown',
+      });
       return;
     }
     Promise.resolve({ ...call.request, from })
@@ -45,12 +52,16 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
       );
   };
   if (links !== undefined) {
-    transport.serve({ members: (server) => server.addService({ query: PoolServiceService.query }, { query }) });
+    transport.serve({
+      members: (server) => server.addService({ query: PoolServiceService.query }, { query }),
+    });
   }
 
   /** Returns the running members of other sites that gossip may not reach. */
   const apart = () => {
-    const heard = new Set(gossip.members().flatMap((one) => (one.status === 'alive' ? one.name : [])));
+    const heard = new Set(
+      gossip.members().flatMap((one) => (one.status === 'alive' ? one.name : [])),
+    );
     return directory.syncers().flatMap((syncer) => {
       const { name: node, info } = syncer;
       if (syncer.status !== 'alive' || info.cluster === directory.site) return [];
@@ -81,24 +92,31 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
     /** `filterTags` selects no member outside gossip. */
     async query(name, payload, wishes) {
       const { filterNodes, filterTags, timeoutMs = defaultTimeoutMs } = wishes;
-      const called = apart().filter(({ node }) => filterTags === undefined && filterNodes?.includes(node) !== false);
+      const called = apart().filter(
+        ({ node }) => filterTags === undefined && filterNodes?.includes(node) !== false,
+      );
       const request = { name, payload: Buffer.from(payload) };
       const calls = called.map(async ({ node: from, to }) => ({
         from,
-        ...(await transport.channel(to, (channel) => callPool('query', request, { ...channel, timeoutMs }))),
+        ...(await transport.channel(to, (channel) =>
+          callPool('query', request, { ...channel, timeoutMs }),
+        )),
       }));
-      const [gossiped, settled] = await Promise.all([gossip.query(name, payload, wishes), Promise.allSettled(calls)]);
-    const answers = settled.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
-    const acks = wishes.wantAck === true ? answers.map(({ from }) => from) : [];
-    const responses = answers.flatMap(({ from, payload: answer }) =>
-      answer === undefined || gossiped.responses.some((one) => one.from === from)
-        ? []
-        : { from, payload: answer },
-    );
-    return {
-      acks: [...new Set([...gossiped.acks, ...acks])],
-      responses: [...gossiped.responses, ...responses],
-      asked: gossiped.asked + called.filter(({ isGossiped }) => !isGossiped).length,
+      const [gossiped, settled] = await Promise.all([
+        gossip.query(name, payload, wishes),
+        Promise.allSettled(calls),
+      ]);
+      const answers = settled.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+      const acks = wishes.wantAck === true ? answers.map(({ from }) => from) : [];
+      const responses = answers.flatMap(({ from, payload: answer }) =>
+        answer === undefined || gossiped.responses.some((one) => one.from === from)
+          ? []
+          : { from, payload: answer },
+      );
+      return {
+        acks: [...new Set([...gossiped.acks, ...acks])],
+        responses: [...gossiped.responses, ...responses],
+        asked: gossiped.asked + called.filter(({ isGossiped }) => !isGossiped).length,
       };
     },
   };

@@ -31,9 +31,9 @@ it('applies an expulsion that became known while gossip was starting', async () 
   const desk = createPoolAdmin({
     config: setup.config,
     place: setup,
-directory: directoryWith({}).directory,
-transport: transportOf(pool),
-calls: gossip as never,
+    directory: directoryWith({}).directory,
+    transport: transportOf(pool),
+    calls: gossip as never,
     gossip: gossip as never,
     rpcPort: 2,
     tokens,

@@ -105,7 +105,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   const neighbours = (): readonly Neighbour[] => others().flatMap(neighboursOf);
   /** How the others see this member. */
   const own = (): readonly Neighbour[] =>
-    directory.members().filter(({ name }) => name === directory.node).flatMap(neighboursOf);
+    directory
+      .members()
+      .filter(({ name }) => name === directory.node)
+      .flatMap(neighboursOf);
   /** Names of members without a certificate, also of those that are away. */
   const waitingNames = (): string[] => {
     const present = new Set(neighbours().map(({ site }) => site));
@@ -182,15 +185,22 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
   /** The other sites of our pool. None if this site was expelled or renamed, or an earlier join was interrupted. */
   const otherMembers = (): readonly string[] =>
-    pool?.roster.siteOf(pool.root) === self.site ? pool.roster.siteNames.filter((name) => name !== self.site) : [];
+    pool?.roster.siteOf(pool.root) === self.site
+      ? pool.roster.siteNames.filter((name) => name !== self.site)
+      : [];
   const findInviter = async (own: ClosedPool, code: string): Promise<Neighbour | undefined> => {
     // The others may have expelled this site a moment ago.
-    const [inviter] = await Promise.all([locateInviter(own, code, clock.nowMs()), exchange?.broadcast()]);
+    const [inviter] = await Promise.all([
+      locateInviter(own, code, clock.nowMs()),
+      exchange?.broadcast(),
+    ]);
     return inviter;
   };
   /** Throws `pool.in-another` unless the inviter is a member at a new address. */
   const takeAddress = (inviter: Neighbour | undefined): JoinPoolResponse => {
-    const isKnown = [...own(), ...(pool?.neighbours ?? [])].some(({ site, rpc }) => site === inviter?.site && rpc === inviter.rpc);
+    const isKnown = [...own(), ...(pool?.neighbours ?? [])].some(
+      ({ site, rpc }) => site === inviter?.site && rpc === inviter.rpc,
+    );
     if (inviter === undefined || isKnown) {
       throw new SyncerError('pool.in-another', { sites: otherMembers().join(', ') });
     }
@@ -253,7 +263,8 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
       const inviter = pool && otherMembers().length > 0 ? await findInviter(pool, code) : undefined;
-      if (otherMembers().length > 0 && (inviter !== undefined || !leavePool)) return takeAddress(inviter);
+      if (otherMembers().length > 0 && (inviter !== undefined || !leavePool))
+        return takeAddress(inviter);
       const isReplica = config.mode === 'cluster' || asReplica !== undefined;
       const { site, sites } = await joinPool(
         code,

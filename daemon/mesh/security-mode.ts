@@ -124,7 +124,7 @@ export function usesLinks({ compatibility, peers }: Config): boolean {
 
 /** Returns the only sites to use as relays; none if any will do. */
 export function pinnedRelays({ peers }: Config): readonly string[] {
-return peers.relayThrough.length > 0 ? peers.relayThrough : peers.through;
+  return peers.relayThrough.length > 0 ? peers.relayThrough : peers.through;
 }
 
 async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
@@ -196,7 +196,9 @@ export function createTransport(
 ): Transport {
   if (pool === undefined) return new Transport({ ...parts, tls });
   const closed = {
-    trust: trustIn(pool, parts.clock, (site, aheadMs) => parts.directory.reportClock(site, aheadMs)),
+    trust: trustIn(pool, parts.clock, (site, aheadMs) =>
+      parts.directory.reportClock(site, aheadMs),
+    ),
     protocols: usesLinks(config) ? [linkProtocol] : [],
     greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
   };

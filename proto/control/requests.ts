@@ -287,7 +287,10 @@ export const requests = {
     role: 'administrator',
     routes: { invite: mapped(empty.schema, () => ({ addresses: [] })) },
   },
-  joinPool: { role: 'administrator', routes: { joinPool: body({ code: name, leavePool: z.boolean().optional() }) } },
+  joinPool: {
+    role: 'administrator',
+    routes: { joinPool: body({ code: name, leavePool: z.boolean().optional() }) },
+  },
   expel: {
     role: 'administrator',
     routes: { expel: body({ site: name, removeCopies: z.boolean() }) },

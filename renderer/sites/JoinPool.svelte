@@ -24,8 +24,10 @@
     if (!isReady) return;
     busy = true;
     const request = { code: readInviteCode(typed), ...(leavePool && { leavePool }) };
-const isIn = await carryOut(daemon.joinPool(request), t, ({ site, newAddress: address }) =>
-address === undefined ? t('ui.invite.joined', { site }) : t('cli.say.join-new-address', { site, address }),
+    const isIn = await carryOut(daemon.joinPool(request), t, ({ site, newAddress: address }) =>
+      address === undefined
+        ? t('ui.invite.joined', { site })
+        : t('cli.say.join-new-address', { site, address }),
     );
     busy = false;
     if (isIn) typed = '';

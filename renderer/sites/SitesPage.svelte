@@ -52,10 +52,16 @@
   );
   const pool = $derived(current?.pool);
   /** A member that hears nobody may need a new address of its pool, or another pool. */
-  const isCutOff = $derived(pool?.standing === 'closed' && pool.expelledBy === '' && pool.sites.length > 1 && sites.every(({ peer }) => peer?.link !== 'connected'));
+  const isCutOff = $derived(
+    pool?.standing === 'closed' &&
+      pool.expelledBy === '' &&
+      pool.sites.length > 1 &&
+      sites.every(({ peer }) => peer?.link !== 'connected'),
+  );
   const mayJoin = $derived(
     pool !== undefined &&
-      (isCutOff || pool.expelledBy !== '' ||
+      (isCutOff ||
+        pool.expelledBy !== '' ||
         pool.standing === 'local' ||
         pool.standing === 'waiting' ||
         (pool.standing === 'open' && members.length < 2)),

@@ -7,7 +7,11 @@ import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 import { Tokens } from '../../daemon/api/auth/tokens.ts';
 import { directoryWith } from '../../daemon/mesh/directory/directory.fixture.ts';
-import { choosePoolSetup, createTransport, type PoolSetup } from '../../daemon/mesh/security-mode.ts';
+import {
+  choosePoolSetup,
+  createTransport,
+  type PoolSetup,
+} from '../../daemon/mesh/security-mode.ts';
 import { credentialsFor } from '../../daemon/mesh/transport/certificates.ts';
 import type { Transport } from '../../daemon/mesh/transport/transport.ts';
 import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
@@ -87,9 +91,9 @@ export class Machine {
     });
     const tokens = new Tokens(dataDir, clock, logger);
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
-const parts = { ...directoryWith({}), clock, random: seededRandom(1), logger, tokens };
-const transport = createTransport(loaded.config!, place, parts);
-this.#run = { place, tokens, transport };
+    const parts = { ...directoryWith({}), clock, random: seededRandom(1), logger, tokens };
+    const transport = createTransport(loaded.config!, place, parts);
+    this.#run = { place, tokens, transport };
     this.#port ||= await freePort();
     await transport.listen({ host: '127.0.0.1', port: this.#port });
     if (isLocated) place.pool?.locate(this.address);

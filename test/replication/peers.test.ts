@@ -61,7 +61,9 @@ describe('a site that cannot be dialled', () => {
     siteA.replication.connect({ cluster: 'there', addresses: [siteB.address], tls: false });
     await poll(() => truly(siteA.sink('there').state === 'connected'), limitMs);
     await new Promise((resolve) => setTimeout(resolve, 500));
-    expect(siteB.replication.streams().filter(({ direction }) => direction === 'import')).toEqual([]);
+    expect(siteB.replication.streams().filter(({ direction }) => direction === 'import')).toEqual(
+      [],
+    );
   });
 });
 

@@ -42,7 +42,10 @@ const metrics = await serveMetrics({
   readiness: () => ({ ready: true, reason: '' }),
 });
 const transport = new Transport({ clock: systemClock, random: systemRandom, logger: silentLogger });
-const replication = await transport.listen({ host, port: 0 }, { options: serverOptions(defaultLimits) });
+const replication = await transport.listen(
+  { host, port: 0 },
+  { options: serverOptions(defaultLimits) },
+);
 serveReplication(transport, {
   lookup: { find: () => [], withholds: () => false },
   onSubscribe: () => refused,

@@ -76,7 +76,7 @@ export function fixtureBackend(
     sites: {
       status: () => backend.engine.status(),
       routes: () => noRoutes,
-admissions: () => new Map(),
+      admissions: () => new Map(),
       privateCopies: () => [],
     },
     pool: poolOf(() => backend, order, more.pool),

@@ -30,7 +30,8 @@ function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): I
       instances: () => rows.map(row),
       services: () => [],
     },
-    sites: directoryWith({ imports: [{ cluster: 'edge', relay: 'shanghai', via: 'pull' }] }).directory,
+    sites: directoryWith({ imports: [{ cluster: 'edge', relay: 'shanghai', via: 'pull' }] })
+      .directory,
     consumersOf: undefined,
   };
 }
@@ -39,10 +40,12 @@ const ask = (sources: ImpactSources, cluster = 'shanghai', limit = 0) =>
   impactOf(sources, { cluster, limit }, new AbortController().signal);
 
 describe('if shanghai fails', () => {
-it('what is reached only through it is listed, also if it has no service itself', async () => {
-const { services } = await ask(sourcesOf(['camera edge', 'orders edge', 'orders wuxi']));
-expect(services).toMatchObject([{ name: 'camera', outcome: 'uncertain', remainingAt: ['edge'] }]);
-});
+  it('what is reached only through it is listed, also if it has no service itself', async () => {
+    const { services } = await ask(sourcesOf(['camera edge', 'orders edge', 'orders wuxi']));
+    expect(services).toMatchObject([
+      { name: 'camera', outcome: 'uncertain', remainingAt: ['edge'] },
+    ]);
+  });
 
   it.each([
     ['nothing else', [], 'lost'],

@@ -78,12 +78,13 @@ export async function impactOf(
 
 /** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
 function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
-const { through, only } = reachedThrough(sources.sites.routes(), failing);
-  const unreliable = new Set(
-    [...through, ...status.peers.filter(
-        (peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused,
-      ).map(({ cluster }) => cluster)],
-  );
+  const { through, only } = reachedThrough(sources.sites.routes(), failing);
+  const unreliable = new Set([
+    ...through,
+    ...status.peers
+      .filter((peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused)
+      .map(({ cluster }) => cluster),
+  ]);
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
     if (row.instance.status !== 'UP' || row.state === 'quarantined') continue;
@@ -98,8 +99,8 @@ const { through, only } = reachedThrough(sources.sites.routes(), failing);
     if (originCluster === failing || only.includes(originCluster)) {
       supply.instances += 1;
       supply.failingVersions.add(key.version);
-// Its applications go on running, and the absence policy decides about their copies.
-if (originCluster !== failing) supply.uncertainSites.add(originCluster);
+      // Its applications go on running, and the absence policy decides about their copies.
+      if (originCluster !== failing) supply.uncertainSites.add(originCluster);
     } else if (unreliable.has(originCluster) || isDoubtful(row)) {
       supply.uncertainSites.add(originCluster);
     } else supply.remainingVersions.add(key.version);

@@ -112,11 +112,7 @@ export function instanceRow(index: number, more: Partial<InstanceRow> = {}): Ins
   };
 }
 
-export function poolMember(
-  name: string,
-  cluster: string,
-  more: Partial<Member> = {},
-): Member {
+export function poolMember(name: string, cluster: string, more: Partial<Member> = {}): Member {
   return withInfo({
     name,
     address: '10.0.0.10',

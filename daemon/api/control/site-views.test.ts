@@ -55,14 +55,24 @@ function start(situation: Situation) {
     },
   });
   const links = { dialsOut: false, links: [], sites: new Map(), failures: [], ...situation.links };
-const { directory, admit } = directoryWith({ clock, admitted: expected, members: () => situation.members ?? [], links, imports: situation.imports });
+  const { directory, admit } = directoryWith({
+    clock,
+    admitted: expected,
+    members: () => situation.members ?? [],
+    links,
+    imports: situation.imports,
+  });
   const sites = createSiteViews({
     engine: fixture.engine,
     clock,
-directory,
+    directory,
     mayProbe: () => situation.mayProbe === true,
   });
-  const view = () => ({ ...fixture.poolAdmin.view(), standing: 'closed', sites: ['beijing', ...expected, ...peers.flatMap(({ cluster }) => cluster ?? [])] });
+  const view = () => ({
+    ...fixture.poolAdmin.view(),
+    standing: 'closed',
+    sites: ['beijing', ...expected, ...peers.flatMap(({ cluster }) => cluster ?? [])],
+  });
   const backend = {
     ...fixture,
     audit: { ...fixture.audit, read: async () => [] },
@@ -73,7 +83,7 @@ directory,
   const english = createTranslator('en');
   return {
     backend,
-directory,
+    directory,
     clock,
     admit,
     say: (text: Text | undefined) => text && renderText(text, english, clock.nowMs()),

@@ -58,7 +58,7 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   const views: SiteViews = {
     status: () => withUnheard(withExpelled(engine.status(), sources), sources),
     routes: () => sources.directory.routes(),
-admissions: () => sources.directory.admissions(),
+    admissions: () => sources.directory.admissions(),
     privateCopies: (sync = engine.status(), routes = views.routes()) =>
       sync.peers.flatMap(({ cluster, copies, link }) => {
         const route = routes.sites.get(cluster);
@@ -77,7 +77,9 @@ function withExpelled(sync: SyncStatus, { directory }: SiteViewSources): SyncSta
   if (sync.peers.every(({ link }) => link === 'connected')) return sync;
   const admissions = directory.admissions();
   const peers = sync.peers.map((peer): PeerStatus =>
-    admissions.get(peer.cluster)?.state === 'expelled' ? { ...peer, link: 'left', awayUntilMs: undefined } : peer,
+    admissions.get(peer.cluster)?.state === 'expelled'
+      ? { ...peer, link: 'left', awayUntilMs: undefined }
+      : peer,
   );
   return { ...sync, peers };
 }
@@ -89,10 +91,14 @@ function withUnheard(sync: SyncStatus, { directory, engine }: SiteViewSources): 
   if (unknown.length === 0) return sync;
   const away = [
     ...engine.incidents.filter(({ kind, toMs }) => kind === 'away' && toMs === undefined),
-    ...sync.peers.flatMap(({ link, links = [] }) => links.filter(({ state }) => link === 'connected' && state === 'left')),
+    ...sync.peers.flatMap(({ link, links = [] }) =>
+      links.filter(({ state }) => link === 'connected' && state === 'left'),
+    ),
   ];
   const hasLeft = ({ name, syncers }: SiteEntry): boolean =>
-    syncers.length > 0 ? syncers.every(({ status }) => status === 'left') : away.some(({ cluster }) => cluster === name);
+    syncers.length > 0
+      ? syncers.every(({ status }) => status === 'left')
+      : away.some(({ cluster }) => cluster === name);
   const unheard = [...directory.sites().values()]
     .filter((site) => unknown.includes(site.name) && !hasLeft(site))
     .map(({ name, admission }) => unheardPeer(name, admission.sinceMs));

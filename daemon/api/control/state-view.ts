@@ -73,7 +73,7 @@ export function conditionsOf(
     join: backend.joinState(),
     view: backend.poolView(),
     routes,
-admissions: backend.sites.admissions(),
+    admissions: backend.sites.admissions(),
     privateCopies: backend.sites.privateCopies(sync, routes),
     lead: leadOf(backend),
     certificates: backend.certificates(),

@@ -112,7 +112,7 @@ export class MoveRun {
   /** Where a process on this machine reaches a port of this daemon. */
   localAddress(port: 'gossip' | 'rpc'): string {
     const { host } = this.parts.site.security.listen(this.context.config[port].bind);
-const bound = port === 'rpc' ? this.parts.rpc : this.parts.gossipAddress;
+    const bound = port === 'rpc' ? this.parts.rpc : this.parts.gossipAddress;
     return hostPort(isWildcard(host) ? '127.0.0.1' : host, bound.port);
   }
 

@@ -189,8 +189,7 @@ async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void>
   }
   const served = parts.site.directory.syncers().flatMap((member) => {
     const tags = member.info;
-if (member.status !== 'alive' || tags.cluster === config.clusterName)
-      return [];
+    if (member.status !== 'alive' || tags.cluster === config.clusterName) return [];
     if (likenessOf(tags.holds ?? '', sample) === 'same') return [tags.cluster];
     // An identity does not say which namespace a site uses, and has another host in place of loopback.
     const hosts = isOwnAddress(member.address) ? [hostname(), member.address] : [hostname()];

@@ -63,7 +63,10 @@ export const joinCommand: CommandSpec = {
   arguments: '<code...>',
   about: 'cli.about.join',
   examples: ['syncer join 4G51A-0A00A-7ZQY1-…', 'syncer join --dry-run @invitation.txt'],
-  options: [{ flags: '--dry-run', about: 'cli.option.join-dry-run' }, { flags: '--leave-pool', about: 'cli.option.join-leave-pool' }],
+  options: [
+    { flags: '--dry-run', about: 'cli.option.join-dry-run' },
+    { flags: '--leave-pool', about: 'cli.option.join-leave-pool' },
+  ],
   exits: ['permission', 'config'],
   async run(session, parts, { dryRun, leavePool }) {
     const { t } = session;
@@ -78,9 +81,12 @@ export const joinCommand: CommandSpec = {
         throw withShellProxy(error, session.io.environment);
       });
     if (replica === true) return joinedAsReplica(session, client, { site, sites });
-    const done = newAddress === undefined ? t('cli.say.joined', { site, sites: sites.join(', ') }) : t('cli.say.join-new-address', { site, address: newAddress });
-if (!session.json) session.line(done);
-const back = newAddress === undefined ? await afterRestart(session, client) : client;
+    const done =
+      newAddress === undefined
+        ? t('cli.say.joined', { site, sites: sites.join(', ') })
+        : t('cli.say.join-new-address', { site, address: newAddress });
+    if (!session.json) session.line(done);
+    const back = newAddress === undefined ? await afterRestart(session, client) : client;
     const connected = back === undefined ? [] : await connectedSites(session, back);
     back?.close();
     const isConnected = connected.length > 0;

@@ -82,7 +82,8 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   const obstacle = (): string => {
     const { standing } = poolAdmin.view();
     if (standing === 'own') return 'own';
-    const hasOthers = parts.directory.syncers()
+    const hasOthers = parts.directory
+      .syncers()
       .some((one) => one.name !== gossip.node && one.status !== 'left');
     return standing === 'closing' || (standing === 'open' && hasOthers) ? 'open' : '';
   };

@@ -36,7 +36,8 @@ export async function joinSite(
 ): Promise<JoinPoolResponse> {
   const { config, configAccess, gossip } = parts;
   const { dataDir } = config;
-  const others = parts.directory.syncers()
+  const others = parts.directory
+    .syncers()
     .filter((one) => one.name !== gossip.node && one.status !== 'left');
   // Otherwise a code that was pasted at the wrong machine would turn a working site into another one.
   if (others.length > 0) {

@@ -16,7 +16,10 @@ export interface AddressBookOptions {
   readonly closedPool: ClosedPool | undefined;
   readonly dataDir: string;
   /** Returns the sites that the engine follows, and those that an operator has retired. */
-  followed(): { readonly peers: readonly { readonly cluster: string }[]; readonly retired?: readonly string[] | undefined };
+  followed(): {
+    readonly peers: readonly { readonly cluster: string }[];
+    readonly retired?: readonly string[] | undefined;
+  };
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -38,7 +41,8 @@ export class AddressBook {
     const { directory, dataDir, clock } = options;
     this.#options = options;
     this.#stored = storedAddresses(dataDir);
-    const storeSoon = (): void => void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
+    const storeSoon = (): void =>
+      void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
     this.#stops = [directory.onEvent(storeSoon), directory.onAdmissions(storeSoon)];
     this.#storeNeighbours();
     storeSoon();
@@ -54,15 +58,22 @@ export class AddressBook {
       admission.state === 'admitted' || listAddresses(syncers, weDialOut).length > 0 ? name : [],
     );
     // After a restart, gossip lists only those that answer, and the engine only those with copies.
-    const inPool = (listed.length > 0 ? listed : [...this.#stored.keys()]).filter((name) => directory.admits(name));
+    const inPool = (listed.length > 0 ? listed : [...this.#stored.keys()]).filter((name) =>
+      directory.admits(name),
+    );
     const isClosed = (name: string): boolean =>
-      name === directory.site || retired.includes(name) || sites.get(name)?.admission.state === 'expelled';
+      name === directory.site ||
+      retired.includes(name) ||
+      sites.get(name)?.admission.state === 'expelled';
     const names = [...new Set([...inPool, ...peers.map(({ cluster }) => cluster)])];
     return new Map(
-      names.filter((name) => !isClosed(name)).sort(compareStrings).map((name) => {
-        const present = listAddresses(sites.get(name)?.syncers ?? [], weDialOut);
-        return [name, present.length > 0 ? present : (this.#stored.get(name) ?? [])];
-      }),
+      names
+        .filter((name) => !isClosed(name))
+        .sort(compareStrings)
+        .map((name) => {
+          const present = listAddresses(sites.get(name)?.syncers ?? [], weDialOut);
+          return [name, present.length > 0 ? present : (this.#stored.get(name) ?? [])];
+        }),
     );
   }
 
@@ -105,7 +116,7 @@ export class AddressBook {
       edges: edges.map(({ info }) => info.cluster),
       expelled: closedPool.roster.expelledSites,
       own,
-dialsOut: closedPool.dialsOut,
+      dialsOut: closedPool.dialsOut,
     });
   }
 }

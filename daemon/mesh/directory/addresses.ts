@@ -17,8 +17,8 @@ interface Sighting {
   readonly edges: readonly string[];
   readonly expelled: readonly string[];
   readonly own: Neighbour | undefined;
-/** Whether we do. */
-readonly dialsOut?: boolean;
+  /** Whether we do. */
+  readonly dialsOut?: boolean;
 }
 
 /** Returns the list to store. A site that is away keeps its addresses, and every site the one that has worked. */
@@ -27,11 +27,15 @@ export function updatedNeighbours(
   { neighbours, edges, expelled, own, dialsOut }: Sighting,
 ): readonly Neighbour[] {
   const seen = new Set([...neighbours.map(({ site }) => site), ...edges]);
-// Until another address is known, that of an expelled site may be an edge's only way back into the pool.
-const hasOther = dialsOut !== true || [...neighbours, ...stored].some(({ site }) => site !== own?.site && !expelled.includes(site));
+  // Until another address is known, that of an expelled site may be an edge's only way back into the pool.
+  const hasOther =
+    dialsOut !== true ||
+    [...neighbours, ...stored].some(({ site }) => site !== own?.site && !expelled.includes(site));
   const kept = stored.filter(
     ({ site, rpc, isReached }) =>
-      !(hasOther && expelled.includes(site)) && rpc !== own?.rpc && (isReached === true || !seen.has(site)),
+      !(hasOther && expelled.includes(site)) &&
+      rpc !== own?.rpc &&
+      (isReached === true || !seen.has(site)),
   );
   return [...neighbours, ...kept];
 }
@@ -54,7 +58,8 @@ export function withReached(
 export function asNeighbour(syncer: Syncer, ownSite: string): Neighbour {
   const { address, port, info } = syncer;
   // The replicas of a site may share one advertised address.
-  const rpc = info.cluster === ownSite ? hostPort(address, info.rpcPort) : rpcAddressOf(syncer, info);
+  const rpc =
+    info.cluster === ownSite ? hostPort(address, info.rpcPort) : rpcAddressOf(syncer, info);
   return { site: info.cluster, gossip: hostPort(address, port), rpc };
 }
 
@@ -64,16 +69,19 @@ export function listAddresses(syncers: readonly Syncer[], weDialOut: boolean): S
   const present = all.filter(({ status }) => status !== 'left');
   const isRunning = present.some(({ status }) => status === 'alive');
   // A Go syncer that was replaced stays in the list as a failed member.
-  const isCurrent = ({ status, info }: Syncer): boolean => info.api > 0 || status === 'alive' || !isRunning;
-  return (present.length > 0 ? present : all).filter(isCurrent).map(({ name, address, port, info }) => ({
-    node: name,
-    gossip: hostPort(address, port),
-    rpc: rpcAddressOf({ address }, info),
-    tls: info.tls,
-    ...(info.api === 0 && { isGoSyncer: true }),
-    ...(weDialOut && { dialsOut: 'here' }),
-    ...(info.dialsOut === true && { dialsOut: 'there' }),
-  }));
+  const isCurrent = ({ status, info }: Syncer): boolean =>
+    info.api > 0 || status === 'alive' || !isRunning;
+  return (present.length > 0 ? present : all)
+    .filter(isCurrent)
+    .map(({ name, address, port, info }) => ({
+      node: name,
+      gossip: hostPort(address, port),
+      rpc: rpcAddressOf({ address }, info),
+      tls: info.tls,
+      ...(info.api === 0 && { isGoSyncer: true }),
+      ...(weDialOut && { dialsOut: 'here' }),
+      ...(info.dialsOut === true && { dialsOut: 'there' }),
+    }));
 }
 
 /**
@@ -88,7 +96,8 @@ export function routableHosts(
   const own = syncers.find(({ name }) => name === ownNode);
   const ownNetwork = own?.info.dialsOut === true ? privateNetworkOf(own.address) : undefined;
   const hosts = new Map<string, readonly string[]>();
-  const add = (site: string, host: string): unknown => hosts.set(site, [...(hosts.get(site) ?? []), host]);
+  const add = (site: string, host: string): unknown =>
+    hosts.set(site, [...(hosts.get(site) ?? []), host]);
   for (const { address, info } of syncers) {
     const network = privateNetworkOf(address);
     const isRoutable = network === undefined || (info.dialsOut !== true && network !== ownNetwork);

@@ -16,13 +16,26 @@ export interface Sources extends Partial<DirectoryOptions> {
   readonly imports?: readonly (ImportPath & { readonly cluster: string })[] | undefined;
 }
 
-export function directoryWith({ members = () => [], admitted, links, imports = [], ...options }: Sources) {
+export function directoryWith({
+  members = () => [],
+  admitted,
+  links,
+  imports = [],
+  ...options
+}: Sources) {
   const { site = 'beijing' } = options;
   const [events, changes] = [new Emitter<[PoolEvent]>(), new Emitter<[unknown]>()];
   const has = (name: string) => admitted?.includes(name);
   const roster = { isClosed: true, siteNames: admitted, expelled: new Map(), has };
   const closedPool = admitted && ({ site, roster, onChange: changes.on } as unknown as ClosedPool);
-  const directory = new Directory({ site, node: 'bj-1', closedPool, clock: systemClock, logger: silentLogger, ...options });
+  const directory = new Directory({
+    site,
+    node: 'bj-1',
+    closedPool,
+    clock: systemClock,
+    logger: silentLogger,
+    ...options,
+  });
   directory.follow({ members, onEvent: events.on });
   if (links !== undefined) directory.reportLinks(links);
   for (const one of imports) directory.reportImport(one.cluster, one);

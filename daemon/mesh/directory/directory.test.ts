@@ -41,7 +41,7 @@ it('leaves out private addresses that may lead to a machine of our own', () => {
   ];
   const hostsFrom = (self: PoolMember): readonly string[] => {
     const { directory } = directoryWith({ node: self.name, members: () => [self, ...others] });
-return ['edge', 'walled', 'twin', 'hub'].flatMap((site) => directory.hostsOf(site));
+    return ['edge', 'walled', 'twin', 'hub'].flatMap((site) => directory.hostsOf(site));
   };
   expect(hostsFrom(own)).toEqual(['203.0.113.9', '192.168.7.1', '10.1.0.1']);
   expect(hostsFrom(edge(own))).toEqual(['203.0.113.9', '10.1.0.1']);

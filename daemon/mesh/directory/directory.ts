@@ -13,14 +13,25 @@ import { asPoolMember, eventOf, mergeMember, withInfo } from './members.ts';
 import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
-import type { Admission, ImportPath, LinksStatus, Member, Routes, SiteEntry, Syncer } from './types.ts';
+import type {
+  Admission,
+  ImportPath,
+  LinksStatus,
+  Member,
+  Routes,
+  SiteEntry,
+  Syncer,
+} from './types.ts';
 
 export interface DirectoryOptions {
   readonly site: string;
   readonly node: string;
   readonly closedPool?: ClosedPool | undefined;
   /** Sites outside the pool (`peers.static`). */
-  readonly named?: readonly { readonly cluster: string; readonly address: { readonly host: string } }[];
+  readonly named?: readonly {
+    readonly cluster: string;
+    readonly address: { readonly host: string };
+  }[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -55,9 +66,10 @@ export class Directory {
     this.node = node;
     this.#options = options;
     this.#startedMs = clock.nowMs();
-this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
+    this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
     closedPool?.onChange(({ added }) => {
-      for (const one of added) if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
+      for (const one of added)
+        if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
       this.#admissionChanges.emit();
     });
   }
@@ -88,7 +100,10 @@ this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
       name,
       admission: admissions.get(name) ?? { state, sinceMs: this.#startedMs },
       syncers,
-      route: { ...routeTo(name, syncers, this.#imports.get(name)), clockAheadMs: this.#clockAheadMs.get(name) },
+      route: {
+        ...routeTo(name, syncers, this.#imports.get(name)),
+        clockAheadMs: this.#clockAheadMs.get(name),
+      },
     });
     return new Map([...names].map((name) => [name, entryOf(name)]));
   }
@@ -97,7 +112,7 @@ this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
     const { dialsOut, refusesRelay, links } = this.#links ?? {};
     return {
       dialsOut,
-refusesRelay,
+      refusesRelay,
       links,
       uplink: links?.find(({ site, direction }) => direction === 'out' && site !== this.site),
       sites: new Map([...this.sites()].map(([name, { route }]) => [name, route])),
@@ -190,9 +205,9 @@ refusesRelay,
   }
 
   reportClock(site: string, aheadMs: number | undefined): void {
-if (aheadMs === undefined) this.#clockAheadMs.delete(site);
-else this.#clockAheadMs.set(site, aheadMs);
-}
+    if (aheadMs === undefined) this.#clockAheadMs.delete(site);
+    else this.#clockAheadMs.set(site, aheadMs);
+  }
 
   reportImport(site: string, path: ImportPath | undefined): void {
     if (path === undefined) this.#imports.delete(site);

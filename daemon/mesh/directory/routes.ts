@@ -12,7 +12,8 @@ export function routesFrom(own: string, links: LinksStatus | undefined) {
     const linked = links?.sites.get(site);
     const { relay, via, isTunnelled = false } = stream ?? {};
     const onLinks = linked?.relays.filter((name) => name !== own && name !== site) ?? [];
-    const all = (holds: (syncer: Syncer) => boolean): boolean => syncers.length > 0 && syncers.every(holds);
+    const all = (holds: (syncer: Syncer) => boolean): boolean =>
+      syncers.length > 0 && syncers.every(holds);
     return {
       dialsOut: links && (linked?.dialsOut ?? all(({ info }) => info.dialsOut === true)),
       isLinked: linked !== undefined,
@@ -38,11 +39,19 @@ export function refusingRelays({ sites }: Routes): readonly string[] {
 }
 
 /** Returns the sites whose export comes through `relay`, and those of them for which no other relay is known. */
-export function reachedThrough({ sites }: Routes, relay: string): Record<'through' | 'only', readonly string[]> {
+export function reachedThrough(
+  { sites }: Routes,
+  relay: string,
+): Record<'through' | 'only', readonly string[]> {
   const through = [...sites].flatMap(([name, { relays }]) => (relays.includes(relay) ? name : []));
   // A site that we only reach through that relay may be out of our reach without it.
   const hasSpare = [...sites].some(
-    ([name, route]) => name !== relay && route.isLinked && route.dialsOut === false && !route.refusesRelay && !through.includes(name),
+    ([name, route]) =>
+      name !== relay &&
+      route.isLinked &&
+      route.dialsOut === false &&
+      !route.refusesRelay &&
+      !through.includes(name),
   );
   return { through, only: hasSpare ? [] : through };
 }

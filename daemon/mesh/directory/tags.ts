@@ -98,7 +98,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
   const [rpcAddress] =
     /^(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}$/i.exec(tags[keys.rpcAddress] ?? '') ?? [];
-const awayForMs = Math.min(Number(tags[keys.awayFor]), longestAbsenceMs);
+  const awayForMs = Math.min(Number(tags[keys.awayFor]), longestAbsenceMs);
   return {
     cluster,
     rpcPort,
@@ -112,7 +112,7 @@ const awayForMs = Math.min(Number(tags[keys.awayFor]), longestAbsenceMs);
     ...(version === undefined ? {} : { version }),
     ...claimOf(tags[keys.claim] ?? ''),
     ...(rpcAddress === undefined ? {} : { rpcAddress }),
-...(awayForMs > 0 ? { awayForMs } : {}),
+    ...(awayForMs > 0 ? { awayForMs } : {}),
     ...(keys.links in tags ? { hasLinks: true } : {}),
     ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
@@ -127,8 +127,11 @@ export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {
   return { ...tags, [keys.dialsOut]: 'true' };
 }
 
-export function withAbsence(tags: PoolMember['tags'], forMs: number | undefined): PoolMember['tags'] {
-return forMs === undefined ? tags : { ...tags, [keys.awayFor]: String(forMs) };
+export function withAbsence(
+  tags: PoolMember['tags'],
+  forMs: number | undefined,
+): PoolMember['tags'] {
+  return forMs === undefined ? tags : { ...tags, [keys.awayFor]: String(forMs) };
 }
 
 /** Returns `host:port` at which other sites dial a syncer. */
@@ -153,4 +156,3 @@ function portOf(text: string | undefined): number {
   const port = Number(text ?? '');
   return Number.isInteger(port) && port > 0 && port < 65_536 ? port : 0;
 }
-

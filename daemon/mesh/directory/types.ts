@@ -108,4 +108,3 @@ export interface DialFailure {
   readonly reason: string;
   readonly atMs: number;
 }
-

@@ -22,8 +22,8 @@ export function followRoutes(
   follower: RouteFollower,
 ): () => void {
   /** The records whose signature is right, with their proven names. */
-const genuine = new WeakMap<Member, string>();
-const nameOf = (member: Member): string => genuine.get(member) ?? member.node;
+  const genuine = new WeakMap<Member, string>();
+  const nameOf = (member: Member): string => genuine.get(member) ?? member.node;
   /** By name, as the follower knows them. */
   const known = new Map<string, { readonly member: Member; readonly isRouted: boolean }>();
 
@@ -37,9 +37,9 @@ const nameOf = (member: Member): string => genuine.get(member) ?? member.node;
 
   const follow = (changed: Member): void => {
     if (!genuine.has(changed) && isGenuineMember(changed, pool.roster)) {
-genuine.set(changed, provenName(changed, pool.roster));
-}
-const node = nameOf(changed);
+      genuine.set(changed, provenName(changed, pool.roster));
+    }
+    const node = nameOf(changed);
     const before = known.get(node);
     const route = bestOf((other) => nameOf(other) === node);
     const member = route?.member ?? before?.member;
@@ -64,7 +64,8 @@ const node = nameOf(changed);
   const stopRoutes = network.onRoutes((changes) => {
     for (const { before, now } of changes) {
       if (now !== undefined) follow(now.member);
-      const isGone = before !== undefined && (now === undefined || nameOf(now.member) !== nameOf(before.member));
+      const isGone =
+        before !== undefined && (now === undefined || nameOf(now.member) !== nameOf(before.member));
       if (isGone) follow(before.member);
     }
   });

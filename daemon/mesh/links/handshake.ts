@@ -97,4 +97,3 @@ function memberOf({ member }: Hello, site: string, self: Member): Member {
   if (member.id === self.id) throw new Error('this syncer has reached itself');
   return member;
 }
-

@@ -19,8 +19,8 @@ export function introduceRelays(network: Network, onChange: () => void): () => r
     );
     for (const to of network.links) {
       // A replica may not know yet that its hub has another address.
-const isTold = to.direction === 'in' || to.peer.site === network.self.site;
-if (!isTold || isDeepStrictEqual(sent.get(to) ?? [], relays)) continue;
+      const isTold = to.direction === 'in' || to.peer.site === network.self.site;
+      if (!isTold || isDeepStrictEqual(sent.get(to) ?? [], relays)) continue;
       sent.set(to, relays);
       to.link.send({ $case: 'introductions', introductions: { relays } });
     }

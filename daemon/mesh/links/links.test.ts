@@ -31,14 +31,14 @@ async function start(
   site: string,
   options: { code?: string; isEdge?: boolean; mayRelay?: boolean; node?: string } = {},
 ) {
-const { node = site } = options;
+  const { node = site } = options;
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-links-'));
   const place = { dataDir, site, node: site };
   if (options.code === undefined) createPool(place, { isClosed: true, neighbours: [] }, Date.now());
   else await joinPool(options.code, { ...place, isReplica: false }, Date.now());
   const closedPool = new ClosedPool(dataDir, clock);
-const transport = transportOf(closedPool, { protocols: [linkProtocol, 'echo'] });
-transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller.site}`));
+  const transport = transportOf(closedPool, { protocols: [linkProtocol, 'echo'] });
+  transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller.site}`));
   const host = '127.0.0.1';
   const port = await transport.listen({ host, port: 0 });
   const router = createServer((socket) => socket.destroy()).listen(0, host);
@@ -61,38 +61,38 @@ transport.accept('echo', (socket, caller) => socket.end(`${site} greets ${caller
     join: async () => ({ joined: 0, failures: [] }),
   } as unknown as BlockingPool;
   const settings = { mayRelay: options.mayRelay ?? true, through: [], onRoute: () => undefined };
-const { directory } = directoryWith({ site, node, closedPool, members: gossip.members });
+  const { directory } = directoryWith({ site, node, closedPool, members: gossip.members });
   const links = new Links({
     closedPool,
     gossip,
     directory,
-transport,
+    transport,
     ...settings,
     clock,
     random,
     logger,
   });
   closedPool.locate({ site, gossip: `${host}:1`, rpc: rpcAddress });
-const calls = createMemberCalls({ gossip, directory, transport, closedPool, links });
-calls.answer('who', ({ from }) => Buffer.from(`${site} answers ${from} in secret`));
+  const calls = createMemberCalls({ gossip, directory, transport, closedPool, links });
+  calls.answer('who', ({ from }) => Buffer.from(`${site} answers ${from} in secret`));
   onTestFinished(async () => {
     links.stop(false);
-await transport.close();
+    await transport.close();
     router.close();
     closedPool.end();
     rmSync(dataDir, { recursive: true });
   });
   return {
-links,
-calls,
-directory,
-transport,
-closedPool,
-address: rpcAddress,
-stop: () => {
-links.stop(false);
-return transport.close();
-},
+    links,
+    calls,
+    directory,
+    transport,
+    closedPool,
+    address: rpcAddress,
+    stop: () => {
+      links.stop(false);
+      return transport.close();
+    },
     invite: () => closedPool.inviter.invite([rpcAddress], 60_000).code,
     statusOf: (node: string) => directory.members().find(({ name }) => name === node)?.status,
     async ask(node: string) {
@@ -135,9 +135,15 @@ it('connects two edges through a relay that sees only ciphertext', async () => {
 it('opens a stream to a site by its name on every path, and both ends know the other site', async () => {
   const { hub, north } = await startHubWithEdges();
   const west = await start('west', { code: hub.invite() });
-  for (const [from, to] of [[west, 'hub'], [hub, 'north'], [north, 'south']] as const) {
+  for (const [from, to] of [
+    [west, 'hub'],
+    [hub, 'north'],
+    [north, 'south'],
+  ] as const) {
     const greeting = async () => {
-      const { socket, peer } = await from.transport.connect(to, 'echo', { signal: AbortSignal.timeout(50_000) });
+      const { socket, peer } = await from.transport.connect(to, 'echo', {
+        signal: AbortSignal.timeout(50_000),
+      });
       return [peer.site, await text(socket)];
     };
     await expect.poll(greeting, patiently).toEqual([to, `${to} greets ${from.directory.site}`]);
@@ -210,7 +216,7 @@ it('shows an edge that has left as left, with the absence that it has announced'
   const { north, south } = await startHubWithEdges();
   south.links.stop(true, 60_000);
   await expect.poll(() => north.statusOf('south'), patiently).toBe('left');
-expect(north.directory.sites().get('south')?.syncers[0]?.info.awayForMs).toBe(60_000);
+  expect(north.directory.sites().get('south')?.syncers[0]?.info.awayForMs).toBe(60_000);
 });
 
 it('links with a member at the address of its hub, although it has missed that admission and the end of the hub', async () => {

@@ -103,7 +103,13 @@ export class Links {
     });
     const isAlive = (node: string): boolean =>
       gossip.members().some(({ name, status }) => name === node && status === 'alive');
-    const dialBack = new DialBack({ network, answers: transport.answersDirectly, isAlive, clock, random });
+    const dialBack = new DialBack({
+      network,
+      answers: transport.answersDirectly,
+      isAlive,
+      clock,
+      random,
+    });
     this.#introduced = introduceRelays(network, () => this.#schedule());
     this.#stopSharing = shareStatements(network, closedPool);
     transport.accept(linkProtocol, (socket, caller) => {
@@ -114,7 +120,8 @@ export class Links {
     });
     this.#stopFollowing = followRoutes(network, closedPool, {
       member: (member, route) => this.#reportMember(member, route),
-      address: (member, route) => transport.paths.update(asAnnounced(member), route && asTunnelRoute(network, route)),
+      address: (member, route) =>
+        transport.paths.update(asAnnounced(member), route && asTunnelRoute(network, route)),
       found: (site) => options.onRoute(site),
     });
     network.onRoutes(() => this.#schedule());
@@ -132,7 +139,7 @@ export class Links {
       if ('member' in event) this.#schedule();
     });
     closedPool.onChange(() => this.#schedule());
-this.#report();
+    this.#report();
     this.#schedule();
   }
 
@@ -147,7 +154,9 @@ this.#report();
   }
 
   /** Pings a member through a tunnel. Returns `undefined` if gossip can reach it. */
-  ping(...[node, address, timeoutMs]: Parameters<GossipPool['ping']>): Promise<PingResult> | undefined {
+  ping(
+    ...[node, address, timeoutMs]: Parameters<GossipPool['ping']>
+  ): Promise<PingResult> | undefined {
     const { self, routes } = this.#network;
     const isAsked = (member: Member): boolean =>
       member.node === node && member.host === address.host && member.port === address.port;
@@ -166,7 +175,7 @@ this.#report();
     this.#stopFollowing();
     const { routes } = this.#network;
     const tags = withAbsence(routes.self.tags, awayForMs);
-routes.self = signMember({ ...routes.self, tags, hasLeft }, this.#options.closedPool);
+    routes.self = signMember({ ...routes.self, tags, hasLeft }, this.#options.closedPool);
     this.#network.close('the syncer stops');
   }
 
@@ -214,7 +223,7 @@ routes.self = signMember({ ...routes.self, tags, hasLeft }, this.#options.closed
       this.#dialer.check();
       if (this.#dialer.hasTriedAll) this.#decide();
       this.#scope.blockOthers();
-this.#report();
+      this.#report();
     });
   }
 
@@ -272,7 +281,10 @@ this.#report();
     if (!roster.isClosed || expulsion !== undefined) return [];
     const alive = this.#options.directory
       .syncers()
-      .filter(({ status, info }) => status === 'alive' && info.hasLinks === true && info.dialsOut !== true)
+      .filter(
+        ({ status, info }) =>
+          status === 'alive' && info.hasLinks === true && info.dialsOut !== true,
+      )
       .map((syncer) => ({ site: syncer.info.cluster, address: rpcAddressOf(syncer, syncer.info) }));
     return chooseTargets(this.#network, {
       sites: roster.siteNames,
@@ -298,16 +310,18 @@ this.#report();
       connection.socket.destroy();
       throw new Error(`cluster '${site}' answered instead of '${target.site}'`);
     }
-    const link = await openLink(this.#network, address, connection, signal).catch(async (error: unknown) => {
-      if (error instanceof OlderVersionError) {
-        this.#scope.older.add(address);
-        transport.paths.foundOlder(target);
-        this.#decide();
-      } else if (!signal.aborted) {
-        await exchangeProofs(closedPool, address, closedPool.roster.rootsOf(site));
-      }
-      throw error;
-    });
+    const link = await openLink(this.#network, address, connection, signal).catch(
+      async (error: unknown) => {
+        if (error instanceof OlderVersionError) {
+          this.#scope.older.add(address);
+          transport.paths.foundOlder(target);
+          this.#decide();
+        } else if (!signal.aborted) {
+          await exchangeProofs(closedPool, address, closedPool.roster.rootsOf(site));
+        }
+        throw error;
+      },
+    );
     if (this.#scope.older.delete(address)) this.#schedule();
     this.#needsProxy = link.proxy !== undefined;
     if (address !== link.peer.rpc) this.#remember(link.peer, address);

@@ -28,7 +28,9 @@ export function isGenuineMember(member: Member, roster: Roster): boolean {
 export function provenName({ site, node, root }: Member, roster: Roster): string {
   const admitted = roster.admissionOf(root)?.node ?? node;
   if (admitted === node) return node;
-  const isTaken = roster.sites.some(({ name, members }) => name !== site && members.some((one) => one.node === node));
+  const isTaken = roster.sites.some(
+    ({ name, members }) => name !== site && members.some((one) => one.node === node),
+  );
   return isTaken ? admitted : node;
 }
 

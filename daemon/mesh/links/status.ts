@@ -15,8 +15,8 @@ export function statusOf(
   });
   return {
     dialsOut: self.dialsOut,
-refusesRelay: !self.relays && !self.dialsOut,
-seesOlder: self.seesOlder,
+    refusesRelay: !self.relays && !self.dialsOut,
+    seesOlder: self.seesOlder,
     links: links
       .filter(({ isInUse }) => isInUse)
       .map(({ peer, direction, address, proxy, sinceMs }) => {

@@ -33,7 +33,9 @@ export function chooseTargets(
     ...alive.filter(({ site, address }) => !routedMembers.has(`${site} ${address}`)),
   ]
     // The address of an expelled site may be the only one that we know, and belong to a member now.
-.filter(({ site }) => (sites.includes(site) ? order.includes(site) : self.dialsOut && routedSites.size === 1))
+    .filter(({ site }) =>
+      sites.includes(site) ? order.includes(site) : self.dialsOut && routedSites.size === 1,
+    )
     .filter(({ address }) => !dialled.some((link) => link.address === address))
     .sort((a, b) => order.indexOf(a.site) - order.indexOf(b.site));
   const suspended = dialled.filter(({ isOpen }) => !isOpen);
@@ -44,8 +46,14 @@ export function chooseTargets(
 }
 
 /** Whether to link with a site that has answered at the address of another one. */
-export function isWorthLinking({ self, routes }: Pick<Network, 'self' | 'routes'>, pinned: readonly string[], site: string): boolean {
-  const hasRoute = [...routes.best.values()].some(({ member, link }) => member.site === site && link.isOpen);
+export function isWorthLinking(
+  { self, routes }: Pick<Network, 'self' | 'routes'>,
+  pinned: readonly string[],
+  site: string,
+): boolean {
+  const hasRoute = [...routes.best.values()].some(
+    ({ member, link }) => member.site === site && link.isOpen,
+  );
   return site !== self.site && !hasRoute && (pinned.length === 0 || pinned.includes(site));
 }
 

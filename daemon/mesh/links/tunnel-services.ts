@@ -29,7 +29,11 @@ export function asTunnelRoute(network: Network, route: MemberRoute): TunnelRoute
   };
 }
 
-export async function answersPing(network: Network, route: MemberRoute, timeoutMs: number): Promise<boolean> {
+export async function answersPing(
+  network: Network,
+  route: MemberRoute,
+  timeoutMs: number,
+): Promise<boolean> {
   const stream = network.openTunnel(route, 'ping').resume();
   try {
     await once(stream, 'end', { signal: AbortSignal.timeout(timeoutMs) });

@@ -42,9 +42,9 @@ it('publishes no sample of a registry that does not answer: its replicas would s
   let sample = '';
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-directory: directoryWith({ node: 'a' }).directory,
-gossip: pool,
-ping: pool.ping,
+    directory: directoryWith({ node: 'a' }).directory,
+    gossip: pool,
+    ping: pool.ping,
     own: tagsOf('a'),
     registrySample: () => sample,
     joinAddresses: [],
@@ -67,13 +67,13 @@ ping: pool.ping,
 it('stays connected to a site that gossip has not heard for a day, but not to one that left or was renamed', () => {
   let members: readonly PoolMember[] = ['a', 'b', 'c', 'd'].map((name) => member(name, 'alive'));
   const { directory, tell } = directoryWith({ node: 'a', members: () => members });
-const pool = { onEvent: () => () => undefined } as Partial<GossipPool> as GossipPool;
+  const pool = { onEvent: () => () => undefined } as Partial<GossipPool> as GossipPool;
   const ended: string[] = [];
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-directory,
-gossip: pool,
-ping: pool.ping,
+    directory,
+    gossip: pool,
+    ping: pool.ping,
     own: tagsOf('a'),
     registrySample: () => '',
     joinAddresses: [],

@@ -96,7 +96,10 @@ export function createMembership(options: MembershipOptions): Membership {
 
   const changed = changes.emit;
   const join: GossipPool['join'] = (addresses) => gossip.join(addresses);
-const joinLoop = createJoinLoop({ node, members: listMembers, join }, options.joinAddresses, { ...options, changed });
+  const joinLoop = createJoinLoop({ node, members: listMembers, join }, options.joinAddresses, {
+    ...options,
+    changed,
+  });
 
   const refresh = (): void => {
     const members = listMembers();
@@ -120,15 +123,17 @@ const joinLoop = createJoinLoop({ node, members: listMembers, join }, options.jo
     for (const [cluster, syncers] of connected) {
       if (present.has(cluster)) continue;
       const isRenamed = !clusters.has(cluster) && syncers.some((name) => clusterOf.has(name));
-// An expelled site is treated as if it had left: nobody waits for it.
-const isGone = isRenamed || !directory.admits(cluster);
+      // An expelled site is treated as if it had left: nobody waits for it.
+      const isGone = isRenamed || !directory.admits(cluster);
       // Gossip forgets a member that it has not heard for a day. If only gossip is blocked, its stream still works,
       // and if the site was away, it may come back to its address.
       if (!clusters.has(cluster) && !isGone) continue;
       connected.delete(cluster);
       const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
-      const [last] = members.filter(({ info }) => info?.cluster === cluster).sort((a, b) => b.sinceMs - a.sinceMs);
-connector.disconnect(cluster, left || isGone, left ? last?.info?.awayForMs : undefined);
+      const [last] = members
+        .filter(({ info }) => info?.cluster === cluster)
+        .sort((a, b) => b.sinceMs - a.sinceMs);
+      connector.disconnect(cluster, left || isGone, left ? last?.info?.awayForMs : undefined);
     }
     options.followGoSites(view.peers.filter(({ replicates }) => !replicates));
     for (const conflict of view.conflicts) nameConflict(conflict);
@@ -158,7 +163,8 @@ connector.disconnect(cluster, left || isGone, left ? last?.info?.awayForMs : und
     );
   };
 
-const currentTags = () => writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+  const currentTags = () =>
+    writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
 
   /** Publishes our tags if they have changed. A failure is tried again with the next call. */
   const publish = (): void => {
@@ -205,7 +211,7 @@ const currentTags = () => writeTags({ ...own, claim: claim.tag, ...(holds === ''
     const count = problem.count + (problems.get(key)?.count ?? 0);
     problems.set(key, { ...problem, count, lastMs: clock.nowMs() });
     logger.warn({ ...problem }, `gossip: ${problem.detail}`);
-changed();
+    changed();
   };
 
   return {

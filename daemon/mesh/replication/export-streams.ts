@@ -73,15 +73,17 @@ export class ExportStreams {
   }
 
   get statuses(): readonly StreamStatus[] {
-    return [...this.#streams.values()].flatMap(({ session, figures, ...stream }): StreamStatus[] => {
-      const status = { ...stream, direction: 'export', registryKind: '', ...figures } as const;
-      const followers = session === undefined ? [] : figures.followers;
-      const through = followers.map((follower) => {
-        const pausedSinceMs = follower.report?.pausedSinceMs;
-        return { ...status, ...newFigures(), ...follower, pausedSinceMs, relay: status.cluster };
-      });
-      return [status, ...through];
-    });
+    return [...this.#streams.values()].flatMap(
+      ({ session, figures, ...stream }): StreamStatus[] => {
+        const status = { ...stream, direction: 'export', registryKind: '', ...figures } as const;
+        const followers = session === undefined ? [] : figures.followers;
+        const through = followers.map((follower) => {
+          const pausedSinceMs = follower.report?.pausedSinceMs;
+          return { ...status, ...newFigures(), ...follower, pausedSinceMs, relay: status.cluster };
+        });
+        return [status, ...through];
+      },
+    );
   }
 
   /** Returns whether a member of `cluster` receives our export now without a tunnel, from us or through another site. */
@@ -110,13 +112,13 @@ export class ExportStreams {
   open(
     via: 'pull' | 'push',
     importer: Pick<Caller, 'address'> & Partial<Caller>,
-port: ExporterPort,
+    port: ExporterPort,
   ): { readonly session: ExporterSession; readonly figures: StreamFigures } {
     const figures = newFigures();
     let stream: Stream | undefined;
     const { mirror, limits, streams } = this.#options;
-const { address } = importer.tunnel ?? importer;
-const carrier = carrierOf(importer.tunnel);
+    const { address } = importer.tunnel ?? importer;
+    const carrier = carrierOf(importer.tunnel);
     const mirrored: MirroredStreams<ImporterFrame, ExporterFrame> | undefined =
       mirror &&
       new MirroredStreams({
@@ -141,8 +143,7 @@ const carrier = carrierOf(importer.tunnel);
         },
       },
       admit: (hello) => {
-        const refusal =
-          refuseImpostor(importer, hello.cluster) ?? this.#rejectionOf(hello);
+        const refusal = refuseImpostor(importer, hello.cluster) ?? this.#rejectionOf(hello);
         const way = { via, address, ...carrier };
         if (refusal === undefined) stream = this.#take(hello, session, figures, way);
         return refusal;

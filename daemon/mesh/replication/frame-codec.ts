@@ -19,7 +19,12 @@ import type {
 import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
 import type { Move } from '../../model/move.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
-import type { CanaryChange, ExportHealth, StreamState, ReportedImport } from '../../model/records.ts';
+import type {
+  CanaryChange,
+  ExportHealth,
+  StreamState,
+  ReportedImport,
+} from '../../model/records.ts';
 import { FrameError } from './frame-error.ts';
 import type {
   ExporterContent,

@@ -44,7 +44,10 @@ export function channelOptions(limits: ReplicationLimits): Record<string, number
 }
 
 /** Returns the error if a caller has proven to be of another site than the one that it names. */
-export function refuseImpostor({ identity }: Partial<Caller>, claimed: string): StreamEnd | undefined {
+export function refuseImpostor(
+  { identity }: Partial<Caller>,
+  claimed: string,
+): StreamEnd | undefined {
   if (identity?.site === undefined || identity.site === claimed) return undefined;
   const reason = `the certificate is of '${identity.site}', and does not speak for '${claimed}'`;
   return { code: 'wrong-cluster', reason };

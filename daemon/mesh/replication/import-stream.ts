@@ -147,7 +147,8 @@ export class ImportStream {
       },
       intervalMs: () => {
         // The heartbeats of a mirror count for all the streams inside.
-        const mayBeQuiet = this.#mirrored === undefined && this.#options.isWatched?.(this.#node) === true;
+        const mayBeQuiet =
+          this.#mirrored === undefined && this.#options.isWatched?.(this.#node) === true;
         return mayBeQuiet ? policy.quietIntervalMs : undefined;
       },
       onSnapshot: (records) => {
@@ -223,8 +224,8 @@ export class ImportStream {
    * Ends the connection to a peer that has left the pool or no longer takes part in replication.
    */
   close(left: boolean, reason: string, awayForMs?: number): void {
-const away = awayForMs === undefined ? {} : { awayForMs };
-if (awayForMs !== undefined) this.#options.sink.away?.(awayForMs);
+    const away = awayForMs === undefined ? {} : { awayForMs };
+    if (awayForMs !== undefined) this.#options.sink.away?.(awayForMs);
     this.#silence?.cancel();
     this.#session?.abort({ code: left ? 'left' : 'stopped', reason, ...away });
     this.#silence?.cancel();

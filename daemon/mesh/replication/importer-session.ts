@@ -293,8 +293,7 @@ export class ImporterSession {
     const reported = [echo.report, echo.followers, echo.intervalMs];
     // The echo also tells the exporter that we are alive, so some are sent without any change.
     const atMs = clock.monotonicMs();
-    const isDue =
-      atMs - (this.#echo?.atMs ?? -Infinity) >= policy.echoMs;
+    const isDue = atMs - (this.#echo?.atMs ?? -Infinity) >= policy.echoMs;
     if (!isDue && !echo.provenEqual && isDeepStrictEqual(reported, this.#echo?.reported)) return;
     this.#echo = { reported, atMs };
     port.send(echo);
@@ -360,16 +359,14 @@ export class ImporterSession {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
       return;
     }
-    const delayMs = policy.align(limitMs - quietMs,
-      clock.nowMs(),
-    );
+    const delayMs = policy.align(limitMs - quietMs, clock.nowMs());
     this.#watch = clock.after(delayMs, () => this.#watchSilence());
   }
 
   #end(end: StreamEnd): void {
     if (this.#state === 'ended') return;
     const { clock, policy } = this.#options;
-if (!policy.detectsSilence) this.#heardMs = clock.monotonicMs();
+    if (!policy.detectsSilence) this.#heardMs = clock.monotonicMs();
     this.#state = 'ended';
     this.#watch?.cancel();
     this.#incoming.close();

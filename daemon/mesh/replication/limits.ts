@@ -84,7 +84,10 @@ export function isLargePool(limits: ReplicationLimits, streams: number): boolean
 }
 
 /** Returns the size of a pool as a multiple of the largest small one. */
-export function relativePoolSize({ beatsPerSecond, heartbeatMs }: ReplicationLimits, streams: number): number {
+export function relativePoolSize(
+  { beatsPerSecond, heartbeatMs }: ReplicationLimits,
+  streams: number,
+): number {
   return (streams * 1_000) / (beatsPerSecond * heartbeatMs);
 }
 

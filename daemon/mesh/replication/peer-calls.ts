@@ -45,7 +45,11 @@ export interface PeerCallsOptions {
 export function createPeerCalls(options: PeerCallsOptions) {
   const { cluster, through, peers, exports, transport, limits, mayExport } = options;
 
-  const call = <Result>({ cluster: site, tls }: ReplicationPeer, address: string, run: (client: PeerClientOptions) => Promise<Result>): Promise<Result> =>
+  const call = <Result>(
+    { cluster: site, tls }: ReplicationPeer,
+    address: string,
+    run: (client: PeerClientOptions) => Promise<Result>,
+  ): Promise<Result> =>
     transport.channel({ site, address, tls }, (channel) => run({ ...channel, limits }));
 
   /** Pushing and mirrors only pay in place of a direct connection. */
@@ -61,7 +65,9 @@ export function createPeerCalls(options: PeerCallsOptions) {
     for (const name of through) {
       const end = await peers
         .get(name)
-        ?.stream.follow((port) => openImport(stream, 'pull', name, port, { liveness: 'mirror', through: name }));
+        ?.stream.follow((port) =>
+          openImport(stream, 'pull', name, port, { liveness: 'mirror', through: name }),
+        );
       ends.push(end ?? { code: 'lost', reason: `'${name}' is not in the pool` });
       if (end?.code === 'left' || signal.aborted) break;
     }
@@ -89,7 +95,11 @@ export function createPeerCalls(options: PeerCallsOptions) {
     }
   };
 
-  const pullOver = async (current: Peer, address: string, client: PeerClientOptions): Promise<StreamEnd> => {
+  const pullOver = async (
+    current: Peer,
+    address: string,
+    client: PeerClientOptions,
+  ): Promise<StreamEnd> => {
     const { stream, peer, puller } = current;
     const { superseded, tunnel } = client;
     superseded?.throwIfAborted();
@@ -116,8 +126,8 @@ export function createPeerCalls(options: PeerCallsOptions) {
     if (exports.isImportedBy(peer.cluster)) {
       return { code: 'duplicate', reason: 'the export is pulled from us' };
     }
-    return call(peer, address, (client) => push(client, (port) => exports.open('push', { address }, port),
-      ),
+    return call(peer, address, (client) =>
+      push(client, (port) => exports.open('push', { address }, port)),
     );
   };
 

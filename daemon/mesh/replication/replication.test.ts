@@ -48,7 +48,7 @@ async function startSite(cluster: string, leads: () => boolean) {
     sinkFor,
     leads,
     lookup: { find: () => [], withholds: () => false },
-transport: new Transport({ clock: systemClock, random: seededRandom(1), logger: silentLogger }),
+    transport: new Transport({ clock: systemClock, random: seededRandom(1), logger: silentLogger }),
     listen: { host: '127.0.0.1', port: 0 },
     push: 'never',
     // With these limits, a single peer already makes a large pool.

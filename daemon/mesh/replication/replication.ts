@@ -185,9 +185,9 @@ export function createReplication(options: ReplicationOptions): Replication {
       logger,
       mirror: calls.mirrorOf(peer),
       onChange: () => {
-options.onImport?.(peer.cluster, stream.status);
-onChange();
-},
+        options.onImport?.(peer.cluster, stream.status);
+        onChange();
+      },
       onUnsure: () => void calls.changeReplica(added),
       // The sites behind a mirror rely on its heartbeats for all others.
       isWatched: (name) =>
@@ -323,4 +323,3 @@ onChange();
     },
   };
 }
-

@@ -50,7 +50,7 @@ type Call = ServerDuplexStream<Buffer, Buffer>;
 const streamsPerConnection = 16;
 
 export function serverOptions(limits: ReplicationLimits): ServerOptions {
-return { ...channelOptions(limits), 'grpc.max_concurrent_streams': streamsPerConnection };
+  return { ...channelOptions(limits), 'grpc.max_concurrent_streams': streamsPerConnection };
 }
 
 export function serveReplication(transport: Transport, options: ReplicationServerOptions): void {

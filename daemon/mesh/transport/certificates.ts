@@ -83,7 +83,10 @@ export function poolCertificates(trust: Trust): Certificates {
  * Returns the credentials for dialling a site, or any member. Only its roots are trusted: a name in a certificate would
  * prove less.
  */
-export function credentialsFor(pool: Pick<Trust, 'tls'>, site: string | undefined): ChannelCredentials {
+export function credentialsFor(
+  pool: Pick<Trust, 'tls'>,
+  site: string | undefined,
+): ChannelCredentials {
   return ChannelCredentials.createFromSecureContext(createSecureContext(pool.tls(site)), {
     checkServerIdentity: () => undefined,
   });

@@ -41,7 +41,10 @@ export class Gate {
   readonly #handlers: GateHandlers;
   readonly #tls: Server;
   /** By the `host:port` of the caller. */
-  readonly #open = new Map<string, { readonly socket: Socket; readonly identity: Identity | undefined }>();
+  readonly #open = new Map<
+    string,
+    { readonly socket: Socket; readonly identity: Identity | undefined }
+  >();
   readonly #unauthenticated = new ConnectionLimiter(maxUnauthenticated);
   readonly #renewal: Timer;
   readonly #stopListening: () => void;

@@ -42,7 +42,10 @@ export class GrpcServers {
   readonly #credentials: ServerCredentials;
   readonly #services: Services[] = [];
   /** Each is made for its first connection. */
-  readonly #servers = new Map<Audience, { readonly server: Server; readonly injector: ConnectionInjector }>();
+  readonly #servers = new Map<
+    Audience,
+    { readonly server: Server; readonly injector: ConnectionInjector }
+  >();
   #isShutDown = false;
 
   constructor(credentials: ServerCredentials) {

@@ -93,14 +93,14 @@ export class Paths {
   }
 
   /** Whether `use` would dial the syncer directly. */
-isDirect(endpoint: Endpoint): boolean {
-const destination = this.#find(endpoint);
+  isDirect(endpoint: Endpoint): boolean {
+    const destination = this.#find(endpoint);
     return (this.#routeOfTunnel(destination) ?? this.#obstacle(destination)) === undefined;
   }
 
   /** Reports that a direct connection does not work, so that a tunnel is used until one does. */
-directFailed(endpoint: Endpoint): void {
-this.#find(endpoint).direct = 'fails';
+  directFailed(endpoint: Endpoint): void {
+    this.#find(endpoint).direct = 'fails';
   }
 
   /** Takes the route to a member, or its loss. */
@@ -117,14 +117,14 @@ this.#find(endpoint).direct = 'fails';
 
   /** A version without links has answered, so whatever was announced of that address is outdated. */
   foundOlder(endpoint: Endpoint): void {
-delete this.#find(endpoint).member;
+    delete this.#find(endpoint).member;
   }
 
   /** Takes what this member announces. If it has begun or ceased to dial out, all paths are chosen again. */
-updateSelf(self: Announced): void {
-const hasSwitched = self.dialsOut !== this.#self.dialsOut;
-this.#self = self;
-if (!hasSwitched) return;
+  updateSelf(self: Announced): void {
+    const hasSwitched = self.dialsOut !== this.#self.dialsOut;
+    this.#self = self;
+    if (!hasSwitched) return;
     for (const destination of this.#destinations.values()) {
       this.#forget(destination);
       this.#reconsider(destination);
@@ -213,4 +213,3 @@ if (!hasSwitched) return;
     this.#reconsider(destination);
   }
 }
-

@@ -10,7 +10,12 @@ import { readAddress } from '../../support/address.ts';
 export const handshakeTimeoutMs = 10_000;
 
 /** Runs the handshake on a connection, which is destroyed if that fails. */
-export async function secure(socket: Duplex, tls: ConnectionOptions, protocol: string, signal: AbortSignal): Promise<TLSSocket> {
+export async function secure(
+  socket: Duplex,
+  tls: ConnectionOptions,
+  protocol: string,
+  signal: AbortSignal,
+): Promise<TLSSocket> {
   try {
     const secured = connectTls({
       ...tls,
@@ -30,7 +35,11 @@ export async function secure(socket: Duplex, tls: ConnectionOptions, protocol: s
   }
 }
 
-export async function answersDirectly(address: string, tls: ConnectionOptions, stop: AbortSignal): Promise<boolean> {
+export async function answersDirectly(
+  address: string,
+  tls: ConnectionOptions,
+  stop: AbortSignal,
+): Promise<boolean> {
   const signal = withHandshakeTimeout(stop);
   const { host, port } = readAddress(address);
   let socket: Socket | undefined;

@@ -69,12 +69,17 @@ export class Transport {
     if (closed !== undefined) this.#certificates = poolCertificates(closed.trust);
     else this.#certificates = tls ? watchCertificates(tls, clock, logger) : plainCertificates();
     this.#servers = new GrpcServers(this.#certificates.server);
-    this.#handlers = new Map(closed?.protocols.map((name) => [name, Promise.withResolvers<Handler>()]));
+    this.#handlers = new Map(
+      closed?.protocols.map((name) => [name, Promise.withResolvers<Handler>()]),
+    );
     this.paths = new Paths({ answers: this.answersDirectly, clock, random });
   }
 
   /** Returns the port. Rejects with `listen.…`. */
-  async listen(at: { readonly host: string; readonly port: number }, tuning: ServerTuning = {}): Promise<number> {
+  async listen(
+    at: { readonly host: string; readonly port: number },
+    tuning: ServerTuning = {},
+  ): Promise<number> {
     const { closed, clock, logger } = this.#options;
     const plain = (socket: Socket): void =>
       this.#servers.serve(socket, this.callerAt(remoteAddressOf(socket)), tuning);
@@ -84,7 +89,8 @@ export class Transport {
       else void handler.promise.then((handle) => handle(socket, identity));
     };
     const { port } = await listenOn(this.#listener, at, '--rpc-addr');
-    const gate = (this.#gate = closed && new Gate({ ...closed, clock, logger }, { plain, secured }));
+    const gate = (this.#gate =
+      closed && new Gate({ ...closed, clock, logger }, { plain, secured }));
     const limiter = new ConnectionLimiter(maxConnections);
     this.#listener.on('connection', (socket) => {
       socket.on('error', () => socket.destroy());
@@ -99,7 +105,9 @@ export class Transport {
   /** Opens a stream with mutual TLS to a site of the closed pool, on the best path. */
   async connect(site: string, protocol: string, options: DialOptions): Promise<Connection> {
     const { address, route } = this.paths.best(site);
-    const opened = route ? { socket: route.open(), proxy: undefined } : await dial(address, options);
+    const opened = route
+      ? { socket: route.open(), proxy: undefined }
+      : await dial(address, options);
     return this.#secure(opened, site, protocol, options.signal);
   }
 
@@ -116,7 +124,10 @@ export class Transport {
   }
 
   /** `connect` for gRPC, to one syncer of a site. `tls` is what that site announces. Rejects at once without a path. */
-  channel<Result>(to: Endpoint & { readonly tls: boolean }, run: (channel: Channel) => Promise<Result>): Promise<Result> {
+  channel<Result>(
+    to: Endpoint & { readonly tls: boolean },
+    run: (channel: Channel) => Promise<Result>,
+  ): Promise<Result> {
     const { site, address, tls } = to;
     return this.paths.use(to, (path) =>
       run({ ...path, credentials: this.credentials(readAddress(address).host, tls, site) }),

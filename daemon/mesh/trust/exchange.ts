@@ -79,7 +79,11 @@ function inquiry(pool: ClosedPool): Knowledge {
  * Settles who belongs to the pool with a syncer that refuses us, or that we refuse. Only one with a certificate of these
  * roots is told anything. Never rejects.
  */
-export async function exchangeProofs(pool: ClosedPool, address: string, roots: readonly Uint8Array[]): Promise<void> {
+export async function exchangeProofs(
+  pool: ClosedPool,
+  address: string,
+  roots: readonly Uint8Array[],
+): Promise<void> {
   const isKnown = roots.length > 0;
   const context = createSecureContext({ ...pool.tls(pool.site), ca: roots.map(pemOf) });
   const credentials = ChannelCredentials.createFromSecureContext(context, {
@@ -94,7 +98,9 @@ export async function exchangeProofs(pool: ClosedPool, address: string, roots: r
 /** Returns the statement with which a refusal tells us of our expulsion. It is signed, so it cannot be forged. */
 function expulsionIn(error: unknown): SignedText[] {
   const metadata = error instanceof Error && 'metadata' in error ? error.metadata : undefined;
-  return metadata instanceof Metadata ? signedTexts(metadata.get(expulsionTrailer)[0]?.toString()) : [];
+  return metadata instanceof Metadata
+    ? signedTexts(metadata.get(expulsionTrailer)[0]?.toString())
+    : [];
 }
 
 export function startExchange(
@@ -110,10 +116,16 @@ export function startExchange(
 
   /** `isPush` is true if the member does not know everything that we know. */
   const ask = async (peer: Endpoint, isPush: boolean): Promise<boolean> => {
-const { site, address } = peer;
+    const { site, address } = peer;
     try {
       const call = (question: Knowledge): Promise<Knowledge> =>
-        paths.use(peer, (path) => callPool('exchange', question, { ...path, credentials: credentialsFor(pool, site), timeoutMs }));
+        paths.use(peer, (path) =>
+          callPool('exchange', question, {
+            ...path,
+            credentials: credentialsFor(pool, site),
+            timeoutMs,
+          }),
+        );
       const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
       pool.inviter.caughtUp();

@@ -24,11 +24,11 @@ let proxy: TestProxy;
 beforeAll(async () => {
   createPool({ dataDir, site: 'hub', node: 'hub' }, { isClosed: true, neighbours: [] }, Date.now());
   pool = new ClosedPool(dataDir, systemClock);
-transport = transportOf(pool);
-port = await transport.listen({ host: '127.0.0.1', port: 0 });
+  transport = transportOf(pool);
+  port = await transport.listen({ host: '127.0.0.1', port: 0 });
 });
 afterAll(async () => {
-await transport.close();
+  await transport.close();
   rmSync(dataDir, { recursive: true });
 });
 beforeEach(async () => {

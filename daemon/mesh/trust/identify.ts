@@ -21,7 +21,12 @@ export function trustIn(pool: ClosedPool, clock: Clock, onClock?: ClockListener)
 }
 
 /** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
-function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number, onClock?: ClockListener): Identity {
+function identify(
+  pool: ClosedPool,
+  socket: TLSSocket,
+  nowMs: number,
+  onClock?: ClockListener,
+): Identity {
   const certificate = socket.getPeerX509Certificate();
   const root = certificate?.issuer.replace(/^CN=/, '') ?? '';
   const known = pool.roster.rootOf(root);
@@ -41,7 +46,10 @@ function identify(pool: ClosedPool, socket: TLSSocket, nowMs: number, onClock?: 
   const name = pool.roster.admissionOf(root)?.site ?? root;
   // A certificate is up to a day old, and valid from a day before it was made.
   const aheadMs = certificate.validFromDate.getTime() + clockToleranceMs - nowMs;
-  onClock?.(name, aheadMs > clockToleranceMs || aheadMs < -2 * clockToleranceMs ? aheadMs : undefined);
+  onClock?.(
+    name,
+    aheadMs > clockToleranceMs || aheadMs < -2 * clockToleranceMs ? aheadMs : undefined,
+  );
   if (aheadMs > clockToleranceMs || nowMs > certificate.validToDate.getTime()) {
     const [ahead, behind] = aheadMs > 0 ? [name, pool.site] : [pool.site, name];
     const refused = `the clock of '${ahead}' is more than a day ahead of that of '${behind}'`;

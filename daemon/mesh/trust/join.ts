@@ -65,9 +65,18 @@ export async function joinPool(
     await place.adopt?.(answer.siteSettings, readAddress(address).host);
   }
   // We can reach the address that answered, whatever address the other side knows of itself.
-const isOuter = answer.neighbours.every(({ rpc }) => rpc !== address);
+  const isOuter = answer.neighbours.every(({ rpc }) => rpc !== address);
   const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>
-    name === answer.site ? [{ site: name, rpc: address, gossip: otherPort(address, gossip), ...(isOuter && { isReached: true }) }] : [],
+    name === answer.site
+      ? [
+          {
+            site: name,
+            rpc: address,
+            gossip: otherPort(address, gossip),
+            ...(isOuter && { isReached: true }),
+          },
+        ]
+      : [],
   );
   const neighbours = [...reached.slice(0, 1), ...answer.neighbours];
   const sites = enterPool(place, key, { ...answer, neighbours });
@@ -78,9 +87,15 @@ const isOuter = answer.neighbours.every(({ rpc }) => rpc !== address);
  * For a member: returns where the inviter is, or `undefined` if it is in another pool. The invitation stays unused, because
  * the inviter's certificate proves all that a member needs. Throws `invite.…`.
  */
-export async function locateInviter(pool: ClosedPool, typed: string, nowMs: number): Promise<Neighbour | undefined> {
+export async function locateInviter(
+  pool: ClosedPool,
+  typed: string,
+  nowMs: number,
+): Promise<Neighbour | undefined> {
   const invitation = readCode(typed);
-  const isKnown = pool.roster.sites.some(({ members }) => members.some(({ admits }) => admits?.id.startsWith(invitation.root)));
+  const isKnown = pool.roster.sites.some(({ members }) =>
+    members.some(({ admits }) => admits?.id.startsWith(invitation.root)),
+  );
   const found = findInviter(invitation, nowMs, isKnown ? retryTimeoutMs : 0);
   const inviter = await (isKnown ? found : found.catch(() => undefined));
   if (inviter === undefined) return undefined;
@@ -92,7 +107,8 @@ export async function locateInviter(pool: ClosedPool, typed: string, nowMs: numb
   const site = pool.roster.siteOf(root.id);
   if (site === undefined) return undefined;
   // The port of gossip is a guess until the site announces it.
-  const { gossip = address } = pool.neighbours.find((one) => one.site === site) ?? pool.neighbours[0] ?? {};
+  const { gossip = address } =
+    pool.neighbours.find((one) => one.site === site) ?? pool.neighbours[0] ?? {};
   return { site, rpc: address, gossip: otherPort(address, gossip) };
 }
 

@@ -68,7 +68,7 @@ beforeAll(async () => {
   address = `127.0.0.1:${await transport.listen({ host: '127.0.0.1', port: 0 })}`;
 });
 afterAll(async () => {
-await transport.close();
+  await transport.close();
   rmSync(directory, { recursive: true });
 });
 
@@ -213,8 +213,8 @@ it('gives the settings of the site only to a machine that uses up an invitation 
 
 it('gives its keys to nobody without a certificate, even while the pool is still open', async () => {
   const closing = new ClosedPool(newPool('nanjing', false), systemClock);
-const open = transportOf(closing);
-const port = await open.listen({ host: '127.0.0.1', port: 0 });
+  const open = transportOf(closing);
+  const port = await open.listen({ host: '127.0.0.1', port: 0 });
   const to = { credentials: ChannelCredentials.createInsecure(), timeoutMs: 60_000 };
   const question = { statements: [], keys: [], digest: '' };
   const asked = callPool('exchange', question, { address: `127.0.0.1:${port}`, ...to });

@@ -4,7 +4,17 @@ import { Metadata, type Server, type ServiceError } from '@grpc/grpc-js';
 import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
-import { PoolServiceService, type HandOverRequest, type JoinRequest, type JoinResponse, type Knowledge, type PreviewRequest, type PreviewResponse, type ReadinessRequest, type SiteTokens } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import {
+  PoolServiceService,
+  type HandOverRequest,
+  type JoinRequest,
+  type JoinResponse,
+  type Knowledge,
+  type PreviewRequest,
+  type PreviewResponse,
+  type ReadinessRequest,
+  type SiteTokens,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Logger } from '../../support/logger.ts';
 import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import type { Transport } from '../transport/transport.ts';
@@ -69,7 +79,8 @@ function serveOutsiders(server: Server, { pool, transport, logger }: PoolService
     getPeer(): string;
     emit(name: 'error', error: unknown): unknown;
   }): void => {
-    const reason = transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
+    const reason =
+      transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
     call.emit('error', endStatus({ code: 'unknown-cluster', reason }));
   };
   const { subscribe, push, lookup } = replicationService;
@@ -79,7 +90,8 @@ function serveOutsiders(server: Server, { pool, transport, logger }: PoolService
       subscribe: refuse as UntypedHandleCall,
       push: refuse as UntypedHandleCall,
       lookup: ((call, callback) => {
-        const reason = transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
+        const reason =
+          transport.callerAt(call.getPeer()).identity?.refused ?? 'no certificate of this pool';
         callback(endStatus({ code: 'unknown-cluster', reason }));
       }) satisfies handleUnaryCall<unknown, unknown>,
     },

@@ -30,7 +30,10 @@ export function takeProof(pool: ClosedPool, texts: readonly SignedText[]): void 
   const { roster } = pool;
   const known = new Set(roster.texts.map(({ text }) => text));
   const fresh = texts.filter(({ text }) => !known.has(text)).slice(0, maxStatements);
-  const bySigner = Map.groupBy(fresh.flatMap((text) => readStatement(text) ?? []), ({ by }) => by);
+  const bySigner = Map.groupBy(
+    fresh.flatMap((text) => readStatement(text) ?? []),
+    ({ by }) => by,
+  );
   const signers = new Map<RootId, Root>();
   for (const { admits } of roster.sites.flatMap(({ members }) => members)) {
     if (admits !== undefined) signers.set(admits.id, admits);

@@ -27,7 +27,7 @@ export class Roster {
   #list: MemberList;
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
-#names: ReadonlySet<string> = new Set();
+  #names: ReadonlySet<string> = new Set();
 
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
@@ -71,8 +71,8 @@ export class Roster {
 
   /** Whether a site of this name is a member. */
   has(site: string): boolean {
-return this.#names.has(site);
-}
+    return this.#names.has(site);
+  }
 
   /** Returns the site that a root represents; `undefined` if there is none. */
   siteOf(root: RootId): string | undefined {
@@ -118,7 +118,7 @@ return this.#names.has(site);
     if (taken.length === 0) return taken;
     this.#list = evaluateStatements(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
-this.#names = new Set(this.#sites.values());
+    this.#names = new Set(this.#sites.values());
     return taken;
   }
 

@@ -11,7 +11,10 @@ import type { TokenList } from './shared-tokens.ts';
 
 const noTokens: TokenList = { list: '', learn: () => undefined, onChange: () => () => undefined };
 
-export function transportOf(pool: ClosedPool, { clock = systemClock, tokens = noTokens, protocols = [] as string[] } = {}): Transport {
+export function transportOf(
+  pool: ClosedPool,
+  { clock = systemClock, tokens = noTokens, protocols = [] as string[] } = {},
+): Transport {
   const closed = { trust: trustIn(pool, clock), protocols, greets: () => false };
   const transport = new Transport({ closed, clock, random, logger });
   servePool({ pool, transport, tokens, logger });

@@ -5,7 +5,11 @@ import { splitAddress } from '../../config/addresses.ts';
 import { storedAddresses } from '../../mesh/directory/address-book.ts';
 import type { SiteAddresses } from '../../mesh/directory/addresses.ts';
 import type { MemberCalls } from '../../mesh/member-calls.ts';
-import { credentialsFor, watchCertificates, type Certificates } from '../../mesh/transport/certificates.ts';
+import {
+  credentialsFor,
+  watchCertificates,
+  type Certificates,
+} from '../../mesh/transport/certificates.ts';
 import type { OtherSites } from './check.ts';
 import { probeTimeoutMs } from './site-probe.ts';
 import type { OtherSite, SiteProbes } from './check.ts';

@@ -100,8 +100,16 @@ it.each<[string, RegExp, Pool]>([
     /^fail .*hub:443 failed: the proxy answers 403/,
     { sites: { hub: { isLinked: false, failures } } },
   ],
-  ['relays', /^fail The clock of beijing.*NTP/, { sites: { hub: { isLinked: false, clockAheadMs: -3e8 } } }],
-  ['peer:lab', /^warn The clock of lab/, { dialsOut: false, sites: { lab: { isLinked: false, clockAheadMs: 3e8 } } }],
+  [
+    'relays',
+    /^fail The clock of beijing.*NTP/,
+    { sites: { hub: { isLinked: false, clockAheadMs: -3e8 } } },
+  ],
+  [
+    'peer:lab',
+    /^warn The clock of lab/,
+    { dialsOut: false, sites: { lab: { isLinked: false, clockAheadMs: 3e8 } } },
+  ],
   ['peer:hub', /^warn No route.*answers 403/, { sites: { hub: { isLinked: false, failures } } }],
   [
     'peer:lab',

@@ -13,7 +13,10 @@ import { joined, type SiteFinding } from './site-probe.ts';
 /** More addresses of one site usually fail for the same reason. */
 const maxFailures = 3;
 
-export function findingByClock({ cluster, stream }: OtherSite, running: CheckContext['running']): SiteFinding | undefined {
+export function findingByClock(
+  { cluster, stream }: OtherSite,
+  running: CheckContext['running'],
+): SiteFinding | undefined {
   const found = running?.routes && clocksApart(cluster, running.routes, running.sync.cluster);
   if (found === undefined || stream !== undefined) return undefined;
   return { answers: false, status: 'warn', text: found.text, remedy: found.remedy };

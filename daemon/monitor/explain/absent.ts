@@ -130,8 +130,13 @@ export function notFound(facts: WhyFacts): Answer {
   if (name === '' && address !== undefined && isLocalHost(address.host)) {
     return answer('own-machine', { address: address.text }, 'show-services');
   }
-// That no site offers it can only be said if all that run are known.
-const isKnown = (site: Site): boolean => site.link === 'left' || (site.link === 'connected' && site.excess === undefined && !isBeingRead(site) && registryTrouble(site) === undefined);
+  // That no site offers it can only be said if all that run are known.
+  const isKnown = (site: Site): boolean =>
+    site.link === 'left' ||
+    (site.link === 'connected' &&
+      site.excess === undefined &&
+      !isBeingRead(site) &&
+      registryTrouble(site) === undefined);
   if (name !== '' && sites.every(isKnown)) {
     const names = new Set(services.flatMap((each) => [...namesOf(each), each.app]));
     const bare = name.slice(name.lastIndexOf('/') + 1);
@@ -149,8 +154,8 @@ const isKnown = (site: Site): boolean => site.link === 'left' || (site.link === 
     const since = { atMs: registry.sinceMs };
     return answer('not-known-here', { name: asked, since }, 'show-site');
   }
-const absent = sites.filter((site) => site.link !== 'connected' && !isBeingRead(site));
-const unheard = absent.find(({ link }) => link !== 'left') ?? absent[0];
+  const absent = sites.filter((site) => site.link !== 'connected' && !isBeingRead(site));
+  const unheard = absent.find(({ link }) => link !== 'left') ?? absent[0];
   if (unheard !== undefined) {
     return answer(
       'not-heard',

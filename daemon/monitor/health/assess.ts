@@ -50,7 +50,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       // A pause of all sites is one matter, and no site can be resumed by itself.
       .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
     ...linksBetween(peers),
-...unreadExports(peers, input),
+    ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
     ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
       const facts = pauseFacts({ pausedSinceMs: sinceMs });

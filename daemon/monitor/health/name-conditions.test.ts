@@ -15,15 +15,16 @@ it('tells a renamed site that its name is refused, not that the others are silen
 });
 
 it('tells the other sites too, but not of one that has just joined or was expelled', () => {
-  const member = (cluster: string, sinceMs: number) => withInfo({
-    name: cluster,
-    address: '10.0.0.1',
-    port: 1,
-    status: 'alive',
-    roundTripMs: 1,
-    sinceMs,
-    tags: writeTags({ cluster, registry: '', rpcPort: 2, tls: true, clusterPort: 0, api: 1 }),
-  });
+  const member = (cluster: string, sinceMs: number) =>
+    withInfo({
+      name: cluster,
+      address: '10.0.0.1',
+      port: 1,
+      status: 'alive',
+      roundTripMs: 1,
+      sinceMs,
+      tags: writeTags({ cluster, registry: '', rpcPort: 2, tls: true, clusterPort: 0, api: 1 }),
+    });
   const members = [
     member('shanghai', 0),
     member('renamed', 0),

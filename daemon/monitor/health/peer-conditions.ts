@@ -109,12 +109,14 @@ export function pauseFacts({
 function linkConditions(
   peer: PeerStatus,
   nowMs: number,
-admission: Admission | undefined,
+  admission: Admission | undefined,
 ): readonly Condition[] {
   const subject = peer.cluster;
-if (admission?.state === 'expelled') {
-return [condition('peer-expelled', { subject, sinceMs: admission.sinceMs, values: countdown(peer) })];
-}
+  if (admission?.state === 'expelled') {
+    return [
+      condition('peer-expelled', { subject, sinceMs: admission.sinceMs, values: countdown(peer) }),
+    ];
+  }
   // That has a condition of its own. Earlier copies still need their countdown.
   if (peer.linkReason === unsupportedReason && peer.copies === 0) return [];
   const detail = peer.linkReason === '' ? 'none' : peer.linkReason;

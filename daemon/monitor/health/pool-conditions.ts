@@ -45,7 +45,8 @@ function expulsion({ pool }: HealthInput): readonly Condition[] {
 }
 
 function joinConditions({ join, members, node, pool, routes }: HealthInput): readonly Condition[] {
-  const company = (members ?? []).some(({ name }) => name !== node) || (pool?.sites?.length ?? 0) > 1;
+  const company =
+    (members ?? []).some(({ name }) => name !== node) || (pool?.sites?.length ?? 0) > 1;
   if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];
   if (join === undefined || join.state === 'joined') {
     return company ? [] : [condition('no-peers', { subject: '' })];

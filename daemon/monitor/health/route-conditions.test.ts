@@ -11,7 +11,12 @@ import { english, input, nowMs, peer } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
 import { sentence } from './summary.ts';
 
-const pool = { standing: 'closed', sites: ['beijing', 'shanghai', 'hub'], expelled: [], expelledBy: '' };
+const pool = {
+  standing: 'closed',
+  sites: ['beijing', 'shanghai', 'hub'],
+  expelled: [],
+  expelledBy: '',
+};
 
 function said(shanghai: Partial<PeerStatus>, more: Partial<HealthInput>): string {
   const given = input({ peers: [peer(shanghai)] }, { pool, ...more });
@@ -31,13 +36,19 @@ it('is not in sync with a site that does not import from it', () => {
   expect(said({ sinceMs: nowMs - 5_000 }, { exportStatuses: [] })).toMatch(/^In sync/);
 });
 
-it.each([['connected', /^In sync/], ['left', /^Not in sync/]] as const)('goes by the report %s of a site that may read from another replica', (state, text) => {
+it.each([
+  ['connected', /^In sync/],
+  ['left', /^Not in sync/],
+] as const)('goes by the report %s of a site that may read from another replica', (state, text) => {
   const members = [...input({}).members!, poolMember('bj-2', 'beijing')];
   const links = [{ cluster: 'beijing', state, sinceMs: 0 }];
   expect(said({ links }, { members, exportStatuses: [] })).toMatch(text);
 });
 
-it.each([[3, 'shanghai', 'beijing'], [-3, 'beijing', 'shanghai']])('names a clock that is %i days ahead, and not an earlier goodbye', (days, ahead, behind) => {
+it.each([
+  [3, 'shanghai', 'beijing'],
+  [-3, 'beijing', 'shanghai'],
+])('names a clock that is %i days ahead, and not an earlier goodbye', (days, ahead, behind) => {
   const directory = atEdge();
   directory.reportClock('shanghai', days * 86_400_000);
   const text = said({ link: 'left' }, { routes: directory.routes() });
@@ -46,8 +57,19 @@ it.each([[3, 'shanghai', 'beijing'], [-3, 'beijing', 'shanghai']])('names a cloc
 });
 
 it('names a hub that does not relay, and suggests no expulsion', () => {
-  const link = { site: 'hub', node: 'hub', direction: 'out', address: '', proxy: undefined, relays: false, sinceMs: 0 } as const;
-  const routes = atEdge({ links: [link], sites: new Map([['hub', { dialsOut: false, relays: [] }]]) }).routes();
+  const link = {
+    site: 'hub',
+    node: 'hub',
+    direction: 'out',
+    address: '',
+    proxy: undefined,
+    relays: false,
+    sinceMs: 0,
+  } as const;
+  const routes = atEdge({
+    links: [link],
+    sites: new Map([['hub', { dialsOut: false, relays: [] }]]),
+  }).routes();
   const text = said({ link: 'connecting', unheard: true }, { routes });
   expect(text).toMatch(/turned off at hub.*peers.relay/);
   expect(text).not.toContain('expel');
@@ -61,7 +83,9 @@ it('does not call itself the only member while it reaches nobody', () => {
 });
 
 it('gives the time of an expulsion, and not that of the last contact', () => {
-  const admissions = new Map([['shanghai', { state: 'expelled', sinceMs: nowMs - 20_000 } as const]]);
+  const admissions = new Map([
+    ['shanghai', { state: 'expelled', sinceMs: nowMs - 20_000 } as const],
+  ]);
   expect(said({ link: 'left' }, { admissions })).toMatch(/expelled from the pool 20\ss ago/);
 });
 

@@ -27,7 +27,12 @@ export function privateCopiesConditions(found: readonly PrivateCopies[]): readon
   );
 }
 
-const unreached: readonly HealthCode[] = ['peer-silent', 'peer-connecting', 'peer-unheard', 'unknown-copies'];
+const unreached: readonly HealthCode[] = [
+  'peer-silent',
+  'peer-connecting',
+  'peer-unheard',
+  'unknown-copies',
+];
 const stopped: readonly HealthCode[] = ['peer-left', 'peer-away', 'peer-overdue'];
 const dayMs = 86_400_000;
 
@@ -53,15 +58,25 @@ export function clocksApart(subject: string, routes: Routes, own: string): Condi
   return condition('clocks-apart', { subject, values: { ahead, behind, days } });
 }
 
-function chooseRemedy(code: HealthCode, peer: PeerStatus, routes: Routes, { pool }: HealthInput): MessageKey | undefined {
+function chooseRemedy(
+  code: HealthCode,
+  peer: PeerStatus,
+  routes: Routes,
+  { pool }: HealthInput,
+): MessageKey | undefined {
   const route = routes.sites.get(peer.cluster);
   const isCutOff = routes.dialsOut === true && !isLinked(routes);
   if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {
     return 'health.route-remedy.outside';
   }
-  if (stopped.includes(code)) return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
+  if (stopped.includes(code))
+    return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
   if (isCutOff) return 'health.route-remedy.cut-off';
-  if (route?.isLinked !== true && refusingRelays(routes).length > 0 && routes.links?.every(({ relays }) => !relays) === true) {
+  if (
+    route?.isLinked !== true &&
+    refusingRelays(routes).length > 0 &&
+    routes.links?.every(({ relays }) => !relays) === true
+  ) {
     return 'health.route-remedy.no-relay';
   }
   if (route?.dialsOut === true) return 'health.route-remedy.edge';

@@ -94,7 +94,10 @@ describe('a registry that cannot keep up', () => {
     const facts = input({});
     const cluster = facts.sync.peers[0]?.cluster ?? '';
     const report = { backlogWrites: 1_180, backlogMs: 25_000 };
-    const conditions = assess({ ...facts, exportStatuses: [{ cluster, state: 'connected', report }] });
+    const conditions = assess({
+      ...facts,
+      exportStatuses: [{ cluster, state: 'connected', report }],
+    });
     expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
       'Catching up with 1 site, the rest is on its way; ' +
         `changes from here have been waiting at ${cluster} for 25 s.`,

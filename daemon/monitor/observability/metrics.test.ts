@@ -73,7 +73,7 @@ const member = (name: string, memberStatus: 'alive' | 'failed') => ({
   port: 1,
   status: memberStatus,
   tags: {},
-info: undefined,
+  info: undefined,
   sinceMs: 0,
   roundTripMs: undefined,
 });
@@ -121,7 +121,7 @@ describe('metrics', () => {
     } as const;
     const sites = new Map([[peer, { dialsOut: true, relays: ['hub'] }]]);
     const routes = directoryWith({
-site: 'east',
+      site: 'east',
       links: { dialsOut: true, links: [link], sites, failures: [] },
       imports: [{ cluster: peer, relay: 'hub', via: 'pull' }],
     }).directory.routes();

@@ -305,10 +305,10 @@ export class PeerState implements ImportSink {
     // A closed site reopens when it connects again.
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
     if (state === 'connected') {
-this.connectedMs = this.#clock.nowMs();
-this.reportedLeftMs = undefined;
-this.#silence.heard(this.connectedMs);
-} else {
+      this.connectedMs = this.#clock.nowMs();
+      this.reportedLeftMs = undefined;
+      this.#silence.heard(this.connectedMs);
+    } else {
       this.#silence.excused(this.#intervalMs);
       this.#intervalMs = 0;
       this.#announced = 0;
@@ -319,8 +319,8 @@ this.#silence.heard(this.connectedMs);
 
   away(forMs: number): void {
     this.#silence.away(forMs);
-// Otherwise the end of its stream follows.
-if (this.#link !== 'connected') this.#observer.peerChanged(this);
+    // Otherwise the end of its stream follows.
+    if (this.#link !== 'connected') this.#observer.peerChanged(this);
   }
   /** See `SilenceClock`. */
   frozen(forMs: number): void {

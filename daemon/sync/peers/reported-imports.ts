@@ -11,15 +11,19 @@ const maxAbsences = 54;
 
 export function reportImports(peers: ReadonlyMap<string, PeerState>): readonly ReportedImport[] {
   const all = [...peers.values()];
-  const usual = all.filter(({ streamState }) => all.length <= maxReported || streamState === 'silent');
+  const usual = all.filter(
+    ({ streamState }) => all.length <= maxReported || streamState === 'silent',
+  );
   const away = all.filter(({ awayUntilMs }) => awayUntilMs !== undefined);
   const reported = new Set([...usual.slice(0, maxReported), ...away.slice(0, maxAbsences)]);
-  return [...reported].map(({ cluster, streamState: state, sinceMs, lastHeardMs = 0, awayUntilMs: untilMs }) => ({
-    cluster,
-    state,
-    sinceMs,
-    ...(untilMs !== undefined && { absence: { sinceMs: lastHeardMs, untilMs } }),
-  }));
+  return [...reported].map(
+    ({ cluster, streamState: state, sinceMs, lastHeardMs = 0, awayUntilMs: untilMs }) => ({
+      cluster,
+      state,
+      sinceMs,
+      ...(untilMs !== undefined && { absence: { sinceMs: lastHeardMs, untilMs } }),
+    }),
+  );
 }
 
 /** Applies what the connected peers know of the departure of the others. */
@@ -33,14 +37,19 @@ export function learnDepartures(peers: ReadonlyMap<string, PeerState>, nowMs: nu
     const reports = bySubject.get(peer.cluster) ?? [];
     const isRunning = reports.some(({ state }) => state === 'connected');
     // An announcement from before our last stream is over.
-    const news = reports.filter((one) => !isRunning && (one.absence ?? one).sinceMs > peer.connectedMs);
+    const news = reports.filter(
+      (one) => !isRunning && (one.absence ?? one).sinceMs > peer.connectedMs,
+    );
     peer.reportedLeftMs = news.find(({ state }) => state === 'left')?.sinceMs;
     const forMs = Math.max(...news.map(({ absence }) => absence?.untilMs ?? 0)) - nowMs;
     if (forMs > 0 && (peer.awayUntilMs ?? 0) < nowMs) peer.away(Math.min(forMs, longestAbsenceMs));
   }
 }
 
-function byOurClock({ health: { links = [] }, clockOffsetMs }: PeerState): readonly ReportedImport[] {
+function byOurClock({
+  health: { links = [] },
+  clockOffsetMs,
+}: PeerState): readonly ReportedImport[] {
   if (clockOffsetMs === undefined) return [];
   // In whole seconds, so that a time does not change with each measurement.
   const ours = (theirMs: number): number => theirMs - Math.round(clockOffsetMs / 1_000) * 1_000;

@@ -3,7 +3,11 @@
 
 import { Buffer } from 'node:buffer';
 import { linkProtocol, openLink } from '../../../daemon/mesh/links/handshake.ts';
-import { asAnnounced, asTunnelRoute, serveTunnel } from '../../../daemon/mesh/links/tunnel-services.ts';
+import {
+  asAnnounced,
+  asTunnelRoute,
+  serveTunnel,
+} from '../../../daemon/mesh/links/tunnel-services.ts';
 import { canaryQuietMs } from '../../../daemon/mesh/replication/limits.ts';
 import { transportOf } from '../../../daemon/mesh/trust/transport.fixture.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
@@ -71,7 +75,7 @@ async function play({ content, secret }: Membership, index: number, host: string
     clock,
     logger,
   });
-transport.paths.updateSelf(asAnnounced(network.self));
+  transport.paths.updateSelf(asAnnounced(network.self));
   network.onRoutes((changes) => {
     for (const { before, now } of changes) {
       const member = (now ?? before)?.member;
@@ -86,7 +90,13 @@ transport.paths.updateSelf(asAnnounced(network.self));
 
   const [{ rpc: address } = { rpc: '' }] = content.neighbours;
   const { signal } = new AbortController();
-  const dial = async (): Promise<unknown> => openLink(network, address, await transport.connectAt(address, linkProtocol, { signal }), signal);
+  const dial = async (): Promise<unknown> =>
+    openLink(
+      network,
+      address,
+      await transport.connectAt(address, linkProtocol, { signal }),
+      signal,
+    );
   network.onLink(({ link }) => {
     if (link.state !== 'suspended') return;
     interruptions++;

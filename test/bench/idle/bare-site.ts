@@ -10,7 +10,9 @@ import { defaultLimits, quietGridMs } from '../../../daemon/mesh/replication/lim
 
 const host = '127.0.0.1';
 const sites = Number(process.argv[2]);
-const intervalMs = new HeartbeatPolicy('heartbeats', defaultLimits, () => sites).quietIntervalMs ?? defaultLimits.heartbeatMs;
+const intervalMs =
+  new HeartbeatPolicy('heartbeats', defaultLimits, () => sites).quietIntervalMs ??
+  defaultLimits.heartbeatMs;
 const tickMs = Math.min(intervalMs, quietGridMs);
 const frame = Buffer.alloc(120);
 const [ping, ack] = [Buffer.alloc(40), Buffer.alloc(150)];

@@ -31,7 +31,10 @@ const subjectOf = (given: Case): Console | undefined =>
 
 /** A restored backup may have an address from before the last recovery. */
 const movedHub = (given: Case): Console | undefined =>
-  memberDaemons(given).find(({ site, machine }) => site.recent.newAddress === true || (machine.hasMoved && given.site.wasRestored))?.syncer;
+  memberDaemons(given).find(
+    ({ site, machine }) =>
+      site.recent.newAddress === true || (machine.hasMoved && given.site.wasRestored),
+  )?.syncer;
 
 const table: readonly Advice[] = [
   { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
@@ -100,7 +103,10 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
       Object.assign(other, { standing: 'uninvited', expulsion: undefined });
       continue;
     }
-    for (const [first, ...replicas] of Map.groupBy(pool.daemons([other]), ({ registry }) => registry).values()) {
+    for (const [first, ...replicas] of Map.groupBy(
+      pool.daemons([other]),
+      ({ registry }) => registry,
+    ).values()) {
       await admit(syncer, first!.syncer, '--leave-pool');
       for (const replica of replicas) await admit(first!.syncer, replica.syncer, '--leave-pool');
     }

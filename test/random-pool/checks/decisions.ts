@@ -54,9 +54,14 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
     const isExpelled = isMember(site) && other.expulsion?.knownAt.includes(site.id) === true;
     if (isExpelled && state.pool?.expelled.includes(name) !== true) undone('expulsion');
     const isWitness = (one: Site): boolean =>
-      !one.isReleased && hasHeardAbsence(model, one, other) && state.peers?.peers.some(({ cluster, link }) => cluster === one.name && link === 'connected') === true;
+      !one.isReleased &&
+      hasHeardAbsence(model, one, other) &&
+      state.peers?.peers.some(
+        ({ cluster, link }) => cluster === one.name && link === 'connected',
+      ) === true;
     const canBeTold = (peer?.copies ?? 0) > 0 && !site.isReleased && site.recent.clockJump !== true;
-    const knowsAbsence = hasHeardAbsence(model, site, other) || (canBeTold && model.sites.some(isWitness));
+    const knowsAbsence =
+      hasHeardAbsence(model, site, other) || (canBeTold && model.sites.some(isWitness));
     if (knowsAbsence && peer?.awayUntilMs === undefined) undone('absence');
   }
   return findings;

@@ -60,7 +60,9 @@ function isExcused(model: Model, view: View, { instance, origin }: Difference): 
     state?.peers?.peers.some(({ cluster }) => cluster === instance.registry) === true;
   const isAudible =
     registriesOf(origin).includes(instance.registry) &&
-    [site, origin, ...relaysBetween(model, site, origin)].every((one) => isHealthy(one) && one.recent.newAddress !== true);
+    [site, origin, ...relaysBetween(model, site, origin)].every(
+      (one) => isHealthy(one) && one.recent.newAddress !== true,
+    );
   return (hasLeft || !isListed) && !isAudible;
 }
 

@@ -65,7 +65,13 @@ export interface Site {
   splitFrom: string[];
   wasRestored: boolean;
   /** What has happened since the pool last recovered. */
-  recent: { outage?: boolean; absence?: boolean; clockJump?: boolean; newAddress?: boolean; retired?: string[] };
+  recent: {
+    outage?: boolean;
+    absence?: boolean;
+    clockJump?: boolean;
+    newAddress?: boolean;
+    retired?: string[];
+  };
 }
 
 export const allSites = '*';

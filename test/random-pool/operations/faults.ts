@@ -1,6 +1,18 @@
 // What goes wrong with machines, networks and registries. A fault lasts until `repair`, or until the pool recovers.
 
-import { canFollowChanges, decide, endFaults, hasFault, hasReplicas, isEdge, isHealthy, isMember, runningAt, type Machine, type Site } from '../model/model.ts';
+import {
+  canFollowChanges,
+  decide,
+  endFaults,
+  hasFault,
+  hasReplicas,
+  isEdge,
+  isHealthy,
+  isMember,
+  runningAt,
+  type Machine,
+  type Site,
+} from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import { stopped } from './maintenance.ts';
 import {
@@ -79,7 +91,8 @@ export const faults: Operations = {
   },
   'new-address': {
     // The members of etcd need fixed addresses.
-    choices: ({ model, site }) => when(isEdge(site) || (!hasReplicas(site) && canFollowChanges(model))),
+    choices: ({ model, site }) =>
+      when(isEdge(site) || (!hasReplicas(site) && canFollowChanges(model))),
     async run({ pool, site, real }) {
       const { router } = pool.routers.get(site.id) ?? {};
       if (router !== undefined) {
@@ -89,14 +102,14 @@ export const faults: Operations = {
       }
       await real.stop();
       real.host = pool.internet.addHost(real.host);
-real.hasMoved = true;
+      real.hasMoved = true;
       pool.recorder.say(`${real.name}: gets the address ${real.host.address}`);
       await real.start();
     },
-apply(target) {
-outage(target);
-target.site.recent.newAddress = !isEdge(target.site);
-},
+    apply(target) {
+      outage(target);
+      target.site.recent.newAddress = !isEdge(target.site);
+    },
   },
   'fill-disk': lasting('full-disk', ({ real }) => real.fillDisk()),
   'wrong-clock': {
@@ -134,9 +147,13 @@ target.site.recent.newAddress = !isEdge(target.site);
       const { model, site } = place;
       // Somebody has to admit it again. The data directory is also all that there is of the new site of a move.
       const hasInviter = model.sites.some((other) => other !== site && isMember(other));
-const canReturn = isEdge(site) || hasReplicas(site) || canFollowChanges(model);
+      const canReturn = isEdge(site) || hasReplicas(site) || canFollowChanges(model);
       return when(
-        canLoseData(place) && isMember(site) && hasInviter && canReturn && site.movingTo === undefined,
+        canLoseData(place) &&
+          isMember(site) &&
+          hasInviter &&
+          canReturn &&
+          site.movingTo === undefined,
       );
     },
     async run({ real }) {

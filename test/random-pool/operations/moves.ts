@@ -1,6 +1,17 @@
 // A site moves to another registry.
 
-import { addInstance, canFollowChanges, changeIdentity, commonService, decide, hasReplicas, isMember, runningAt, servicesOf, type Site } from '../model/model.ts';
+import {
+  addInstance,
+  canFollowChanges,
+  changeIdentity,
+  commonService,
+  decide,
+  hasReplicas,
+  isMember,
+  runningAt,
+  servicesOf,
+  type Site,
+} from '../model/model.ts';
 import { within } from '../pool/console.ts';
 import { Inconclusive } from '../pool/set-up.ts';
 import { values, when, type Operations, type Outcome, type RealTarget } from './operation.ts';

@@ -50,9 +50,15 @@ function settingsOf(pool: Pool, site: Site): object {
 }
 
 /** Returns whether the guest was admitted. It may not be connected yet. */
-export async function admit(inviter: Console, guest: Console, ...flags: string[]): Promise<boolean> {
+export async function admit(
+  inviter: Console,
+  guest: Console,
+  ...flags: string[]
+): Promise<boolean> {
   const { isOk, json } = await inviter.run('invite');
-  return isOk && (await guest.run(['join', json.code, ...flags].join(' '))).json?.site !== undefined;
+  return (
+    isOk && (await guest.run(['join', json.code, ...flags].join(' '))).json?.site !== undefined
+  );
 }
 
 /** Goes from one syncer to three. Returns false if the site refuses to begin with that. */

@@ -107,7 +107,7 @@ export class MemoryStream {
   #open(): void {
     const { clock, delayMs } = this.#options;
     const address = 'memory';
-const tunnel = this.#options.inTunnel === true ? { address, relays: [] } : undefined;
+    const tunnel = this.#options.inTunnel === true ? { address, relays: [] } : undefined;
     let isOpen = true;
     const over = (end: StreamEnd): void => {
       if (!isOpen) return;
@@ -124,32 +124,36 @@ const tunnel = this.#options.inTunnel === true ? { address, relays: [] } : undef
         if (isOpen) run();
       });
     };
-    const exporter = this.exportStreams.open('pull', { address, tunnel }, {
-      send: (frame) => {
-        const encoded = this.#count(encodeExporterFrame(frame));
-        const tampered =
-          this.#options.tamper === undefined ? encoded : this.#options.tamper(encoded);
-        if (tampered === undefined) return true;
-        this.bytesOnTheWay += tampered.length;
-        this.mostBytesOnTheWay = Math.max(this.mostBytesOnTheWay, this.bytesOnTheWay);
-        const deliver = (): void => {
-          if (!isOpen || !('receive' in importer)) return;
-          this.bytesOnTheWay -= tampered.length;
-          try {
-            importer.receive(decodeExporterFrame(tampered));
-          } catch (error) {
-            importer.abort({ code: 'protocol', reason: String(error) });
-          }
-        };
-        later(() => {
-          if (this.#isStalled) this.#waiting.push(deliver);
-          else deliver();
-        });
-        return true;
+    const exporter = this.exportStreams.open(
+      'pull',
+      { address, tunnel },
+      {
+        send: (frame) => {
+          const encoded = this.#count(encodeExporterFrame(frame));
+          const tampered =
+            this.#options.tamper === undefined ? encoded : this.#options.tamper(encoded);
+          if (tampered === undefined) return true;
+          this.bytesOnTheWay += tampered.length;
+          this.mostBytesOnTheWay = Math.max(this.mostBytesOnTheWay, this.bytesOnTheWay);
+          const deliver = (): void => {
+            if (!isOpen || !('receive' in importer)) return;
+            this.bytesOnTheWay -= tampered.length;
+            try {
+              importer.receive(decodeExporterFrame(tampered));
+            } catch (error) {
+              importer.abort({ code: 'protocol', reason: String(error) });
+            }
+          };
+          later(() => {
+            if (this.#isStalled) this.#waiting.push(deliver);
+            else deliver();
+          });
+          return true;
+        },
+        // The end arrives behind what was sent before it.
+        end: (end) => later(() => over(end)),
       },
-      // The end arrives behind what was sent before it.
-      end: (end) => later(() => over(end)),
-    });
+    );
     const port: ImporterPort = {
       send: (frame) => {
         const encoded = this.#count(encodeImporterFrame(frame));
@@ -157,8 +161,8 @@ const tunnel = this.#options.inTunnel === true ? { address, relays: [] } : undef
         later(() => exporter.session.receive(decodeImporterFrame(encoded)));
       },
       end: over,
-};
-const importer = this.importStream.open('pull', address, port, carrierOf(tunnel));
+    };
+    const importer = this.importStream.open('pull', address, port, carrierOf(tunnel));
     this.#cut = () => over({ code: 'lost', reason: 'cut' });
     if (!('receive' in importer)) {
       over(importer);

@@ -40,7 +40,7 @@ export async function startSite(
     sinks.set(cluster, known);
     return known;
   };
-const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
+  const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
   const replication = createReplication({
     cluster: source.cluster,
     node: `${source.cluster}-1`,
@@ -53,7 +53,9 @@ const { clock = systemClock, random = systemRandom, logger = silentLogger } = op
     },
     listen: { host: '127.0.0.1', port: 0 },
     transport: options.transport ?? new Transport({ tls, clock, random, logger }),
-clock, random, logger,
+    clock,
+    random,
+    logger,
     ...options,
   });
   const { port } = await replication.start();

@@ -98,7 +98,9 @@ export function exportStatusesOf(situation: Situation): readonly ExportStatus[] 
   });
 }
 
-export function importStatusesOf(situation: Situation): ReturnType<ControlBackend['importStatuses']> {
+export function importStatusesOf(
+  situation: Situation,
+): ReturnType<ControlBackend['importStatuses']> {
   return heardSites(situation).map(({ name, link, registryKind, relay }) =>
     link === 'connecting'
       ? { cluster: name, registryKind: '', via: undefined }
@@ -138,13 +140,15 @@ export function membersOf({ sites, startMs }: Situation, own: number): readonly 
     replicas.map((replica) => ({ ...replica, cluster: name })),
   );
   const tags = { rpcPort: 30_191, clusterPort: 30_192, tls: true, api: 1, hasLinks: true, version };
-  return [...ours, ...others].map(({ node, status, cluster }, at) => withInfo({
-    name: node,
-    address: `10.${20 + Math.floor(at / 200)}.0.${(at % 200) + 10}`,
-    port: 30_190,
-    status,
-    tags: writeTags({ ...tags, cluster, registry: cluster }),
-    roundTripMs: 4 + (at % 30),
-    sinceMs: startMs - 7_300_000 + at * 1_000,
-  }));
+  return [...ours, ...others].map(({ node, status, cluster }, at) =>
+    withInfo({
+      name: node,
+      address: `10.${20 + Math.floor(at / 200)}.0.${(at % 200) + 10}`,
+      port: 30_190,
+      status,
+      tags: writeTags({ ...tags, cluster, registry: cluster }),
+      roundTripMs: 4 + (at % 30),
+      sinceMs: startMs - 7_300_000 + at * 1_000,
+    }),
+  );
 }

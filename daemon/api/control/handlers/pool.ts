@@ -64,7 +64,8 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     joinPool: serve.unary(async (request, _signal, by) => {
       const joined = await backend.guide.join(request);
       const { site, newAddress: address } = joined;
-      if (address === undefined) audit(backend, by, 'joined-pool', because('joined-pool', { site }));
+      if (address === undefined)
+        audit(backend, by, 'joined-pool', because('joined-pool', { site }));
       else audit(backend, by, 'configured', because('new-address', { site, address }));
       return joined;
     }),

@@ -102,7 +102,9 @@ function chosenPair(status: SyncStatus, { from, to }: MoveRequest): Move {
 }
 
 function sitesOf({ importStatuses }: ReportSources, status: SyncStatus): MoveSite[] {
-  const kinds = new Map(importStatuses().map(({ cluster, registryKind }) => [cluster, registryKind]));
+  const kinds = new Map(
+    importStatuses().map(({ cluster, registryKind }) => [cluster, registryKind]),
+  );
   const others = status.peers
     .map(({ cluster: name }) => ({ name, kind: kinds.get(name) ?? '', own: false }))
     .sort((left, right) => compareStrings(left.name, right.name));

@@ -20,7 +20,9 @@ export const relays: Check = {
     if (trouble !== undefined) return trouble;
     if (routes.dialsOut === true) return ofEdge(routes, through, sync);
     const count = [...routes.sites.values()].filter(({ dialsOut }) => dialsOut).length;
-    const isOnlyHub = [...routes.sites.values()].every((site) => !site.isLinked || site.dialsOut === true || site.refusesRelay);
+    const isOnlyHub = [...routes.sites.values()].every(
+      (site) => !site.isLinked || site.dialsOut === true || site.refusesRelay,
+    );
     if (routes.refusesRelay === true && isOnlyHub && count > 1) return refused([sync.cluster]);
     if (count > 0) return ok('doctor.text.relays-edges', { count });
     if (through.length > 0) return ok('doctor.text.relays-pinned', { sites: through.join(', ') });
@@ -29,9 +31,9 @@ export const relays: Check = {
 };
 
 function cutOff(routes: Routes, own: string): CheckFinding {
-const { sites } = routes;
-const [clocks] = [...sites.keys()].flatMap((site) => clocksApart(site, routes, own) ?? []);
-if (clocks !== undefined) return { status: 'fail', text: clocks.text, remedy: clocks.remedy };
+  const { sites } = routes;
+  const [clocks] = [...sites.keys()].flatMap((site) => clocksApart(site, routes, own) ?? []);
+  if (clocks !== undefined) return { status: 'fail', text: clocks.text, remedy: clocks.remedy };
   const failures = failureTexts(
     [...sites.values()].flatMap((site) => (site.dialsOut === true ? [] : site.failures)),
   );
