@@ -2,9 +2,9 @@
 // the daemon is stopped.
 
 import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import * as z from 'zod';
 import { writeJson } from '../../store/data-dir/json.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
 import { readTags, rpcAddressOf } from './tags.ts';
@@ -28,7 +28,7 @@ export type KnownSites = ReadonlyMap<string, readonly SyncerAddress[]>;
 
 export function readKnownSites(dataDir: string): KnownSites {
   try {
-    const text = readFileSync(path.join(dataDir, fileName), 'utf8');
+    const text = readFileSync(dataPath(dataDir, fileName), 'utf8');
     return new Map(fileSchema.parse(JSON.parse(text)).sites);
   } catch {
     // The file is missing or damaged, and the daemon writes it again.
