@@ -41,6 +41,7 @@ it('tries the other site, and saves a bundle without secrets', { timeout: 600_00
   expect(JSON.parse(running['state.json'] ?? '')).toMatchObject({
     identity: { cluster: 'beijing' },
   });
+  expect(running['data-directory.json']).toContain('pool.json');
   expect(running['log.jsonl']).toContain('ready');
   expect(JSON.stringify(running)).not.toMatch(new RegExp(`${token}|${code}|PRIVATE KEY`));
 

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { toArray } from '../../../proto/to-array.ts';
+import { readHolder } from '../../config/data-dir-lock.ts';
 import type { CommandSpec } from '../command.ts';
 import { loadFrom, orOfService } from '../config-options.ts';
 import { connectIfRunning, doctorOptions, localResults } from './doctor.ts';
@@ -20,6 +21,7 @@ export const supportBundleCommand: CommandSpec = {
   async run(session, [given], options) {
     const { collectBundle } = await import('../../../proto/support-bundle/collect.ts');
     const { bundleFileName, zipBundle } = await import('../../../proto/support-bundle/zip.ts');
+    const { inventoryOf } = await import('../../store/data-dir/inventory.ts');
     const client = await connectIfRunning(session);
     const stopped = (): Promise<never> => Promise.reject(new Error('no daemon is running'));
     const files =
@@ -30,9 +32,19 @@ export const supportBundleCommand: CommandSpec = {
               const { entries, problems } = loadFrom(orOfService(options, session.io), session.io);
               return { entries, problems };
             },
+            'data-directory.json'() {
+              const { entries } = loadFrom(orOfService(options, session.io), session.io);
+              return inventoryOf(String(entries.find(({ key }) => key === 'dataDir')?.value));
+            },
             'diagnostics.json': async () => toArray(await localResults(session, [], options)),
           })
-        : await collectBundle(session.version, () => Promise.resolve(client));
+        : await collectBundle(session.version, () => Promise.resolve(client), {
+            'data-directory.json'() {
+              const { dataDirectory, pid } = client.daemon;
+              if (readHolder(dataDirectory)?.pid === pid) return inventoryOf(dataDirectory);
+              throw new Error('the daemon runs as another user, or on another machine');
+            },
+          });
     const file = resolve(given ?? bundleFileName(session.nowMs()));
     try {
       await writeFile(file, zipBundle(files), { mode: 0o600 });

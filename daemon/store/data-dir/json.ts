@@ -6,7 +6,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { readDataFile, writeDataFile } from './files.ts';
 import { schemas } from './schemas.ts';
 
-type JsonFileName = keyof typeof schemas;
+export type JsonFileName = keyof typeof schemas;
 export type ContentOf<Name extends JsonFileName> = z.output<(typeof schemas)[Name]>;
 
 /** Throws if the text is not in the format of that file. */
