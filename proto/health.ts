@@ -100,6 +100,7 @@ export const healthTable = {
   'inside-only-there': 'info',
   'store-trouble': 'error',
   'state-lost': 'warning',
+  'state-restored': 'info',
   'certificate-ending': 'warning',
   'certificate-ended': 'error',
   'certificate-early': 'error',

@@ -11,8 +11,11 @@ const retryDelaysMs = [5, 15, 30, 50, 100, 200, 300, 300];
 
 export type Ownership = Pick<Options, 'mode' | 'chown'>;
 
+/** A function gets the path of the new file, which is still empty and has a temporary name. */
+type Content = string | ((created: string) => string);
+
 /** Writes a file, by default one that only its owner can read. A symbolic link is followed. Throws the system's error. */
-export function replaceFile(file: string, content: string, ownership: Ownership = {}): void {
+export function replaceFile(file: string, content: Content, ownership: Ownership = {}): void {
   retryOnWindows(() => writeFileAtomic.sync(file, '', { ...optionsFor(content), ...ownership }));
   syncDirectory(dirname(file));
 }
@@ -29,9 +32,13 @@ export async function replaceFileAsync(file: string, content: string): Promise<v
   }
 }
 
-function optionsFor(content: string): Options {
+function optionsFor(content: Content): Options {
   // The library ignores a short write, so a disk that fills up would replace the file by a part of the content.
-  return { mode: 0o600, tmpfileCreated: (temporary) => writeFileSync(temporary, content) };
+  return {
+    mode: 0o600,
+    tmpfileCreated: (temporary) =>
+      writeFileSync(temporary, typeof content === 'string' ? content : content(temporary)),
+  };
 }
 
 /** Without this, a power failure can undo the rename. */

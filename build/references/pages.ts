@@ -9,6 +9,7 @@ import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
 import { createTranslator, locales, type Locale } from '../../proto/translate.ts';
 import { commandReference } from './commands.ts';
 import { compatibilityReference } from './compatibility.ts';
+import { dataFileReference } from './data-files.ts';
 import { httpApiReference } from './http-api.ts';
 import { metricReference } from './metrics.ts';
 
@@ -32,6 +33,7 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
     { path: `${folder}/configuration.md`, mark: 'keys', generate: () => configReference(say) },
     { path: `${folder}/http-api.md`, mark: 'methods', generate: () => httpApiReference(locale) },
     { path: `${folder}/metrics.md`, mark: 'metrics', generate: () => metricReference(locale) },
+    { path: `${folder}/operate.md`, mark: 'files', generate: () => dataFileReference(locale) },
     {
       path: `${folder}/registries.md`,
       mark: 'options',

@@ -18,6 +18,7 @@ import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
+import { handleRestore } from '../store/data-dir/restore.ts';
 import type { Store } from '../store/ports.ts';
 import { openSqliteStore } from '../store/sqlite/store.ts';
 import { isWildcard } from '../support/address.ts';
@@ -27,6 +28,7 @@ import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
+import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
@@ -39,6 +41,7 @@ export async function openSite(context: StartContext) {
   const { dataDir, clusterName: cluster } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
+  const restoredMs = handleRestore(dataDir, clock.nowMs());
   context.rules?.keepLevel();
   const goSyncer = takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
@@ -47,6 +50,10 @@ export async function openSite(context: StartContext) {
     logger: loggerOf('pool'),
     tokens: auth.tokens,
   });
+  const restored =
+    restoredMs === undefined
+      ? undefined
+      : reportRestore(restoredMs, auth.tokens, loggerOf('store'));
   const claimStore = openClaimFile(dataDir, {
     cluster,
     node: security.pool?.nodeName(config.node) ?? config.node,
@@ -57,7 +64,7 @@ export async function openSite(context: StartContext) {
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const isRelay = config.peers.through.includes(cluster);
   const node = claimStore.nodeName;
-  return { cluster, node, registry, isRelay, auth, security, claimStore, goSyncer };
+  return { cluster, node, registry, isRelay, auth, security, claimStore, goSyncer, restored };
 }
 
 /** The name of this machine, for a registry that is addressed by loopback. */
@@ -85,6 +92,7 @@ export async function openStores(context: StartContext, site: Site) {
     store: sqlite,
     sharedOrders: { flush: () => coordinator.flushOverrides() },
     markers,
+    restored: site.restored,
     clock,
     files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
   });

@@ -5,6 +5,8 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { askSyncer } from '../support/run-syncer.ts';
+import { daemonState } from '../support/daemon-state.ts';
 import { startSites, type Site } from './sites.ts';
 
 it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async () => {
@@ -20,11 +22,14 @@ it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async
   );
   await sites.inSync();
 
+  await askSyncer(moved.dataDir, ['token', 'create', '--name', 'grafana', '--role', 'viewer']);
   await moved.daemon.stop();
   const backup = await mkdtemp(join(tmpdir(), 'syncer-backup-'));
   onTestFinished(() => rm(backup, { recursive: true, force: true }));
   await cp(moved.dataDir, backup, { recursive: true });
   await moved.startAgain();
+  const notes = () => moved.daemon.log.filter(({ msg }) => msg.includes('valid: grafana (viewer)'));
+  expect(notes()).toEqual([]);
   // These are newer than the backup.
   for (const [index, { applications }] of sites.all.entries()) {
     await applications.instance(services[index] ?? '');
@@ -44,4 +49,9 @@ it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async
     daemon.log.filter(({ msg }) => msg.includes('use the name')),
   );
   expect(refusals).toEqual([]);
+  expect(notes()).toHaveLength(1);
+  const { summary } = await daemonState(backup);
+  expect(summary?.conditions).toContainEqual(
+    expect.objectContaining({ code: 'state-restored', severity: 'info' }),
+  );
 });

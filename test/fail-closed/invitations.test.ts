@@ -1,3 +1,4 @@
+import { linkSync, renameSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
@@ -48,7 +49,7 @@ row('invitations', {
     },
   ],
   'restored backup': [
-    'none works until another member has said which were used',
+    'those that were open are void',
     async () => {
       const [a, b] = await closedPool('a', 'b');
       const [used, open] = [a.invite(), a.invite()];
@@ -57,10 +58,11 @@ row('invitations', {
       await a.exchangeWith(b);
       restore();
       await a.start();
-      expect(await present(used)).toBe('invite.unconfirmed');
+      expect(await present(used)).toBe('invite.ended');
       await a.exchangeWith(b);
       expect(await present(used)).toBe('invite.used');
-      expect(await present(open)).toBe('ok');
+      expect(await present(open)).toBe('invite.ended');
+      expect(await present(a.invite())).toBe('ok');
     },
   ],
   clone: [
@@ -113,6 +115,33 @@ it('a site whose clock is days ahead is told so, and does not use up its invitat
   b.clock.jumpWallClock(72 * hourMs);
   expect(await outcomeOf(() => b.join(code))).toBe('invite.clocks-apart');
   expect(await present(code)).toBe('ok');
+});
+
+it('after a return to a snapshot, none works until another member has said which were used', async () => {
+  const [a, b] = await closedPool('a', 'b');
+  const [used, open] = [a.invite(), a.invite()];
+  // Like a snapshot of the disk, a hard link keeps the file itself.
+  linkSync(a.file('pool.json'), a.file('snapshot'));
+  await present(used, 'c');
+  await a.exchangeWith(b);
+  renameSync(a.file('snapshot'), a.file('pool.json'));
+  await a.start();
+  expect(await present(used)).toBe('invite.unconfirmed');
+  await a.exchangeWith(b);
+  expect(await present(used)).toBe('invite.used');
+  expect(await present(open)).toBe('ok');
+});
+
+it('a restored founder refuses the code of its only guest, who is away, also after a restart', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite();
+  const restore = backUp(a.dataDir);
+  (await new Machine('b').join(code)).kill();
+  restore();
+  await a.start();
+  expect(await present(code)).toBe('invite.ended');
+  await a.start();
+  expect(await present(code)).toBe('invite.ended');
 });
 
 it('a founder that is restored from before its first guest learns from that guest', async () => {

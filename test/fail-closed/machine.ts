@@ -14,6 +14,7 @@ import type { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
 import { startExchange } from '../../daemon/mesh/trust/exchange.ts';
 import { joinPool } from '../../daemon/mesh/trust/join.ts';
 import type { Neighbour } from '../../daemon/mesh/trust/pool-file.ts';
+import { handleRestore } from '../../daemon/store/data-dir/restore.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -85,6 +86,7 @@ export class Machine {
       loaded,
       onApplied: () => undefined,
     });
+    handleRestore(dataDir, clock.nowMs());
     const tokens = new Tokens(dataDir, clock, logger);
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
     const server = new Server();

@@ -226,7 +226,7 @@ function textOf(tokens: TokenMap, withdrawn: Withdrawals): string {
     // The oldest first, which is the next to be forgotten.
     withdrawn: [...withdrawn].map(([hash, row]) => ({ ...row, hash })),
   };
-  return `${JSON.stringify(keptTokens.parse(kept), undefined, 2)}\n`;
+  return JSON.stringify(keptTokens.parse(kept));
 }
 
 function byHash<Row extends { readonly hash: string }>(

@@ -21,6 +21,7 @@ export interface StorageOptions {
   readonly sharedOrders: { flush(): Promise<void> } | undefined;
   readonly files: readonly FileOwner[];
   readonly markers: StorageState['markers'];
+  readonly restored?: (() => StorageState['restored']) | undefined;
   readonly clock: Clock;
 }
 
@@ -39,7 +40,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
   const timer = every(clock, retryIntervalMs, retryWrites);
 
   return {
-    state: () => ({ unsaved: unsaved(), lost, markers }),
+    state: () => ({ unsaved: unsaved(), lost, restored: parts.restored?.(), markers }),
     async confirmOverrides() {
       await store.flush().catch((error: unknown) => {
         if (!(error instanceof SyncerError)) throw error;

@@ -51,7 +51,7 @@ export class Inviter {
   readonly #roster: Roster;
   readonly #invitations: Invitations;
   readonly #clock: Clock;
-  /** Stored invitations that may have been used since, if the data directory is from a backup. */
+  /** Stored invitations that may have been used since, if the machine has returned to a snapshot. */
   readonly #unconfirmed: Set<string>;
 
   constructor(pool: InvitingPool, clock: Clock) {

@@ -61,7 +61,7 @@ function parseContent(text: string): Pick<StoredPool, 'content' | 'roster'> {
 }
 
 export function poolText(content: PoolContent): string {
-  return `${JSON.stringify(content, undefined, 1)}\n`;
+  return JSON.stringify(content);
 }
 
 /** Stores a new membership. Throws `store.unwritable`, after which the previous one is unchanged. */

@@ -1,6 +1,14 @@
-// Problems of what is stored: decisions that the disk refuses, and state that was lost.
+// Problems of what is stored: decisions that the disk refuses, and state that was lost or restored.
 
+import { restoreShownMs } from '../../store/data-dir/restore.ts';
 import { condition, type Condition } from './condition.ts';
+
+/** When the data directory was found restored, and the tokens that are valid now. */
+export interface RestoreReport {
+  readonly atMs: number;
+  readonly count: number;
+  readonly names: string;
+}
 
 export interface StorageState {
   /** Why a decision that is in force is not in its file, if that is so. */
@@ -8,6 +16,7 @@ export interface StorageState {
   /** Set if this run found the state file damaged or missing. `orders` is `kept` or `lost`. */
   readonly lost?:
     { readonly atMs: number; readonly detail: string; readonly orders: string } | undefined;
+  readonly restored?: RestoreReport | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[] | undefined;
 }
@@ -17,7 +26,7 @@ const lossShownMs = 86_400_000;
 
 /** `storeTrouble` is that of the state file, which has a condition of its own. */
 export function storageConditions(
-  { unsaved, lost }: StorageState,
+  { unsaved, lost, restored }: StorageState,
   storeTrouble: string | undefined,
   nowMs: number,
 ): readonly Condition[] {
@@ -28,6 +37,10 @@ export function storageConditions(
   if (lost !== undefined && nowMs - lost.atMs < lossShownMs) {
     const { atMs: sinceMs, ...values } = lost;
     found.push(condition('state-lost', { subject: '', sinceMs, values }));
+  }
+  if (restored !== undefined && nowMs - restored.atMs < restoreShownMs) {
+    const { atMs: sinceMs, ...values } = restored;
+    found.push(condition('state-restored', { subject: '', sinceMs, values }));
   }
   return found;
 }

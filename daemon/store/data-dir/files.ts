@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import { fileIdOf } from './file-id.ts';
 import { dataFiles, dataPath, type DataFileName } from './table.ts';
 
 export function hasDataFile(dataDir: string, name: DataFileName): boolean {
@@ -47,7 +48,11 @@ export function readDataFile<Content>(
 
 /** Replaces the file atomically. Throws the system's error. */
 export function writeDataFile(dataDir: string, name: DataFileName, text: string): void {
-  replaceFile(dataPath(dataDir, name), text);
+  const withFileId = (created: string): string => {
+    const content = { ...(JSON.parse(text) as object), fileId: fileIdOf(created) };
+    return `${JSON.stringify(content, undefined, 1)}\n`;
+  };
+  replaceFile(dataPath(dataDir, name), dataFiles[name].grantsAccess ? withFileId : text);
 }
 
 export function removeDataFile(dataDir: string, name: DataFileName): void {

@@ -177,6 +177,9 @@ export const schemas = {
     return z.record(z.string(), z.union([session, endOnly]).optional().catch(undefined));
   }),
 
+  /** When a start found that the directory comes from a backup. */
+  'restored.json': z.lazy(() => z.object({ atMs: z.number() })),
+
   /** See `Notified`. */
   'notified.json': z.lazy(() => {
     const text = z.object({ key: z.string(), arguments: z.array(z.looseObject({})) });

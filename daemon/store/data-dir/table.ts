@@ -19,6 +19,8 @@ export interface DataFile {
   readonly error?: 'pool.damaged';
   /** Not set for what a backup needs. */
   readonly backup?: 'optional' | 'never';
+  /** An old copy of this JSON object may admit somebody again, so it has a `fileId`, which restore.ts checks. */
+  readonly grantsAccess?: true;
 }
 
 const table = {
@@ -31,7 +33,7 @@ const table = {
   'place.json': { owner: 'site', ifDamaged: 'ignore' },
   'duplicate.json': { owner: 'site', ifDamaged: 'restrict' },
   // Without these two, we do not know whom to trust.
-  'pool.json': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged' },
+  'pool.json': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged', grantsAccess: true },
   'pool.key': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged' },
   'pool.joining': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer.json': { owner: 'site', ifDamaged: 'ignore' },
@@ -40,8 +42,14 @@ const table = {
 
   'node.json': { owner: 'machine', ifDamaged: 'ignore' },
   // No valid token is better than a revoked one.
-  'tokens.json': { owner: 'machine', ifDamaged: 'set-aside' },
-  'page-sessions.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
+  'tokens.json': { owner: 'machine', ifDamaged: 'set-aside', grantsAccess: true },
+  'page-sessions.json': {
+    owner: 'machine',
+    ifDamaged: 'ignore',
+    backup: 'optional',
+    grantsAccess: true,
+  },
+  'restored.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'notified.json': { owner: 'machine', ifDamaged: 'ignore' },
   'keyring.json': { owner: 'machine', ifDamaged: 'fail' },
   'gossip.snapshot': { owner: 'machine', ifDamaged: 'ignore' },
@@ -69,7 +77,7 @@ const table = {
 export type DataFileName = keyof typeof table;
 
 export const dataFiles: Readonly<Record<DataFileName, DataFile>> = table;
-const dataFileNames = Object.keys(table) as readonly DataFileName[];
+export const dataFileNames = Object.keys(table) as readonly DataFileName[];
 
 export function dataPath(dataDir: string, name: DataFileName): string {
   return path.join(dataDir, name);
