@@ -56,7 +56,12 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   network: {
     tests: ['test/interop/{edge,proxy}/**', 'test/{network,pool,replication,fail-closed}/**'],
-    paths: ['daemon/mesh', 'daemon/support/{proxy,dial*}', 'proto/syncer/{link,pool,replication}'],
+    paths: [
+      'daemon/mesh',
+      'daemon/support/{proxy,dial*}',
+      'proto/proxy',
+      'proto/syncer/{link,pool,replication}',
+    ],
   },
   'go-syncer': {
     tests: ['test/interop/go-syncer/**'],

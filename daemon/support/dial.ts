@@ -5,14 +5,10 @@ import { connect, type Socket } from 'node:net';
 import { systemProxyResolver } from '../../proto/system-proxy.ts';
 import { isLoopback, readAddress } from './address.ts';
 import { systemClock, type Clock } from './clock.ts';
-import { environmentProxy, hasProxyVariable } from './proxy/environment-proxy.ts';
-import {
-  connectThrough,
-  ProxyError,
-  readProxy,
-  type HttpProxy,
-  type ProxyProblem,
-} from './proxy/http-proxy.ts';
+import { ProxyError, readProxy, type HttpProxy, type ProxyProblem } from '../../proto/proxy/url.ts';
+import { environmentProxy } from '../../proto/proxy/variables.ts';
+import { hasProxyVariable } from './proxy/environment-proxy.ts';
+import { connectThrough } from './proxy/http-proxy.ts';
 
 /** Long enough for a direct attempt whose first packet is lost, which is repeated after a second. */
 const headStartMs = 1_500;

@@ -3,7 +3,8 @@
 import type { Socket } from 'node:net';
 import { Agent, buildConnector, EnvHttpProxyAgent, type Dispatcher } from 'undici';
 import { systemProxyResolver, type ProxyResolver } from '../../../proto/system-proxy.ts';
-import { connectThrough, readProxy } from './http-proxy.ts';
+import { readProxy } from '../../../proto/proxy/url.ts';
+import { connectThrough } from './http-proxy.ts';
 
 export interface InternetOptions {
   readonly connect?: { readonly timeout?: number; readonly ca?: string };

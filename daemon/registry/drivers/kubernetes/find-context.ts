@@ -6,7 +6,7 @@ import { errorMessage } from '../../../../proto/error-message.ts';
 import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
-import { environmentProxy } from '../../../support/proxy/environment-proxy.ts';
+import { environmentProxy } from '../../../../proto/proxy/variables.ts';
 import { contextOf, readKubeconfig, defaultKubeconfigs, type KubeContext } from './kubeconfig.ts';
 import type { Material } from './material.ts';
 

@@ -8,7 +8,7 @@ import { fetch, type RequestInit } from 'undici';
 import * as z from 'zod';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/redact.ts';
-import { environmentProxy } from '../../../support/proxy/environment-proxy.ts';
+import { environmentProxy } from '../../../../proto/proxy/variables.ts';
 import { trustSystemCas } from '../../../support/system-ca.ts';
 import { dispatcherOf } from './dispatcher.ts';
 import { readKubeconfigFile } from './kubeconfig-file.ts';

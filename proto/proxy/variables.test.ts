@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { environmentProxy } from './environment-proxy.ts';
+import { environmentProxy } from './variables.ts';
 
 it('uses the proxy for the protocol of the server, like kubectl', () => {
   const env = { HTTPS_PROXY: 'proxy.example.com:3128', http_proxy: 'http://other:80' };
