@@ -1,8 +1,8 @@
 // Lets a daemon ask the desktop program which proxy the system uses for an address. Only Chromium can
 // evaluate the system's settings, with their exceptions and PAC scripts, and they change with the network.
 
-/** Returns the URL of an HTTP proxy; `undefined` for a direct connection. */
-export type ProxyResolver = (url: string) => Promise<string | undefined>;
+/** Returns the URLs of HTTP proxies in the order to try them; none for a direct connection. */
+export type ProxyResolver = (url: string) => Promise<readonly string[]>;
 
 const globalKey = Symbol.for('syncer.system-proxy');
 

@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { offerSystemProxy, type ProxyResolver } from '../../proto/system-proxy.ts';
+import { plainReason } from '../../proto/system-reason.ts';
+import { createTranslator } from '../../proto/translate.ts';
 import { dial, hasProxyFor, type DialError, type DialOptions } from './dial.ts';
 import { startProxy, useProxyVariables, useTestNames } from './proxy/proxy.fixture.ts';
 import type { TestProxy } from './proxy/proxy.fixture.ts';
@@ -123,7 +125,7 @@ it('leaves out the proxy for NO_PROXY and loopback', async () => {
 });
 
 it("uses the system's proxy, unless HTTPS_PROXY is set", async () => {
-  const resolver = vi.fn<ProxyResolver>(async () => `http://${proxy.address}`);
+  const resolver = vi.fn<ProxyResolver>(async () => [`http://${proxy.address}`]);
   offerSystemProxy(resolver);
   useProxyVariables('other.test:3128', 'far.test');
   expect((await failureOf('far.test')).proxyProblem).toBeUndefined();
@@ -131,4 +133,28 @@ it("uses the system's proxy, unless HTTPS_PROXY is set", async () => {
   expect(await wayTo('near.test')).toBe('direct');
   expect(await wayTo('far.test')).toBe(proxy.address);
   expect(resolver.mock.calls).toEqual([[`https://far.test:${port}/`]]);
+});
+
+it("tries the system's next proxy if one is down or silent", async () => {
+  const silent = Object.assign(await startProxy(), { status: 0 });
+  useProxyVariables('');
+  offerSystemProxy(async () =>
+    ['gone.test', silent.address, proxy.address].map((at) => `http://${at}`),
+  );
+  const way = wayTo('far.test');
+  await expect.poll(() => silent.open()).toBe(1);
+  clock.advance(1_500);
+  expect(await way).toBe(proxy.address);
+  await expect.poll(() => silent.open()).toBe(0);
+});
+
+it.each([
+  [['Negotiate', 'NTLM'], 'scheme', '不支持其认证方式（Negotiate, NTLM）；请将 HTTPS_PROXY'],
+  [['Digest realm="a, Basic b", qop=auth'], 'scheme', '（Digest）'],
+  [['NTLM', 'basic realm="a"'], 'login', 'HTTP 407'],
+])('tells from %j whether any login can work', async (challenges, problem, words) => {
+  Object.assign(proxy, { status: 407, challenges });
+  const { message, proxyProblem } = await failureOf('far.test');
+  expect(proxyProblem).toBe(problem);
+  expect(plainReason(message, createTranslator('zh-CN'))).toContain(words);
 });

@@ -2,13 +2,14 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { ProxyError, type HttpProxy, type ProxyProblem } from '../../proto/proxy/url.ts';
+import { environmentProxy } from '../../proto/proxy/variables.ts';
 import { systemProxyResolver } from '../../proto/system-proxy.ts';
 import { isLoopback, readAddress } from './address.ts';
 import { systemClock, type Clock } from './clock.ts';
-import { ProxyError, readProxy, type HttpProxy, type ProxyProblem } from '../../proto/proxy/url.ts';
-import { environmentProxy } from '../../proto/proxy/variables.ts';
-import { hasProxyVariable } from './proxy/environment-proxy.ts';
+import { hasProxyVariable, proxiesFor } from './proxy/environment-proxy.ts';
 import { connectThrough } from './proxy/http-proxy.ts';
+import { race, type AllFailed } from './proxy/race.ts';
 
 /** Long enough for a direct attempt whose first packet is lost, which is repeated after a second. */
 const headStartMs = 1_500;
@@ -28,11 +29,7 @@ export interface Dialled {
   readonly proxy: string | undefined;
 }
 
-const remedies: Partial<Record<ProxyProblem, string>> = {
-  invalid: 'write http://USER:PASSWORD@HOST:PORT, with special characters percent-encoded',
-  login: 'set HTTPS_PROXY to http://USER:PASSWORD@HOST:PORT with a login that the proxy accepts',
-  forbidden: 'many proxies allow only port 443: let the other site serve on that port',
-};
+const portRemedy = 'many proxies allow only port 443: let the other site serve on that port';
 
 export class DialError extends Error {
   /** The message without the remedy. */
@@ -40,8 +37,7 @@ export class DialError extends Error {
   /** `undefined` if no proxy was asked. */
   readonly proxyProblem: ProxyProblem | undefined;
 
-  constructor(reasons: string, proxyProblem: ProxyProblem | undefined) {
-    const remedy = proxyProblem === undefined ? undefined : remedies[proxyProblem];
+  constructor(reasons: string, proxyProblem: ProxyProblem | undefined, remedy?: string) {
     super(remedy === undefined ? reasons : `${reasons} (${remedy})`);
     this.reasons = reasons;
     this.proxyProblem = proxyProblem;
@@ -51,29 +47,33 @@ export class DialError extends Error {
 /** Connects to `host:port`. Rejects with a `DialError`, also when `signal` ends the attempt. */
 export async function dial(address: string, options: DialOptions): Promise<Dialled> {
   const { preferProxy = false, clock = systemClock } = options;
-  const decided = new AbortController();
-  const signal = AbortSignal.any([options.signal, decided.signal]);
-  const direct = connectDirectly(address, signal);
-  const proxyTurn = Promise.withResolvers<undefined>();
-  const askProxy = (): void => proxyTurn.resolve(undefined);
-  const headStart = clock.after(preferProxy ? shortHeadStartMs : headStartMs, askProxy);
-  direct.catch(askProxy);
-  const attempts = [direct, proxyTurn.promise.then(() => connectByProxy(address, signal))];
+  const pace = { clock, headStartMs, discard: ({ socket }: Dialled) => void socket.destroy() };
+  const direct = (signal: AbortSignal) => connectDirectly(address, signal);
+  const through = (proxy: HttpProxy) => async (signal: AbortSignal) => ({
+    socket: await connectThrough(proxy, address, signal),
+    proxy: proxy.address,
+  });
+  const proxied = async (signal: AbortSignal): Promise<Dialled> => {
+    const proxies = await proxiesFor(`https://${address}/`, process.env, signal);
+    return race<Dialled>(proxies.map(through), { ...pace, signal });
+  };
   try {
-    const first = await Promise.any(attempts);
-    for (const attempt of attempts) {
-      attempt.then((other) => other === first || other.socket.destroy()).catch(() => undefined);
-    }
-    return first;
+    return await race(hasProxyFor(address) ? [direct, proxied] : [direct], {
+      ...pace,
+      headStartMs: preferProxy ? shortHeadStartMs : headStartMs,
+      signal: options.signal,
+    });
   } catch (error) {
-    const [{ message }, byProxy] = (error as AggregateError).errors as [Error, unknown];
-    throw byProxy instanceof ProxyError
-      ? new DialError(`${message}, and ${byProxy.message}`, byProxy.problem)
-      : new DialError(message, undefined);
-  } finally {
-    headStart.cancel();
-    decided.abort();
+    throw dialErrorOf(error as AllFailed);
   }
+}
+
+function dialErrorOf({ message, errors }: AllFailed): DialError {
+  const ofProxies = errors.filter((error) => error instanceof ProxyError);
+  // A proxy that refuses says more than one that is down.
+  const { problem, remedy } =
+    ofProxies.find((one) => one.problem !== 'failed') ?? ofProxies[0] ?? {};
+  return new DialError(message, problem, problem === 'forbidden' ? portRemedy : remedy);
 }
 
 /** Whether `dial` may use a proxy. The desktop program's daemon only knows for certain when it dials. */
@@ -99,22 +99,4 @@ async function connectDirectly(address: string, signal: AbortSignal): Promise<Di
     const errors = (error instanceof AggregateError ? error.errors : [error]) as Error[];
     throw new Error(errors.map(({ message }) => message).join(', '), { cause: error });
   }
-}
-
-async function connectByProxy(address: string, signal: AbortSignal): Promise<Dialled> {
-  signal.throwIfAborted();
-  const proxy = await proxyFor(address, signal);
-  if (proxy === undefined) throw new Error('no proxy');
-  return { socket: await connectThrough(proxy, address, signal), proxy: proxy.address };
-}
-
-async function proxyFor(address: string, signal: AbortSignal): Promise<HttpProxy | undefined> {
-  if (!hasProxyFor(address)) return undefined;
-  const url = `https://${address}/`;
-  const own = environmentProxy(url, process.env);
-  if (own !== undefined) return readProxy(own, 'HTTPS_PROXY');
-  // A PAC script may take long to load.
-  const aborted = once(signal, 'abort').then(() => undefined);
-  const ofSystem = await Promise.race([systemProxyResolver()?.(url), aborted]);
-  return ofSystem === undefined ? undefined : readProxy(ofSystem, 'system');
 }

@@ -8,13 +8,13 @@ const urlOf = (file: string): string => new URL(file, import.meta.url).href;
 it("keeps a command alive until it knows the system's proxy, and no longer", async () => {
   const command = `
     import { systemProxyResolver } from '${urlOf('../../proto/system-proxy.ts')}';
-    process.exitCode = (await systemProxyResolver()('https://hub:443/')) === 'http://proxy:3128' ? 0 : 1;`;
+    process.exitCode = (await systemProxyResolver()('https://hub:443/')).join() === 'http://proxy:3128' ? 0 : 1;`;
   const args = ['--import', urlOf('follow-parent.ts'), '--input-type=module', '--eval', command];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'inherit', 'ipc'] });
   onTestFinished(() => void child.kill());
   child.stdin?.write('\n');
   child.on('message', ({ id }: ProxyQuery) => {
-    const answer: MessageToDaemon = { type: 'proxy', id, proxy: 'http://proxy:3128' };
+    const answer: MessageToDaemon = { type: 'proxy', id, proxies: ['http://proxy:3128'] };
     child.send(answer, () => undefined);
   });
   expect(await once(child, 'exit')).toEqual([0, null]);

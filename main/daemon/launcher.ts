@@ -172,8 +172,8 @@ function proxyAnswerer(program: DaemonProgram, send: (message: MessageToDaemon) 
   return ({ id, url }: ProxyQuery): void =>
     void program
       .systemProxy(url)
-      .catch(() => undefined)
-      .then((proxy) => send({ type: 'proxy', id, proxy }));
+      .catch(() => [])
+      .then((proxies) => send({ type: 'proxy', id, proxies }));
 }
 
 function nodeBinary(environment: DaemonProgram['environment']): string {

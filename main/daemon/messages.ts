@@ -9,14 +9,14 @@ export interface ProxyQuery {
 }
 
 export type MessageToDaemon =
-  | { readonly type: 'proxy'; readonly id: number; readonly proxy?: string | undefined }
+  | { readonly type: 'proxy'; readonly id: number; readonly proxies: readonly string[] }
   | { readonly type: 'terminate' };
 
 /** Runs in the daemon's process. Returns the listener for the messages of the desktop program. */
 export function connectToDesktop(
   send: (question: ProxyQuery) => void,
 ): (message: MessageToDaemon) => void {
-  const waiting = new Map<number, (proxy: string | undefined) => void>();
+  const waiting = new Map<number, (proxies: readonly string[]) => void>();
   let lastId = 0;
   offerSystemProxy(
     (url) =>
@@ -30,14 +30,15 @@ export function connectToDesktop(
     // Emitted here, because on Windows a signal from outside runs no handlers.
     if (message.type === 'terminate') process.emit('SIGTERM');
     else {
-      waiting.get(message.id)?.(message.proxy);
+      waiting.get(message.id)?.(message.proxies);
       waiting.delete(message.id);
     }
   };
 }
 
-/** Returns the first choice of Chromium's answer (`PROXY host:3128; DIRECT`) that is an HTTP proxy. */
-export function proxyUrlOf(choices: string): string | undefined {
-  const [, kind, address] = /\b(PROXY|HTTPS) ([^\s;]+)/.exec(choices) ?? [];
-  return address === undefined ? undefined : `${kind === 'HTTPS' ? 'https' : 'http'}://${address}`;
+/** Returns the HTTP proxies of Chromium's answer (`PROXY a:3128; PROXY b:3128; DIRECT`), in order. */
+export function proxyUrlsOf(choices: string): readonly string[] {
+  return [...choices.matchAll(/\b(PROXY|HTTPS) ([^\s;]+)/g)].map(
+    ([, kind, address]) => `${kind === 'HTTPS' ? 'https' : 'http'}://${address}`,
+  );
 }

@@ -7,7 +7,7 @@ import type { Layout } from '../layout.ts';
 import { systemKeychain } from '../secrets/keychain.ts';
 import { openSealingKey } from '../secrets/sealing-key.ts';
 import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
-import { proxyUrlOf } from './messages.ts';
+import { proxyUrlsOf } from './messages.ts';
 import type { DaemonPaths } from './paths.ts';
 
 export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string): Launcher {
@@ -16,9 +16,9 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
   const program: DaemonProgram = {
     entry: layout.daemonEntry,
     args: ['daemon', '--config', paths.configFile, '--data-dir', paths.dataDirectory],
-    // The proxy is not passed as HTTPS_PROXY, which would also redirect the Kubernetes driver.
+    // The proxy is not passed as HTTPS_PROXY, because it depends on the address and on the network.
     environment: process.env,
-    systemProxy: async (url) => proxyUrlOf(await session.defaultSession.resolveProxy(url)),
+    systemProxy: async (url) => proxyUrlsOf(await session.defaultSession.resolveProxy(url)),
     sealingKey: () =>
       (sealingKey ??= openSealingKey(
         path.join(profile, 'secrets.key'),

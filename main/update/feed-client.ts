@@ -16,6 +16,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import { restartArguments } from '../command-line.ts';
 import { isSecureUrl, type Feed } from './feed.ts';
 import { appImageOf, manualReasonOf, type Installation } from './installation.ts';
+import { updateProxy } from './proxy.ts';
 import type { FeedClient, Release } from './updater.ts';
 
 /** Electron's network stack has no timeout for a server that stops sending. */
@@ -44,6 +45,11 @@ export function createFeedClient(
     answer({ cancel: !isSecureUrl(url) }),
   );
 
+  const proxy = updateProxy(feed.url, updater.netSession, process.env);
+  updater.on('login', (challenge, answer: (...login: string[]) => void) =>
+    answer(...proxy.loginFor(challenge)),
+  );
+
   let file = '';
   updater.on('update-downloaded', ({ downloadedFile }) => (file = downloadedFile));
 
@@ -69,7 +75,7 @@ export function createFeedClient(
         const report = ({ percent }: { readonly percent: number }): void => onProgress(percent);
         updater.on('download-progress', report);
         try {
-          await unlessStalled(updater.downloadUpdate());
+          await proxy.run(() => unlessStalled(updater.downloadUpdate()));
         } catch (cause) {
           if (isChecksumMismatch(cause))
             throw new SyncerError('update.damaged', { version }, cause);
@@ -99,7 +105,7 @@ export function createFeedClient(
     async check() {
       try {
         writeFileSync(configFile, JSON.stringify(feed), { mode: 0o600 });
-        const result = await unlessStalled(updater.checkForUpdates());
+        const result = await proxy.run(() => unlessStalled(updater.checkForUpdates()));
         return result?.isUpdateAvailable === true ? await releaseOf(result.updateInfo) : undefined;
       } catch (cause) {
         // Without a password or token that the address may contain.

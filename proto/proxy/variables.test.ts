@@ -14,6 +14,7 @@ it('uses the proxy for the protocol of the server, like kubectl', () => {
 it.each([
   ['*', 'https://k8s.example.com', true],
   ['a.com, example.com', 'https://k8s.example.com', true],
+  ['a.com example.com', 'https://k8s.example.com', true],
   ['Example.com', 'https://example.com', true],
   ['.example.com', 'https://k8s.example.com:6443', true],
   ['*.example.com', 'https://k8s.example.com', true],

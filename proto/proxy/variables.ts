@@ -8,16 +8,24 @@ import { BlockList, isIP } from 'node:net';
  */
 export function environmentProxy(server: string, env: NodeJS.ProcessEnv): string | undefined {
   const { protocol, hostname, port } = new URL(server);
-  const valueOf = (name: string): string =>
-    [env[name], env[name.toLowerCase()]].find(Boolean) ?? '';
-  const proxy = valueOf(protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY');
+  const proxy = valueOf(variableFor(server), env);
+  const exceptions = valueOf('NO_PROXY', env).split(/[\s,]+/);
   const host = hostname.replace(/^\[|\]$/g, '');
   const target = { host, port: port || (protocol === 'https:' ? '443' : '80') };
-  const isDirect = ['localhost', '127.0.0.0/8', '::1', ...valueOf('NO_PROXY').split(',')].some(
-    (entry) => isNamedBy(entry.trim().toLowerCase(), target),
+  const isDirect = ['localhost', '127.0.0.0/8', '::1', ...exceptions].some((entry) =>
+    isNamedBy(entry.toLowerCase(), target),
   );
   if (proxy === '' || isDirect) return undefined;
   return proxy.includes('://') ? proxy : `http://${proxy}`;
+}
+
+export function variableFor(server: string): 'HTTPS_PROXY' | 'HTTP_PROXY' {
+  return /^https:/i.test(server) ? 'HTTPS_PROXY' : 'HTTP_PROXY';
+}
+
+/** Returns a variable in upper or else in lower case, or `''`. */
+export function valueOf(name: string, env: NodeJS.ProcessEnv): string {
+  return [env[name], env[name.toLowerCase()]].find(Boolean)?.trim() ?? '';
 }
 
 /**

@@ -11,8 +11,10 @@ import { serverProcess } from './server-process.ts';
 export interface SquidOptions {
   /** The address to listen on. */
   readonly host?: string;
-  /** The only port that it connects to; 443 by default. */
+  /** The only port that it opens tunnels to; 443 by default. */
   readonly allowedPort?: number;
+  /** The only port that it forwards plain requests to; 80 by default. */
+  readonly plainPort?: number;
   /** Addresses by name, for names that only the proxy knows. */
   readonly hosts?: Readonly<Record<string, string>>;
   /** Changes the command line, for example to run it on a host of `netns.ts`. */
@@ -43,6 +45,7 @@ export async function startSquid(options: SquidOptions = {}): Promise<Squid> {
   const {
     host = '127.0.0.1',
     allowedPort = 443,
+    plainPort = 80,
     hosts = {},
     wrap = (command) => command,
   } = options;
@@ -64,7 +67,9 @@ export async function startSquid(options: SquidOptions = {}): Promise<Squid> {
     `auth_param basic program /usr/lib/squid/basic_ncsa_auth ${logins}`,
     'acl known proxy_auth REQUIRED',
     `acl allowed_port port ${allowedPort}`,
+    `acl plain_port port ${plainPort}`,
     'http_access deny !known',
+    'http_access allow !CONNECT plain_port',
     'http_access allow CONNECT allowed_port',
     'http_access deny all',
     `hosts_file ${write('hosts', names)}`,

@@ -7,7 +7,6 @@ import { readConfigText } from '../../config/machine.ts';
 import type { Clock } from '../../support/clock.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { readPem } from '../../support/pem-file.ts';
-import { trustSystemCas } from '../../support/system-ca.ts';
 import { isMultiTenant, oauthErrorOf } from './provider-errors.ts';
 
 export interface ProviderSettings {
@@ -119,9 +118,8 @@ function basic(secret: string): oidc.ClientAuth {
 
 /** Returns a `fetch` that trusts these CAs, and uses the company's proxy. */
 function requester(ca: string | undefined): oidc.CustomFetch {
-  if (ca === undefined) trustSystemCas();
-  const connect = ca === undefined ? {} : { connect: { ca: readPem(ca) } };
+  const tls = ca === undefined ? {} : { ca: readPem(ca) };
   // Without pipelining a connection ends with its answer, and nothing is left open.
-  const dispatcher = internetAgent({ ...connect, pipelining: 0 });
+  const dispatcher = internetAgent({ tls, pipelining: 0 });
   return async (url, options) => fetch(url, { ...(options as RequestInit), dispatcher });
 }

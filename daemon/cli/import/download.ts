@@ -1,8 +1,10 @@
 // Reads over HTTP: the lists of a running nacos-sync, or a file. Sends only GET requests.
 
 import { unescape } from 'node:querystring';
+import { fetch } from 'undici';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { fieldsOf, listOf, textOf, type Fields } from './documents.ts';
 import { dataOfModels, type NacosSyncData } from './nacos-sync-data.ts';
 import { bytesOf } from './size-limit.ts';
@@ -22,6 +24,8 @@ export async function download(url: URL, interrupt: AbortSignal): Promise<Uint8A
   try {
     const answer = await fetch(url.origin + url.pathname + url.search, {
       headers: url.username === '' ? {} : { authorization: `Basic ${login.toString('base64')}` },
+      // Without pipelining a connection ends with its answer, and nothing is left open.
+      dispatcher: internetAgent({ route: 'direct-first', pipelining: 0 }),
       signal: AbortSignal.any([interrupt, AbortSignal.timeout(timeoutMs)]),
     });
     const body = answer.body === null ? new Uint8Array() : await bytesOf(answer.body, source);

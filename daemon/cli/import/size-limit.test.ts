@@ -1,13 +1,18 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
 import { download } from './download.ts';
 
 it('stops a download that has no end', async () => {
   const chunk = new Uint8Array(16 * 1024 * 1024);
-  const body = new ReadableStream<Uint8Array>({ pull: (stream) => stream.enqueue(chunk) });
-  const fetch = vi.spyOn(globalThis, 'fetch').mockResolvedValue(new Response(body));
-  onTestFinished(() => fetch.mockRestore());
-  const { signal } = new AbortController();
-  await expect(download(new URL('http://127.0.0.1/all.sql'), signal)).rejects.toMatchObject({
+  const server = createServer((_, response) => {
+    response.on('drain', () => response.write(chunk)).write(chunk);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/all.sql`);
+  await expect(download(url, new AbortController().signal)).rejects.toMatchObject({
     code: 'import.too-large',
   });
 });

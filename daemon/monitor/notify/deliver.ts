@@ -1,9 +1,9 @@
 // Sends one message to one receiver, and reports why it did not arrive.
 
 import { request, type Dispatcher } from 'undici';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { redact } from '../../../proto/redact.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
-import { trustSystemCas } from '../../support/system-ca.ts';
 import { interpretResponse, retryAfterMsOf, type Delivery } from './responses.ts';
 import { oneLine, type Message } from './formats.ts';
 import type { Receiver } from './receivers.ts';
@@ -12,7 +12,6 @@ const timeoutMs = 10_000;
 const maxAnswerBytes = 65_536;
 const maxReasonLength = 200;
 
-/** Unlike registries and peers, chat tools are mostly reached through a company's proxy. */
 let agent: Dispatcher | undefined;
 
 /** Never rejects. */
@@ -35,8 +34,7 @@ async function post(
 ): Promise<Delivery> {
   const limit = AbortSignal.timeout(timeoutMs);
   try {
-    if (url.startsWith('https:')) trustSystemCas();
-    agent ??= internetAgent({ connect: { timeout: timeoutMs } });
+    agent ??= internetAgent({});
     const response = await request(url, {
       method: 'POST',
       headers: { ...headers, ...receiver.headers },
@@ -56,7 +54,7 @@ async function post(
       ? result
       : { ...result, retry: true, retryAfterMs };
   } catch (error) {
-    return { ok: false, why: limit.aborted ? 'timeout' : reasonOf(error), retry: true };
+    return { ok: false, why: limit.aborted ? 'timeout' : errorMessage(error), retry: true };
   }
 }
 
@@ -67,11 +65,4 @@ async function beginningOf(body: AsyncIterable<Buffer>): Promise<string> {
     if (read.length >= maxAnswerBytes) break;
   }
   return read.toString();
-}
-
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  // A refused connection to both addresses of a name has its reasons inside, and no text of its own.
-  const inner = error instanceof AggregateError ? (error.errors[0] as unknown) : error.cause;
-  return error.message === '' && inner instanceof Error ? inner.message : error.message;
 }

@@ -2,46 +2,100 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isIP, type Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { ProxyError, type HttpProxy } from '../../../proto/proxy/url.ts';
 import { readAddress } from '../address.ts';
 import { trustSystemCas } from '../system-ca.ts';
+
+export type TlsOptions = Pick<
+  ConnectionOptions,
+  | 'ca'
+  | 'cert'
+  | 'key'
+  | 'ciphers'
+  | 'servername'
+  | 'rejectUnauthorized'
+  | 'allowPartialTrustChain'
+  | 'checkServerIdentity'
+>;
 
 /** Connects to `host:port`. Rejects with a `ProxyError`. `signal` only ends the attempt. */
 export async function connectThrough(
   proxy: HttpProxy,
   address: string,
   signal: AbortSignal,
+  tls: TlsOptions = {},
 ): Promise<Socket> {
-  const request = await sendConnect(proxy, address, signal);
+  const request = await sendConnect(proxy, address, signal, tls);
   return new Promise((resolve, reject) => {
     request.on('error', (error: NodeJS.ErrnoException) => {
       const reason = signal.aborted ? 'no answer' : error.message || error.code;
-      reject(new ProxyError('failed', `${proxy.name}: ${reason}`));
+      const code = signal.aborted ? 'UND_ERR_CONNECT_TIMEOUT' : error.code;
+      reject(new ProxyError('failed', `${proxy.name}: ${reason}`, { code }));
     });
-    request.once('connect', ({ statusCode = 0 }: IncomingMessage, socket: Socket, head: Buffer) => {
+    request.once('connect', (answer: IncomingMessage, socket: Socket, head: Buffer) => {
+      const { statusCode = 0, headers } = answer;
       if (statusCode >= 200 && statusCode < 300) {
         if (head.length > 0) socket.unshift(head);
         resolve(socket.setNoDelay());
         return;
       }
       socket.destroy();
-      const problem = statusCode === 407 ? 'login' : statusCode === 403 ? 'forbidden' : 'failed';
-      reject(new ProxyError(problem, `HTTP ${statusCode} from ${proxy.name}`));
+      reject(refusalOf(proxy, statusCode, headers));
     });
   });
 }
 
+export function loginHeader({ login }: HttpProxy): Readonly<Record<string, string>> {
+  if (login === undefined) return {};
+  return { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };
+}
+
+/** Returns the error for a proxy's own answer. */
+export function refusalOf(
+  { name, setting }: HttpProxy,
+  status: number,
+  headers: NodeJS.Dict<string | string[]>,
+): ProxyError {
+  const message = `HTTP ${status} from ${name}`;
+  if (status !== 407)
+    return new ProxyError(status === 403 ? 'forbidden' : 'failed', message, { status });
+  const offered = schemesIn(String(headers['proxy-authenticate'] ?? ''));
+  if (offered.length === 0 || offered.some((scheme) => /^basic$/i.test(scheme))) {
+    const remedy = `set ${setting} to a URL with a login that the proxy accepts`;
+    return new ProxyError('login', message, { status, remedy });
+  }
+  const schemes = offered.join(', ');
+  // proto/link-reason.ts translates these words.
+  const reason = `its logins (${schemes}) are not supported; set ${setting} to a local proxy that logs in for you, such as Px`;
+  return new ProxyError('scheme', `${name}: ${reason}`, { status });
+}
+
+export function withRemedy({ message, remedy }: ProxyError): Error {
+  return new Error(remedy === undefined ? message : `${message} (${remedy})`);
+}
+
+/** Commas separate both the challenges and their parameters: `Digest realm="a, b", qop=auth, NTLM`. */
+function schemesIn(challenges: string): readonly string[] {
+  return challenges
+    .replaceAll(/"(?:[^"\\]|\\.)*"/g, '')
+    .split(',')
+    .flatMap((part) => /^([\w-]+)(?:$| +[^ =])/.exec(part.trim())?.[1] ?? []);
+}
+
 async function sendConnect(
-  { address, isTls, login }: HttpProxy,
+  proxy: HttpProxy,
   target: string,
   signal: AbortSignal,
+  tls: TlsOptions,
 ): Promise<ClientRequest> {
+  const { address, isTls } = proxy;
   // Loaded late, because most commands never need them.
   const { request } = await (isTls ? import('node:https') : import('node:http'));
   if (isTls) trustSystemCas();
   const { host, port } = readAddress(address);
-  const basic = Buffer.from(login ?? '').toString('base64');
   return request({
+    ...tls,
     host,
     port,
     method: 'CONNECT',
@@ -49,7 +103,7 @@ async function sendConnect(
     headers: {
       host: target,
       connection: 'keep-alive',
-      ...(login === undefined ? {} : { 'proxy-authorization': `Basic ${basic}` }),
+      ...loginHeader(proxy),
     },
     // Otherwise the proxy's certificate is checked against the `host` header.
     servername: isIP(host) === 0 ? host : '',

@@ -1,63 +1,154 @@
-// Connections to services outside the company's network: webhooks and sign-in. Registries and peers never use this.
+// HTTP to servers that may be behind a proxy: webhooks, sign-in, Kubernetes, and the downloads of `syncer import`.
 
 import type { Socket } from 'node:net';
-import { Agent, buildConnector, EnvHttpProxyAgent, type Dispatcher } from 'undici';
-import { systemProxyResolver, type ProxyResolver } from '../../../proto/system-proxy.ts';
-import { readProxy } from '../../../proto/proxy/url.ts';
-import { connectThrough } from './http-proxy.ts';
+import { unescape } from 'node:querystring';
+import { Agent, buildConnector, errors, Pool, ProxyAgent, type Dispatcher } from 'undici';
+import { ProxyError, readProxy, type HttpProxy } from '../../../proto/proxy/url.ts';
+import { environmentProxy } from '../../../proto/proxy/variables.ts';
+import { trustSystemCas } from '../system-ca.ts';
+import { proxiesFor, webVariables } from './environment-proxy.ts';
+import { forwarding, NoTunnel } from './forward.ts';
+import { connectThrough, withRemedy, type TlsOptions } from './http-proxy.ts';
+import { race, type AllFailed, type Attempt } from './race.ts';
 
-export interface InternetOptions {
-  readonly connect?: { readonly timeout?: number; readonly ca?: string };
-  readonly pipelining?: number;
+/**
+ * - `proxy-first`: a variable's proxy, and then directly. The system's proxies still come last.
+ * - `direct-first`: directly, and then the proxies, like a link between sites.
+ * - `direct`, or a proxy with the name of its setting: only that.
+ */
+export type Route =
+  'proxy-first' | 'direct-first' | 'direct' | { readonly proxy: string; readonly setting: string };
+
+export interface InternetOptions extends Pick<Pool.Options, 'connections' | 'pipelining'> {
+  /** `proxy-first` by default. */
+  readonly route?: Route;
+  /** For the server, on every route. Without `ca`, the system's CAs count. */
+  readonly tls?: TlsOptions;
+  /** For an `https://` proxy. */
+  readonly proxyTls?: TlsOptions;
+  /** For all attempts to connect together. */
+  readonly connectTimeoutMs?: number;
 }
 
-/** A firewall that drops direct connections must leave enough of a request's time for the proxy. */
-const directTimeoutMs = 3_000;
-const tunnelTimeoutMs = 30_000;
+/** Just below the timeout of webhooks and sign-in, which would hide a proxy's refusal while the direct attempt is silent. */
+const defaultConnectTimeoutMs = 9_500;
 
-const proxyVariables = ['http_proxy', 'HTTP_PROXY', 'https_proxy', 'HTTPS_PROXY'];
+type Connection = Socket | NoTunnel;
 
-/** Uses the proxy of the environment. Without one, a desktop's daemon falls back on the system's. */
 export function internetAgent(options: InternetOptions): Dispatcher {
-  const resolver = systemProxyResolver();
-  const hasVariable = proxyVariables.some((name) => (process.env[name] ?? '') !== '');
-  if (resolver === undefined || hasVariable) return new EnvHttpProxyAgent(options);
-  return new Agent({ ...options, connect: fallbackConnector(options, resolver) });
+  return new Agent({ factory: (origin) => poolFor(new URL(origin), options) }).compose(
+    forwarding(options.proxyTls),
+  );
 }
 
-/** Connects directly first, because a company's proxy often cannot reach a receiver in its own network. */
-function fallbackConnector(
-  { connect: options }: InternetOptions,
-  resolver: ProxyResolver,
-): buildConnector.connector {
-  const direct = promised(buildConnector({ ...options }));
-  const brief = promised(buildConnector({ ...options, timeout: directTimeoutMs }));
-  const open = async (target: buildConnector.Options): Promise<Socket> => {
-    const { protocol, hostname, port } = target;
-    const isTls = protocol === 'https:';
-    const host = hostname.includes(':') ? `[${hostname}]` : hostname;
-    const authority = `${host}:${port || (isTls ? '443' : '80')}`;
-    const proxy = await resolver(`${protocol}//${authority}/`);
-    if (proxy === undefined) return direct(target);
-    return brief(target).catch(async () => {
-      const httpSocket = await connectThrough(
-        readProxy(proxy, 'system'),
-        authority,
-        AbortSignal.timeout(tunnelTimeoutMs),
-      );
-      return isTls ? direct({ ...target, httpSocket }) : httpSocket;
-    });
+function poolFor(server: URL, options: InternetOptions): Dispatcher {
+  const {
+    route = 'proxy-first',
+    tls = {},
+    proxyTls,
+    connectTimeoutMs = defaultConnectTimeoutMs,
+    ...limits
+  } = options;
+  const isTls = server.protocol === 'https:';
+  if (isTls && tls.ca === undefined && tls.rejectUnauthorized !== false) trustSystemCas();
+  const env = route === 'proxy-first' ? webVariables(process.env) : process.env;
+  const preferred = preferredProxy(server, route, env);
+  const socks = URL.parse(preferred ?? '');
+  if (socks !== null && /^socks5?:$/.test(socks.protocol)) return socksAgent(socks, tls);
+
+  const address = `${server.hostname}:${server.port || (isTls ? '443' : '80')}`;
+  const connector = buildConnector({ ...tls, timeout: 0 });
+  // Leaves time for a second proxy, if the server and the first one are silent.
+  const pace = { headStartMs: connectTimeoutMs / 3, discard };
+
+  const attemptsFor = (target: buildConnector.Options): readonly Attempt<Connection>[] => {
+    const direct: Attempt<Connection> = (signal) => open(connector, target, signal);
+    const through = (proxy: HttpProxy) => async (signal: AbortSignal) => {
+      const tunnel = connectThrough(proxy, address, signal, proxyTls);
+      return isTls
+        ? open(connector, { ...target, httpSocket: await tunnel }, signal)
+        : tunnel.catch((error: unknown) => orForward(error as ProxyError, proxy));
+    };
+    const proxied: Attempt<Connection> = async (signal) => {
+      const proxies =
+        typeof route === 'object'
+          ? [readProxy(route.proxy, route.setting)]
+          : await proxiesFor(server.href, env, signal);
+      return race(proxies.map(through), { ...pace, signal });
+    };
+    if (route === 'direct') return [direct];
+    if (typeof route === 'object') return [proxied];
+    return preferred === undefined ? [direct, proxied] : [proxied, direct];
   };
-  return (target, done) =>
-    void open(target).then(
-      (socket) => done(null, socket),
-      (error: unknown) => done(error as Error, null),
-    );
+
+  const connect: buildConnector.connector = (target, done) => {
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), connectTimeoutMs);
+    race(attemptsFor(target), { ...pace, signal: timeout.signal })
+      .finally(() => clearTimeout(timer))
+      .then(
+        (result) => (result instanceof NoTunnel ? done(result, null) : done(null, result)),
+        (failed: unknown) => done(failureOf(failed as AllFailed), null),
+      );
+  };
+  return new Pool(server, { ...limits, connect });
 }
 
-function promised(connector: buildConnector.connector) {
-  return (target: buildConnector.Options): Promise<Socket> =>
-    new Promise((resolve, reject) => {
-      connector(target, (error, socket) => (error === null ? resolve(socket) : reject(error)));
+/** Returns the proxy that is asked before any direct attempt. */
+function preferredProxy(server: URL, route: Route, env: NodeJS.ProcessEnv): string | undefined {
+  if (typeof route === 'object') return route.proxy;
+  return route === 'proxy-first' ? environmentProxy(server.href, env) : undefined;
+}
+
+function socksAgent({ protocol, host, username, password }: URL, tls: TlsOptions): Dispatcher {
+  // undici would not decode the login.
+  const login = { username: unescape(username), password: unescape(password) };
+  return new ProxyAgent({ uri: `${protocol}//${host}`, requestTls: tls, ...login });
+}
+
+/** Connects, or begins TLS in the tunnel `httpSocket`. */
+function open(
+  connector: buildConnector.connector,
+  target: buildConnector.Options,
+  signal: AbortSignal,
+): Promise<Socket> {
+  // The types of undici omit that a connector returns its socket.
+  const begin = connector as (...all: Parameters<typeof connector>) => Socket;
+  return new Promise((resolve, reject) => {
+    const silence = `Connect Timeout Error (attempted address: ${target.host})`;
+    const abort = (): void => void socket.destroy(new errors.ConnectTimeoutError(silence));
+    const socket = begin(target, (error: Error | null, _socket: Socket | null) => {
+      signal.removeEventListener('abort', abort);
+      if (error === null) resolve(socket);
+      // A name with several addresses fails with one error for each, and without a message.
+      else reject(error instanceof AggregateError ? (error.errors[0] as Error) : error);
     });
+    if (signal.aborted) abort();
+    else signal.addEventListener('abort', abort);
+  });
+}
+
+/** A proxy that forbids or does not know CONNECT may still forward a plain request. */
+function orForward(error: ProxyError, proxy: HttpProxy): NoTunnel {
+  const { status = 0, code } = error;
+  if (![400, 403, 404, 405, 501].includes(status) && code !== 'ECONNRESET') throw error;
+  return new NoTunnel(proxy);
+}
+
+function discard(connection: Connection): void {
+  if (!(connection instanceof NoTunnel)) connection.destroy();
+}
+
+/** Returns the failure that has a remedy, or else all of them. Callers tell failures apart by `code`. */
+function failureOf(failed: AllFailed): Error {
+  const { errors: all } = failed;
+  const certificate = all.find(({ code = '' }) => /CERT|UNABLE_TO_VERIFY/.test(code));
+  if (certificate !== undefined) return certificate;
+  const setting = all
+    .filter((error) => error instanceof ProxyError)
+    .find(({ problem }) => problem !== 'failed' && problem !== 'forbidden');
+  const [first = failed] = all;
+  if (setting === undefined && all.length === 1) return first;
+  const { code } = all.find((error) => error.code !== undefined) ?? {};
+  return Object.assign(setting === undefined ? failed : withRemedy(setting), { code });
 }

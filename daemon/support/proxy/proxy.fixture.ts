@@ -14,6 +14,8 @@ export interface TestProxy {
   readonly requests: readonly { readonly target: string; readonly login: string }[];
   /** What it answers. With 0, it stays silent. */
   status: number;
+  /** Its `Proxy-Authenticate` headers. */
+  challenges: readonly string[];
   /** How many clients are connected. */
   readonly open: () => number;
 }
@@ -25,13 +27,20 @@ export async function startProxy(tls?: ServerOptions): Promise<TestProxy> {
   const sockets = new Set<Socket>();
   const requests: { target: string; login: string }[] = [];
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const proxy = { address, requests, status: 200, open: () => sockets.size };
+  const proxy: TestProxy = {
+    address,
+    requests,
+    status: 200,
+    challenges: [],
+    open: () => sockets.size,
+  };
   server.on('connect', ({ url = '', headers }: IncomingMessage, socket: Socket) => {
     const basic = headers['proxy-authorization']?.replace('Basic ', '') ?? '';
     requests.push({ target: url, login: Buffer.from(basic, 'base64').toString() });
     sockets.add(socket.on('error', () => undefined).on('close', () => sockets.delete(socket)));
     if (proxy.status !== 200) {
-      if (proxy.status !== 0) socket.write(`HTTP/1.1 ${proxy.status} -\r\n\r\n`);
+      const offers = proxy.challenges.map((one) => `Proxy-Authenticate: ${one}\r\n`).join('');
+      if (proxy.status !== 0) socket.write(`HTTP/1.1 ${proxy.status} -\r\n${offers}\r\n`);
       socket.on('end', () => socket.end()).resume();
       return;
     }
@@ -52,6 +61,7 @@ export async function startProxy(tls?: ServerOptions): Promise<TestProxy> {
 /** Sets the proxy variables for one test, whatever the developer's shell has. */
 export function useProxyVariables(proxy: string, exceptions = ''): void {
   vi.stubEnv('https_proxy', '').stubEnv('HTTPS_PROXY', proxy);
+  vi.stubEnv('http_proxy', '').stubEnv('HTTP_PROXY', '');
   vi.stubEnv('no_proxy', '').stubEnv('NO_PROXY', exceptions);
   onTestFinished(() => void vi.unstubAllEnvs());
 }

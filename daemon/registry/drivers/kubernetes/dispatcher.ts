@@ -2,7 +2,8 @@
 
 import { isIP } from 'node:net';
 import { DEFAULT_CIPHERS } from 'node:tls';
-import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import type { Dispatcher } from 'undici';
+import { internetAgent, type InternetOptions } from '../../../support/proxy/internet-agent.ts';
 import { trustedCas, trustSystemCas } from '../../../support/system-ca.ts';
 import { trustOptions, type ClientTls } from '../../http/tls-options.ts';
 
@@ -16,18 +17,15 @@ const ciphers = 'electron' in process.versions ? undefined : `${DEFAULT_CIPHERS}
 
 export function dispatcherOf(
   tls: Tls,
-  proxy: string | undefined,
+  proxy: string | false | undefined,
   timeoutMs: number,
   connections?: number,
 ): Dispatcher {
-  // Half of a call's time, to distinguish an unreachable server from a slow one.
-  const connect = { ...optionsOf(tls), timeout: timeoutMs / 2 };
-  const limits = defined({ connections });
-  if (proxy === undefined) return new Agent({ connect, ...limits });
-  return new ProxyAgent({
-    uri: proxy,
-    requestTls: connect,
-    ...limits,
+  return internetAgent({
+    tls: optionsOf(tls),
+    // Half of a call's time, to distinguish an unreachable server from a slow one.
+    connectTimeoutMs: timeoutMs / 2,
+    ...defined({ connections }),
     ...proxyOptions(proxy, tls),
   });
 }
@@ -45,18 +43,15 @@ function optionsOf(tls: Tls) {
   });
 }
 
-function proxyOptions(proxy: string, tls: Tls) {
-  const url = new URL(proxy);
-  const username = decodeURIComponent(url.username);
-  const password = decodeURIComponent(url.password);
-  // undici would not decode the login for SOCKS, and would leave out one without a password.
-  const token = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
-  const login = username === '' ? {} : { username, password, token };
-  if (url.protocol !== 'https:') return login;
+function proxyOptions(proxy: string | false | undefined, tls: Tls): InternetOptions {
+  if (proxy === false) return { route: 'direct' };
+  if (proxy === undefined) return { route: 'direct-first' };
+  const route = { proxy, setting: 'proxy-url / HTTPS_PROXY' };
+  if (!/^https:/i.test(proxy)) return { route };
   // kubectl checks a proxy like the cluster. The usual authorities count too, as for other proxies.
   trustSystemCas();
   const ca = tls.ca && [tls.ca, ...trustedCas()].join('\n');
-  return { ...login, proxyTls: optionsOf({ ...tls, ca, serverName: undefined }) };
+  return { route, proxyTls: optionsOf({ ...tls, ca, serverName: undefined }) };
 }
 
 /** Undici treats a key with the value `undefined` as given. */

@@ -31,7 +31,7 @@ export function findContext(
 ): KubeContext {
   const found = foundContext(file, context, registry);
   // A pod needs no proxy to reach the API server of its own cluster.
-  if (found.source === podSource) return found;
+  if (found.source === podSource) return { ...found, proxy: false };
   const { proxy = '', server } = found;
   return { ...found, proxy: proxy === '' ? environmentProxy(server, process.env) : proxy };
 }

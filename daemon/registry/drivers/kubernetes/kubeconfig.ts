@@ -49,7 +49,8 @@ export interface KubeContext {
   readonly ca?: Material | undefined;
   readonly insecure?: boolean | undefined;
   readonly serverName?: string | undefined;
-  readonly proxy?: string | undefined;
+  /** Without one, the system's proxy is the last resort. `false` rules out any proxy. */
+  readonly proxy?: string | false | undefined;
   readonly user: KubeUser;
   /** Missing if the context is not from a kubeconfig. */
   readonly origin?: {

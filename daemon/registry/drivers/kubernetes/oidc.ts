@@ -9,7 +9,6 @@ import * as z from 'zod';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/redact.ts';
 import { environmentProxy } from '../../../../proto/proxy/variables.ts';
-import { trustSystemCas } from '../../../support/system-ca.ts';
 import { dispatcherOf } from './dispatcher.ts';
 import { readKubeconfigFile } from './kubeconfig-file.ts';
 import type { OidcUser } from './kubeconfig.ts';
@@ -112,7 +111,6 @@ async function refreshed(user: OidcUser, config: Config, spent: string): Promise
   // Unlike other paths, kubectl takes this one as relative to its working directory.
   const folder = existsSync(config['idp-certificate-authority'] ?? '') ? '.' : dirname(file);
   const ca = pemOf(material(config, 'idp-certificate-authority', folder));
-  if (ca === undefined && issuer.startsWith('https:')) trustSystemCas();
   const discovery = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
   const { token_endpoint: endpoint, status } = await ask(discovery, ca);
   if (typeof endpoint !== 'string') {
