@@ -1,6 +1,10 @@
-// Keeps the digits of YAML that people typed.
+// What all readers of YAML that people typed have in common.
 
 import { visit, type Document } from 'yaml';
+
+export const maxAliasUses = 100;
+/** The options for `toJS`, which counts the anchor itself as a use. */
+export const aliasLimit = { maxAliasCount: maxAliasUses + 1 };
 
 /**
  * Turns numbers that would be written with other digits into texts, and returns the document. `007` may be a name,

@@ -48,10 +48,13 @@ const text = z.string().min(1);
 const signInValues = z.array(text).max(1000);
 const port = z.int().min(1).max(65_535);
 
+/** In each direction. */
+export const maxRules = 10_000;
+
 /** The `rules` part, which `syncer plan --rules FILE` also reads separately. */
 export const rulesSchema = z.strictObject({
-  export: z.array(exportRule).max(10_000).prefault([]).register(keyFacts, {}),
-  import: z.array(importRule).max(10_000).prefault([]).register(keyFacts, {}),
+  export: z.array(exportRule).max(maxRules).prefault([]).register(keyFacts, {}),
+  import: z.array(importRule).max(maxRules).prefault([]).register(keyFacts, {}),
   absence: absencePolicy
     .prefault('keep')
     .register(keyFacts, { input: 'absence', choices: absenceKinds }),

@@ -2,10 +2,13 @@
 // stay as typed, because the schema decides what they are.
 
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
-import type { Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
+import type { Alias, Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
+import { SyncerError } from '../../proto/errors.ts';
 import { isSecretName } from '../../proto/redact.ts';
+import { aliasLimit, maxAliasUses } from '../../proto/typed-yaml.ts';
 import { yamlCause } from '../support/yaml-cause.ts';
 import { findKey } from './keys.ts';
+import { longListProblem } from './long-lists.ts';
 import {
   capped,
   maxProblems,
@@ -22,7 +25,7 @@ export interface YamlText {
     start: readonly PropertyKey[],
     inner: readonly PropertyKey[],
   ) => ValueSource;
-  /** A value as plain data. Throws if there are suspiciously many aliases. */
+  /** A value as plain data. Throws `config.too-many-aliases`. */
   readonly toPlain: (node: unknown) => unknown;
 }
 
@@ -34,6 +37,8 @@ export type YamlReading =
 export function readYamlText(text: string, file: string): YamlReading {
   const lines = new LineCounter();
   const plain = withoutExcessKeys(withPlainBlanks(text));
+  const tooLong = longListProblem(plain, file);
+  if (tooLong !== undefined) return { ok: false, problems: [tooLong] };
   let document: Document;
   try {
     document = parseDocument(plain, {
@@ -56,7 +61,7 @@ export function readYamlText(text: string, file: string): YamlReading {
       : [colon];
   if (problems.length > 0) return { ok: false, problems: capped(problems) };
   try {
-    mergeKeys(document);
+    mergeKeys(document, lines, file);
   } catch (thrown) {
     return { ok: false, problems: [syntaxProblem(thrown, file)] };
   }
@@ -77,9 +82,48 @@ export function readYamlText(text: string, file: string): YamlReading {
       }
       return lineOf(document.getIn([...start], true));
     },
-    toPlain: (node): unknown =>
-      (node as YamlNode | null)?.toJS(document, { maxAliasCount: 100 }) ?? null,
+    toPlain: (node) => plainOf(node as YamlNode | null, document, lines, file),
   };
+}
+
+/** Returns a node as plain data. Throws `config.too-many-aliases`. */
+export function plainOf(
+  node: YamlNode | null,
+  document: Document,
+  lines: LineCounter,
+  file: string,
+): unknown {
+  if (node === null) return null;
+  try {
+    return node.toJS(document, aliasLimit) ?? null;
+  } catch (thrown) {
+    // The library names neither the alias nor its line.
+    const alias = yamlCause(thrown).startsWith('Excessive alias') ? mostUsedAlias(node) : undefined;
+    if (alias === undefined) throw thrown;
+    const { line } = lines.linePos(alias.range?.[0] ?? 0);
+    const parameters = {
+      file,
+      line: String(line),
+      alias: showValue(alias.source),
+      limit: maxAliasUses,
+    };
+    throw new SyncerError('config.too-many-aliases', parameters);
+  }
+}
+
+/** Returns the first use past the limit. If aliases exceed it only by nesting, returns the last use of the commonest. */
+function mostUsedAlias(root: YamlNode): Alias | undefined {
+  const uses = new Map<string, number>();
+  let most: { readonly alias?: Alias; readonly count: number } = { count: 0 };
+  visit(root, {
+    Alias(_, alias) {
+      const count = (uses.get(alias.source) ?? 0) + 1;
+      uses.set(alias.source, count);
+      if (count >= most.count) most = { alias, count };
+      return count > maxAliasUses ? visit.BREAK : undefined;
+    },
+  });
+  return most.alias;
 }
 
 /** Far more keys than the top level of a configuration can have, so their errors are enough to refuse it. */
@@ -97,8 +141,9 @@ function withoutExcessKeys(text: string): string {
   return text;
 }
 
-/** Returns the problem for an error of the parser. */
+/** Returns the problem for an error of the parser, or for an exceeded limit. */
 export function syntaxProblem(thrown: unknown, file: string, line = 1, column = 1): ConfigProblem {
+  if (thrown instanceof SyncerError) return { code: thrown.code, parameters: thrown.parameters };
   const reason = yamlCause(thrown);
   const parameters = { file, line: String(line), column: String(column), reason };
   return { code: 'config.file-syntax', parameters };
@@ -269,7 +314,7 @@ function holdsSecret(ancestors: readonly unknown[]): boolean {
 const maxMergedKeys = 200_000;
 
 /** Replaces `<<: *name` by its contents. Keys that are written out take precedence. Throws if they are too many. */
-function mergeKeys(document: Document): void {
+function mergeKeys(document: Document, lines: LineCounter, file: string): void {
   // `Alias.resolve` would search the whole document each time.
   const [anchors, targets] = [new Map<string, YamlNode>(), new Map<YamlNode, unknown>()];
   let keysLeft = maxMergedKeys;
@@ -283,7 +328,10 @@ function mergeKeys(document: Document): void {
   visit(document, {
     Map(_, node) {
       keysLeft -= node.items.length;
-      if (keysLeft < 0) throw new Error(`its aliases add more than ${maxMergedKeys} keys`);
+      if (keysLeft < 0) {
+        const line = String(lines.linePos(node.range?.[0] ?? 0).line);
+        throw new SyncerError('config.too-many-merges', { file, line, limit: maxMergedKeys });
+      }
       const isMerge = (key: unknown): boolean => isScalar(key) && key.value === '<<';
       const merged = node.items.filter(({ key }) => isMerge(key));
       if (merged.length === 0) return;

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { readRules } from '../../proto/rules/rules-text.ts';
 import { readYaml } from './layers.ts';
+import { longListProblem } from './long-lists.ts';
 import { loadRules } from './rules-file.ts';
 
 const lines = (count: number, line: (index: number) => string): string =>
@@ -37,8 +39,48 @@ it.each([
   [
     'multiply',
     `x0: &a0 { k: 1 }\n${lines(40, (n) => `x${n + 1}: &a${n + 1} { l: { <<: *a${n} }, r: { <<: *a${n} } }`)}`,
+    'config.too-many-merges',
   ],
-  ['contain themselves', 'x: &a { k: { <<: *a } }'],
-])('refuses merges that %s', (_what, text) => {
-  expect(codesOf(text)).toEqual(['config.file-syntax']);
+  ['contain themselves', 'x: &a { k: { <<: *a } }', 'config.file-syntax'],
+])('refuses merges that %s', (_what, text, code) => {
+  expect(codesOf(text)).toEqual([code]);
+});
+
+it('accepts 100 uses of an anchor, and names the line of the next', () => {
+  const used = (count: number): string =>
+    `rules:\n  export:\n  - &out { action: exclude }\n${'  - *out\n'.repeat(count)}`;
+  expect(codesOf(used(100))).toEqual([]);
+  expect(readRules(used(100))?.export).toHaveLength(101);
+  const parameters = { file: 'f', line: '104', alias: 'out', limit: 100 };
+  const problems = [{ code: 'config.too-many-aliases', parameters }];
+  expect(readYaml(used(101), 'f').problems).toEqual(problems);
+  expect(loadRules(used(150), 'f')).toEqual({ ok: false, problems });
+});
+
+it.each([
+  ['rules.export', 10_000, 'f:4', 'x-note: |\n  - a\nrules:\n  export:\n', '  - to:\n    - a\n'],
+  ['rules.import', 10_000, 'f:2', 'export: []\r\nimport:\r\n', '  - {}\r\n'],
+  ['rules.export', 10_000, 'f:1', '{"rules":{"import":[],"export":[', '{"a":1,"b":2},'],
+  ['rules.export[1].to', 1_000, 'f:3', 'rules.export:\n- {}\n- to: [', 'a,'],
+  ['registry.addresses', 64, 'f:2', 'registry:\n  addresses:\n', '    - a\n'],
+])('refuses a long %s without parsing it', (key, maximum, source, head, entry) => {
+  // The parser would report the open quote.
+  expect(readYaml(`${head}${entry.repeat(10_001)}"`, 'f').problems).toMatchObject([
+    {
+      code: 'config.wrong-value',
+      parameters: { key, source },
+      expects: { parameters: { maximum } },
+    },
+  ]);
+});
+
+it.each([
+  [
+    '10,000 rules in each direction',
+    `export:\n${'- {}\n'.repeat(10_000)}import: [${'{},'.repeat(10_000)}]`,
+  ],
+  ['a list without a limit', `x-old:\n  export: [${'a,'.repeat(10_001)}]`],
+  ['a text that looks like a list', `export: |\n${'  - a\n'.repeat(10_001)}`],
+])('leaves %s to the parser', (_what, text) => {
+  expect(longListProblem(text, 'f')).toBeUndefined();
 });

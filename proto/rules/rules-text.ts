@@ -2,6 +2,7 @@
 
 import { isMap, isSeq, YAMLSeq, type Document } from 'yaml';
 import { isRecord } from './pairing.ts';
+import { aliasLimit } from '../typed-yaml.ts';
 import { attachFirstComment, expandAliases, parseYaml, patched, printYaml } from './yaml-edit.ts';
 
 export const directions = ['export', 'import'] as const;
@@ -26,7 +27,7 @@ export function readRules(text: string): TypedRules | undefined {
   try {
     const document = parseYaml(text);
     if (document.errors.length > 0) return undefined;
-    const tree: unknown = document.toJS() ?? {};
+    const tree: unknown = document.toJS(aliasLimit) ?? {};
     const section = isRecord(tree) && 'rules' in tree ? (tree.rules ?? {}) : tree;
     if (!isRecord(section)) return undefined;
     const { export: exported, import: imported, ...defaults } = section;

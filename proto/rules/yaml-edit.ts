@@ -12,7 +12,7 @@ import {
   type Document,
   type Node,
 } from 'yaml';
-import { withTypedDigits } from '../typed-yaml.ts';
+import { aliasLimit, withTypedDigits } from '../typed-yaml.ts';
 import { fingerprint, isRecord, pairItems } from './pairing.ts';
 
 export function parseYaml(text: string): Document {
@@ -85,7 +85,7 @@ export function attachFirstComment(list: YAMLSeq): void {
 
 /** Returns `node`, changed so that it has this value, or a new node. `depth` is 0 for a list of rules, and 1 for a rule. */
 export function patched(document: Document, node: unknown, value: unknown, depth = 0): Node {
-  const present: unknown = isNode(node) ? node.toJS(document) : undefined;
+  const present: unknown = isNode(node) ? node.toJS(document, aliasLimit) : undefined;
   if (isNode(node) && fingerprint(present) === fingerprint(value)) return node;
   const inner = (item: unknown, next: unknown): Node => patched(document, item, next, depth + 1);
   if (isSeq(node) && Array.isArray(present) && Array.isArray(value)) {

@@ -44,7 +44,12 @@ export function readGoSyncerFile(
   const hasOldKeys = ours.problems.some(({ code }) => code === 'config.old-key');
   if (!hasOldKeys && !isBesideItsData(ours, surroundings.machine.goSyncer)) return undefined;
   const reading = readYamlText(text, file);
-  if (!reading.ok || ours.problems.some(({ code }) => code === 'config.file-syntax'))
+  if (
+    !reading.ok ||
+    ours.problems.some(
+      ({ code }) => code === 'config.file-syntax' || code === 'config.too-many-aliases',
+    )
+  )
     return undefined;
 
   const keys: Keys = new Map(flattened(reading.document.contents, '', reading));

@@ -9,7 +9,7 @@ import { asTyped, withPlainBlanks } from '../yaml-document.ts';
 import type { ConfigEdit } from './types.ts';
 import { replaceRules } from './rules-section.ts';
 import { expandAliases, parseYaml, patched, printYaml } from '../../../proto/rules/yaml-edit.ts';
-import { withTypedDigits } from '../../../proto/typed-yaml.ts';
+import { aliasLimit, withTypedDigits } from '../../../proto/typed-yaml.ts';
 
 /**
  * Returns the text with some keys changed; `undefined` removes a key. A text that is not YAML, or that has a plain
@@ -57,7 +57,7 @@ export function sealedText(text: string, secrets: readonly string[], sealing: Se
     if (!isNode(node)) continue;
     // A password of digits is a secret, too.
     if (isScalar(node)) asTyped(node);
-    const plain: unknown = node.toJS(document);
+    const plain: unknown = node.toJS(document, aliasLimit);
     // A list may be written with commas.
     const isList = findKey(key)?.kind === 'list' && typeof plain === 'string';
     const value = isList ? plain.split(/\s*,\s*/) : plain;
