@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import { processIo } from './io.ts';
 
@@ -17,4 +18,12 @@ it('a full disk below its output ends a command, but not the daemon', () => {
   expect(io.interrupt.aborted).toBe(false);
   fail('EPIPE');
   expect(io.interrupt.aborted).toBe(true);
+});
+
+it.skipIf(process.platform === 'win32')('lets a signal end work that blocks the thread', () => {
+  const program = `
+    import { processIo } from '${new URL('io.ts', import.meta.url).href}';
+    processIo().killable(() => process.kill(process.pid, 'SIGTERM'));`;
+  const { signal } = spawnSync(process.execPath, ['--input-type=module', '--eval', program]);
+  expect(signal).toBe('SIGTERM');
 });

@@ -18,6 +18,8 @@ export interface CliIo {
   readonly clock: Clock;
   /** Aborted by Ctrl-C, which ends commands that keep running, or with `outputClosed`. */
   readonly interrupt: AbortSignal;
+  /** Runs work that blocks the thread, and so cannot notice `interrupt`. Meanwhile, Ctrl-C ends the process at once. */
+  readonly killable?: <Result>(work: () => Result) => Result;
   /** Reports each key without Enter, until the returned function is called. Missing without a keyboard. */
   readonly onKey?: ((listener: (key: string) => void) => () => void) | undefined;
   /** From now on, the process goes on if its output cannot be written, as on a full disk. */
@@ -42,14 +44,15 @@ const duplicateSignalMs = 500;
 /** Returns the process' own output, environment and signals. */
 export function processIo(): CliIo {
   const interrupt = new AbortController();
-  for (const signal of stopSignals) {
+  const listeners = stopSignals.map((signal) => {
     const stop = (): void => {
       interrupt.abort();
       // Without a listener, the next one ends the process at once.
       setTimeout(() => process.off(signal, stop), duplicateSignalMs).unref();
     };
     process.on(signal, stop);
-  }
+    return { signal, stop };
+  });
   let isLog = false;
   // `syncer instances | head` closes the pipe early, which is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -74,6 +77,14 @@ export function processIo(): CliIo {
     },
     clock: systemClock,
     interrupt: interrupt.signal,
+    killable(work) {
+      for (const { signal, stop } of listeners) process.off(signal, stop);
+      try {
+        return work();
+      } finally {
+        for (const { signal, stop } of listeners) process.on(signal, stop);
+      }
+    },
     get onKey() {
       return process.stdin.isTTY
         ? (listener: (key: string) => void) => readKeys(listener, interrupt)

@@ -3,13 +3,15 @@
 
 import { LineCounter, parseAllDocuments } from 'yaml';
 import { SyncerError } from '../../../proto/errors.ts';
-import { asTyped, withPlainBlanks } from '../../config/yaml-document.ts';
+import { asTyped, plainOf, withPlainBlanks } from '../../config/yaml-document.ts';
 import { yamlCause } from '../../support/yaml-cause.ts';
+import { checkValueCount } from './size-limit.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns all documents of a text. Throws `import.syntax`, which quotes nothing of the text. */
+/** Returns all documents of a text. Throws a `SyncerError`, which quotes no value of the text. */
 export function documentsIn(text: string, source: string): readonly unknown[] {
+  checkValueCount(text, source);
   const plain = withPlainBlanks(text.replaceAll('\r\n', '\n'));
   const isJson = /^(?:\s*(?:\/\/|#).*\n)*\s*(?:\{|\/\*)/.test(plain);
   const lineCounter = new LineCounter();
@@ -25,9 +27,10 @@ export function documentsIn(text: string, source: string): readonly unknown[] {
       line = lineCounter.linePos(error?.pos[0] ?? document.range[0]).line;
       if (error !== undefined) throw error;
       asTyped(document);
-      return document.toJS() as unknown;
+      return plainOf(document.contents, document, lineCounter, source);
     });
   } catch (thrown) {
+    if (thrown instanceof SyncerError) throw thrown;
     throw new SyncerError('import.syntax', { source, line, reason: yamlCause(thrown) });
   }
 }

@@ -16,17 +16,23 @@ import { setupOfPolarisSync } from './polaris-sync.ts';
 import type { ImportOptions, Setup } from './setup.ts';
 import { bytesOf, maxBytes, tooLarge } from './size-limit.ts';
 
-/** `given` is a path, `-` for standard input, or a URL. Throws `SyncerError`. */
-export async function readSetup(
+/**
+ * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.
+ * Both throw `SyncerError`.
+ */
+export async function loadSource(
   given: string,
   options: ImportOptions,
   interrupt: AbortSignal,
-): Promise<Setup> {
+): Promise<() => Setup> {
   // A scheme, a login, or a host with a port. `C:\` begins a path.
   const isUrl = /^[a-z][\w+:]+:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@|^[\w.[\]:-]+:\d+(?:[/#]|$)/i.test(
     given,
   );
-  if (!isUrl || existsSync(given)) return setupIn(await readFile(given, interrupt), given, options);
+  if (!isUrl || existsSync(given)) {
+    const content = await readFile(given, interrupt);
+    return () => setupIn(content, given, options);
+  }
   const url = URL.parse(given.includes('://') ? given : `http://${given}`);
   // The error does not repeat the address, whose password could be anywhere in it.
   if (
@@ -36,9 +42,12 @@ export async function readSetup(
   ) {
     throw new SyncerError('import.wrong-url');
   }
-  return /\.(?:sql|gz|json|ya?ml)$/i.test(url.pathname)
-    ? setupIn(await download(url, interrupt), shownUrl(url), options)
-    : setupOfNacosSync(await askNacosSync(url, interrupt), options);
+  if (/\.(?:sql|gz|json|ya?ml)$/i.test(url.pathname)) {
+    const content = await download(url, interrupt);
+    return () => setupIn(content, shownUrl(url), options);
+  }
+  const data = await askNacosSync(url, interrupt);
+  return () => setupOfNacosSync(data, options);
 }
 
 async function readFile(file: string, interrupt: AbortSignal): Promise<Uint8Array> {
@@ -124,8 +133,9 @@ function dumpIn(bytes: Uint8Array): string | undefined {
 /** Empties the lines that `helm get values` and `helm get all` print around the values. Line numbers stay. */
 function withoutHelmHeadings(text: string): string {
   const emptied = (part: string): string => part.replaceAll(/.+/g, '');
+  // The first pattern is sticky, or a text without headings would be searched again from each line.
   return text
-    .replace(/^[^]*?^(?:USER-SUPPLIED|COMPUTED) VALUES:[ \t]*$/m, emptied)
+    .replace(/[^]*?^(?:USER-SUPPLIED|COMPUTED) VALUES:[ \t]*$/my, emptied)
     .replace(/^(?:COMPUTED VALUES|HOOKS|MANIFEST):[ \t]*$[^]*/m, '')
     .replaceAll(/^WARNING: .*/gm, '');
 }

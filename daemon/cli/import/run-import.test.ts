@@ -47,6 +47,17 @@ describe('syncer import', () => {
     expect(new Set(ports).size).toBe(6);
   });
 
+  it.each([
+    ['more than 500,000 lines or values', 'k: 1\n'.repeat(500_000)],
+    [':104: *a exceeds the limit of 100 uses', `k:\n- &a 1\n${'- *a\n'.repeat(101)}`],
+  ])('refuses Helm values past a limit: %s', async (message, values) => {
+    const file = join(folder, 'values.yaml');
+    writeFileSync(file, `syncCatalog: {}\n${values}`);
+    const { code, text } = await importing(file);
+    expect(code).toBe(78);
+    expect(text).toContain(message);
+  });
+
   it('writes nothing in a dry run, and has no password in its JSON', async () => {
     const { text } = await importing(dump, '--dry-run', '--json');
     expect(JSON.parse(text)).toMatchObject({

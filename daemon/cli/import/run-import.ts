@@ -4,7 +4,7 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { isConfirmed } from '../confirm.ts';
 import { printConfigProblems } from '../problem-list.ts';
 import type { Session } from '../session.ts';
-import { readSetup } from './read-setup.ts';
+import { loadSource } from './read-setup.ts';
 import { printReport } from './report.ts';
 import type { ImportOptions } from './setup.ts';
 import { isTaken, loadSiteFile, siteFiles, writeSiteFiles } from './site-files.ts';
@@ -20,13 +20,15 @@ export async function runImport(
   source: string,
   options: RunOptions,
 ): Promise<number> {
-  const setup = await readSetup(source, options, session.io.interrupt);
+  const killable = session.io.killable ?? (<Result>(work: () => Result): Result => work());
+  const parse = await loadSource(source, options, session.io.interrupt);
+  const setup = killable(parse);
   if (setup.transfers.length === 0) {
     printReport(session, setup, [], false);
     return exitCodes.failure;
   }
-  const files = siteFiles(setup, options.directory, session);
-  const problems = files.flatMap((file) => loadSiteFile(file).problems);
+  const files = killable(() => siteFiles(setup, options.directory, session));
+  const problems = killable(() => files.flatMap((file) => loadSiteFile(file).problems));
   if (problems.length > 0) {
     if (!session.json) printConfigProblems(session, problems);
     const keys = problems.map(({ code, parameters }) => parameters.key ?? code);

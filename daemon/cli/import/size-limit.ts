@@ -1,4 +1,4 @@
-// The limit for the size of an input, whether it comes from a file, a pipe or a server.
+// The limits for the size of an input, whether it comes from a file, a pipe or a server.
 
 import { SyncerError } from '../../../proto/errors.ts';
 
@@ -23,4 +23,16 @@ export async function bytesOf(
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
+}
+
+/** Parsing YAML takes time and memory for each value, however short. */
+const maxValues = 500_000;
+
+/** Estimates the values of YAML or JSON by what separates them. Throws `import.too-many-values`. */
+export function checkValueCount(text: string, source: string): void {
+  const separator = /[\n,]\s*/g;
+  for (let count = 1; separator.test(text); count += 1) {
+    if (count > maxValues)
+      throw new SyncerError('import.too-many-values', { source, limit: maxValues });
+  }
 }
