@@ -6,7 +6,7 @@ import { errorMessage } from '../../../../proto/error-message.ts';
 import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
-import { environmentProxy } from '../../../support/proxy/environment-proxy.ts';
+import { environmentProxy } from '../../../../proto/proxy/variables.ts';
 import { contextOf, readKubeconfig, defaultKubeconfigs, type KubeContext } from './kubeconfig.ts';
 import type { Material } from './material.ts';
 
@@ -31,7 +31,7 @@ export function findContext(
 ): KubeContext {
   const found = foundContext(file, context, registry);
   // A pod needs no proxy to reach the API server of its own cluster.
-  if (found.source === podSource) return found;
+  if (found.source === podSource) return { ...found, proxy: false };
   const { proxy = '', server } = found;
   return { ...found, proxy: proxy === '' ? environmentProxy(server, process.env) : proxy };
 }
