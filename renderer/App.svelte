@@ -92,8 +92,10 @@
   onclick={(event) => {
     event.preventDefault();
     main?.focus();
-  }}>{t('ui.app.skip')}</a
+  }}
 >
+  {t('ui.app.skip')}
+</a>
 <div class="app" class:alone={isAlone}>
   {#if !isAlone}<Sidebar />{/if}
   <div class="frame">

@@ -3,10 +3,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
 import { configReference, optionReference } from '../../daemon/config/reference.ts';
 import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
 import { createTranslator, locales, type Locale } from '../../proto/translate.ts';
+import { formatMarkdown } from '../format-markdown.ts';
 import { commandReference } from './commands.ts';
 import { compatibilityReference } from './compatibility.ts';
 import { dataFileReference } from './data-files.ts';
@@ -59,5 +59,5 @@ export async function renderPage(page: GeneratedPage): Promise<string> {
   const section = new RegExp(`(?<=<!-- ${mark} -->\n).*(?=<!-- end of ${mark} -->)`, 's');
   if (!section.test(text)) throw new Error(`${path} has no section “${mark}”`);
   const updated = text.replace(section, () => `\n${generate()}\n\n`);
-  return format(updated, { ...(await resolveConfig(file)), filepath: file });
+  return formatMarkdown(updated);
 }

@@ -73,7 +73,18 @@ export async function openSite(context: StartContext) {
     clock,
     logger: loggerOf('membership'),
   });
-  return { cluster, node, registry, directory, isMirror, auth, security, claimStore, goSyncer, restored };
+  return {
+    cluster,
+    node,
+    registry,
+    directory,
+    isMirror,
+    auth,
+    security,
+    claimStore,
+    goSyncer,
+    restored,
+  };
 }
 
 /** The name of this machine, for a registry that is addressed by loopback. */

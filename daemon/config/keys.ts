@@ -6,7 +6,11 @@ import { configSchema, keyFacts } from './schema.ts';
 
 /** How a value is written in a flag or a variable. */
 export type KeyKind =
-  'text' | 'number' | 'boolean' | /** Comma separated. */ 'list' | /** Only in YAML. */ 'structure';
+  | 'text'
+  | 'number'
+  | 'boolean'
+  | /** Comma separated. */ 'list'
+  | /** Only in YAML. */ 'structure';
 
 export interface ConfigKey {
   /** `gossip.bind`: as in YAML. */

@@ -49,7 +49,8 @@ export interface RemovalRecord {
 }
 
 export type LogEntry =
-  ({ readonly type: 'upsert' } & ExportRecord) | ({ readonly type: 'removal' } & RemovalRecord);
+  | ({ readonly type: 'upsert' } & ExportRecord)
+  | ({ readonly type: 'removal' } & RemovalRecord);
 
 /** What the origin reports about its own registry. */
 export interface ExportHealth {

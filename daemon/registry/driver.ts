@@ -139,7 +139,8 @@ export type WriteFailure =
   | { readonly code: 'fenced'; readonly retry: false; readonly detail: string };
 
 export type WriteResult<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: WriteFailure };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly failure: WriteFailure };
 
 /** What `ensureService` found or made. */
 export interface EnsuredService {

@@ -24,7 +24,8 @@ export type RegistryError =
 
 /** What a call gave, or why it gave nothing. */
 export type Result<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RegistryError };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: RegistryError };
 
 /** Returns the error for an answer that arrived but cannot be used. A partial answer counts as none. */
 export function badAnswer(detail: string): RegistryError {

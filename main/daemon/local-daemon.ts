@@ -53,7 +53,8 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
   };
   /** Kept once found: a unit that was started but not enabled must still be the one to start again. */
   let system:
-    { readonly service: SystemService; readonly supervisor: ServiceSupervisor } | undefined;
+    | { readonly service: SystemService; readonly supervisor: ServiceSupervisor }
+    | undefined;
 
   const link = createDaemonLink({
     own: places.address,

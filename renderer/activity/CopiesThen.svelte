@@ -69,8 +69,10 @@
                     href={formatRoute({
                       page: 'instances',
                       query: { text: instance, row: instance },
-                    })}><code title={instance}>{addressOf(proof)}</code></a
+                    })}
                   >
+                    <code title={instance}>{addressOf(proof)}</code>
+                  </a>
                 </td>
                 <td>{from}</td>
                 <td>{actionLabel(proof.action)} <Time timeMs={proof.timeMs} /></td>
@@ -81,9 +83,9 @@
       </div>
       {#if copies.there.length > drawn}
         <div>
-          <Button onclick={() => (drawn += step)}
-            >{t('ui.table.more', { count: copies.there.length - drawn })}</Button
-          >
+          <Button onclick={() => (drawn += step)}>
+            {t('ui.table.more', { count: copies.there.length - drawn })}
+          </Button>
         </div>
       {/if}
     {/if}

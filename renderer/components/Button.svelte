@@ -63,8 +63,10 @@
       disabled={disabled || (does !== undefined && !canSend(does))}
       aria-label={label}
       title={label}
-      aria-pressed={pressed}>{@render content()}</button
+      aria-pressed={pressed}
     >
+      {@render content()}
+    </button>
   {:else}
     <a {href} class={classes} aria-label={label} title={label}>{@render content()}</a>
   {/if}

@@ -88,9 +88,9 @@
         <Button kind="main" onclick={oncancel}>{t('ui.do.close')}</Button>
       {:else}
         <Button onclick={oncancel}>{t(running ? 'ui.do.close' : 'ui.do.cancel')}</Button>
-        <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={() => onconfirm?.()}
-          >{verb}</Button
-        >
+        <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={() => onconfirm?.()}>
+          {verb}
+        </Button>
       {/if}
     </footer>
   </form>

@@ -29,8 +29,10 @@
 {#if end !== text}<span
     class="start"
     style:--end={`${widthOf(end) + 0.3}ch`}
-    style:--after={`${after === '' ? 0 : widthOf(after) + 1}ch`}>{text.slice(0, -end.length)}</span
-  >{/if}{end}{#if after !== ''}<span class="after quiet">{` ${after}`}</span>{/if}
+    style:--after={`${after === '' ? 0 : widthOf(after) + 1}ch`}
+  >
+    {text.slice(0, -end.length)}
+  </span>{/if}{end}{#if after !== ''}<span class="after quiet">{` ${after}`}</span>{/if}
 
 <style>
   .start {

@@ -56,8 +56,9 @@
             <a
               class="service"
               href={formatRoute({ page: 'instances', query: { text: entry.service } })}
-              >{entry.service}</a
             >
+              {entry.service}
+            </a>
           {/if}
         {/if}
         {#if entry.instance !== '' && entry.reason?.key !== 'reason.address-changed'}
@@ -68,8 +69,10 @@
               href={formatRoute({
                 page: 'instances',
                 query: { text: entry.instance, row: entry.instance },
-              })}><code title={entry.instance}>{addressOf(entry)}</code></a
+              })}
             >
+              <code title={entry.instance}>{addressOf(entry)}</code>
+            </a>
           {/if}
         {/if}
         {#if !reasonOf(entry).includes(entry.cluster)}

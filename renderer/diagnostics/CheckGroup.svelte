@@ -33,9 +33,9 @@
   </ul>
   {#if left.length > 0}
     <div>
-      <Button kind="quiet" onclick={() => (isWhole = true)}
-        >{t('ui.diagnostics.more', { count: left.length })}</Button
-      >
+      <Button kind="quiet" onclick={() => (isWhole = true)}>
+        {t('ui.diagnostics.more', { count: left.length })}
+      </Button>
     </div>
   {/if}
 </Card>

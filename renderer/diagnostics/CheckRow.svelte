@@ -44,13 +44,13 @@
         <b>{t('ui.diagnostics.remedy-is')}</b>
         {renderText(result.remedy, t, clock.daemonMs)}
         {#if site !== undefined}
-          <a href={formatRoute({ page: 'site', query: { name: site } })}
-            >{t('ui.diagnostics.open-site', { site })}</a
-          >
+          <a href={formatRoute({ page: 'site', query: { name: site } })}>
+            {t('ui.diagnostics.open-site', { site })}
+          </a>
         {:else if key !== undefined}
-          <a href={formatRoute({ page: 'settings', query: { key } })}
-            >{t('ui.diagnostics.open-setting')}</a
-          >
+          <a href={formatRoute({ page: 'settings', query: { key } })}>
+            {t('ui.diagnostics.open-setting')}
+          </a>
         {/if}
       </p>
     {/if}

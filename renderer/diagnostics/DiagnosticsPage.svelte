@@ -108,12 +108,12 @@
   {/snippet}
   {#snippet actions()}
     <ExportMenu name="diagnostics" columns={columns()} rows={() => sorted} />
-    <Button icon={Copy} disabled={results.length === 0} onclick={copy}
-      >{t('ui.diagnostics.copy')}</Button
-    >
-    <Button icon={RotateCw} disabled={running.size > 0} onclick={() => run([])}
-      >{t('ui.diagnostics.run')}</Button
-    >
+    <Button icon={Copy} disabled={results.length === 0} onclick={copy}>
+      {t('ui.diagnostics.copy')}
+    </Button>
+    <Button icon={RotateCw} disabled={running.size > 0} onclick={() => run([])}>
+      {t('ui.diagnostics.run')}
+    </Button>
   {/snippet}
 
   {#if error !== undefined}

@@ -75,10 +75,10 @@
     <p>{t('ui.bundle.preview')}</p>
     {#each preview.files as { name, bytes, text } (name)}
       <details>
-        <summary
-          ><code>{name}</code>
-          <span class="quiet">{formatBytes(bytes, language.locale)}</span></summary
-        >
+        <summary>
+          <code>{name}</code>
+          <span class="quiet">{formatBytes(bytes, language.locale)}</span>
+        </summary>
         <pre class="mono">{text}</pre>
       </details>
     {/each}

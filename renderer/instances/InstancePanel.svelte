@@ -102,8 +102,9 @@
             does="applyConfig"
             onclick={() =>
               void carryOut(leaveOut(daemon, row), t, () => t('ui.instance.rule-ready'))}
-            >{t('ui.instance.leave-out')}</Button
           >
+            {t('ui.instance.leave-out')}
+          </Button>
         </div>
       {/if}
     </div>
@@ -132,16 +133,18 @@
       <dl class="pairs">
         <dt>{t('ui.column.service')}</dt>
         <dd>
-          <a href={formatRoute({ page: 'services', query: { text: row.key?.name ?? '' } })}
-            >{row.key?.app}/{row.key?.name} {row.key?.version}</a
-          >
+          <a href={formatRoute({ page: 'services', query: { text: row.key?.name ?? '' } })}>
+            {row.key?.app}/{row.key?.name}
+            {row.key?.version}
+          </a>
         </dd>
         <dt>{t('ui.instance.tenant')}</dt>
         <dd>{row.key?.domain}/{row.key?.project} {row.key?.environment}</dd>
         <dt>{t('ui.instance.endpoints')}</dt>
         <dd>
-          {#each row.endpoints as endpoint, index (index)}<code class="line">{endpoint}</code
-            >{/each}
+          {#each row.endpoints as endpoint, index (index)}<code class="line">
+              {endpoint}
+            </code>{/each}
         </dd>
         <dt>{t('ui.column.host')}</dt>
         <dd>{row.hostName}</dd>
@@ -152,9 +155,9 @@
         {#if row.state !== 'native'}
           <dt>{t('ui.column.origin')}</dt>
           <dd>
-            <a href={formatRoute({ page: 'site', query: { name: row.originCluster } })}
-              >{row.originCluster}</a
-            >
+            <a href={formatRoute({ page: 'site', query: { name: row.originCluster } })}>
+              {row.originCluster}
+            </a>
           </dd>
           <dt>{t('ui.instance.id-origin')}</dt>
           <dd><code>{row.originInstanceId}</code></dd>

@@ -88,9 +88,9 @@
     <!-- A tick here would read as the health of the instance. -->
     <span class="quiet">{stateLabel(word)}</span>
   {:else}
-    <span title={reasonText(unreachable ?? row.view?.differences[0]?.reason)}
-      ><StateBadge tone={toneOf(word)} word={stateLabel(word)} /></span
-    >
+    <span title={reasonText(unreachable ?? row.view?.differences[0]?.reason)}>
+      <StateBadge tone={toneOf(word)} word={stateLabel(word)} />
+    </span>
   {/if}
 {/snippet}
 {#snippet endpointCell(instance: InstanceRow)}
@@ -107,9 +107,9 @@
   />{/snippet}
 {#snippet leaseCell(instance: InstanceRow)}
   {#if instance.expiresAtMs !== undefined}
-    <span class="ending" title={t('ui.instance.expires')}
-      ><Time timeMs={instance.expiresAtMs} as="left" brief /></span
-    >
+    <span class="ending" title={t('ui.instance.expires')}>
+      <Time timeMs={instance.expiresAtMs} as="left" brief />
+    </span>
   {:else if instance.leaseUntilMs !== undefined}
     <Time timeMs={instance.leaseUntilMs} as="left" brief />
   {:else}

@@ -98,9 +98,9 @@
   {/snippet}
   {#snippet actions()}
     {#if notUp > 0 && notUp !== answer?.total}
-      <Button onclick={() => router.refine({ status: 'not-up' })}
-        >{t('ui.instances.show-not-up')}</Button
-      >
+      <Button onclick={() => router.refine({ status: 'not-up' })}>
+        {t('ui.instances.show-not-up')}
+      </Button>
     {/if}
     <ExportMenu name="instances" columns={exportColumns(t)} rows={allRows} />
   {/snippet}

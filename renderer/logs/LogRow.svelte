@@ -19,9 +19,9 @@
   <p class="dropped quiet">{t('ui.logs.dropped', { count: line.dropped })}</p>
 {/if}
 <div class="line" data-tone={tone}>
-  <time class="quiet num" title={formatUtc(line.timeMs)}
-    >{formatTime(line.timeMs, clock.todayMs, language.locale)}</time
-  >
+  <time class="quiet num" title={formatUtc(line.timeMs)}>
+    {formatTime(line.timeMs, clock.todayMs, language.locale)}
+  </time>
   <span class="row tight" class:quiet={tone === undefined} class:toned={tone !== undefined}>
     {#if tone !== undefined}<Sign {tone} />{/if}
     {level === undefined ? line.level : t(`ui.logs.of-level.${level}`)}
@@ -36,9 +36,9 @@
           <pre class="mono">{value}</pre>
         </details>
       {:else}
-        <span class="small second"
-          ><span class="quiet">{name}</span> <bdi class="medium">{value}</bdi></span
-        >
+        <span class="small second">
+          <span class="quiet">{name}</span> <bdi class="medium">{value}</bdi>
+        </span>
       {/if}
     {/each}
   </div>

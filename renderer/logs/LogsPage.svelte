@@ -123,8 +123,9 @@
       icon={pause === undefined ? Pause : Play}
       onclick={() =>
         pause === undefined ? (pause = { lines: tail.lines, by: 'button' }) : resume()}
-      >{t(pause === undefined ? 'ui.logs.pause' : 'ui.logs.go-on')}</Button
     >
+      {t(pause === undefined ? 'ui.logs.pause' : 'ui.logs.go-on')}
+    </Button>
   {/snippet}
 
   <div class="tools">
@@ -150,9 +151,9 @@
     />
     {#if level === 'debug'}
       <!-- The daemon keeps no lines below its own level. -->
-      <a href={formatRoute({ page: 'settings', query: { key: 'log.level' } })}
-        >{t('ui.logs.set-level')}</a
-      >
+      <a href={formatRoute({ page: 'settings', query: { key: 'log.level' } })}>
+        {t('ui.logs.set-level')}
+      </a>
     {/if}
   </div>
 

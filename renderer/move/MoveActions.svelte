@@ -63,7 +63,9 @@
     icon={isReady ? undefined : Lock}
     disabled={!isReady}
     does="finishMove"
-    onclick={() => onend('finish')}>{t('ui.move.finish.open')}</Button
+    onclick={() => onend('finish')}
   >
+    {t('ui.move.finish.open')}
+  </Button>
 {/if}
 <Menu compact label={t('ui.move.more')} {items} />

@@ -62,9 +62,9 @@
       <p class="second">{t('ui.move.way.new-about')}</p>
       {#if access.may('startMove')}
         <div class="tools">
-          <Button kind={finished ? 'plain' : 'main'} does="startMove" onclick={onstart}
-            >{t('ui.move.start.open')}</Button
-          >
+          <Button kind={finished ? 'plain' : 'main'} does="startMove" onclick={onstart}>
+            {t('ui.move.start.open')}
+          </Button>
         </div>
       {:else}
         <p class="quiet">{t('ui.move.read-only')}</p>

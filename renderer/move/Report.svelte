@@ -46,9 +46,9 @@
   <div class="tools note">
     <p class="grow">{t(isOurs ? 'ui.move.record.about' : 'ui.move.record.elsewhere', { from })}</p>
     {#if isOurs}
-      <Button size="low" does="startMove" onclick={() => void record()}
-        >{t('ui.move.start.do')}</Button
-      >
+      <Button size="low" does="startMove" onclick={() => void record()}>
+        {t('ui.move.start.do')}
+      </Button>
     {/if}
   </div>
 {/if}

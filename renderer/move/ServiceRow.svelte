@@ -27,9 +27,9 @@
   <span class="row">
     <span class="num" class:quiet={count === 0}>{formatCount(count, language.locale)}</span>
     {#if count <= maxDots}
-      <span class="dots ample"
-        >{#each { length: count }, index (index)}<i></i>{/each}</span
-      >
+      <span class="dots ample">
+        {#each { length: count }, index (index)}<i></i>{/each}
+      </span>
     {/if}
   </span>
 {/snippet}

@@ -43,9 +43,9 @@
 
 {#snippet row(service: MoveService)}
   <ServiceRow {service} {report}>
-    <a href={formatRoute({ page: 'services', query: { text: service.name } })}
-      >{harmless(service.name)}</a
-    >
+    <a href={formatRoute({ page: 'services', query: { text: service.name } })}>
+      {harmless(service.name)}
+    </a>
     {#if qualifiers.has(service.id)}
       <span class="small quiet">{harmless(qualifiers.get(service.id) ?? '')}</span>
     {/if}

@@ -30,9 +30,9 @@
   <ul aria-label={t('ui.move.checks')}>
     {#each moveChecks(report, t) as { state, title, detail }, index (index)}
       <li>
-        <span class="sign"
-          ><StateBadge tone={tones[state]} word={toneLabel(tones[state])} compact /></span
-        >
+        <span class="sign">
+          <StateBadge tone={tones[state]} word={toneLabel(tones[state])} compact />
+        </span>
         <div>
           <p class="medium">{title}</p>
           <p class="small quiet">{detail}</p>

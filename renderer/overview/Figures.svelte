@@ -53,9 +53,9 @@
     <span class="small medium quiet">{name}</span>
     <span class="value">
       <b class="num">{isKnown ? value : '–'}</b>
-      <span class="small quiet"
-        >{isKnown || (note !== '' && !isOutdated) ? note : t('ui.overview.unknown')}</span
-      >
+      <span class="small quiet">
+        {isKnown || (note !== '' && !isOutdated) ? note : t('ui.overview.unknown')}
+      </span>
     </span>
   </a>
 {/snippet}

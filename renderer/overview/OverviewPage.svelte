@@ -88,8 +88,10 @@
           does="pause"
           icon={Pause}
           size={verdict.action === undefined ? 'normal' : 'high'}
-          onclick={() => pause(daemon, '')}>{t('ui.pause.pause')}</Button
+          onclick={() => pause(daemon, '')}
         >
+          {t('ui.pause.pause')}
+        </Button>
       {/if}
       {#if sites.length === 0 && pool?.registry?.reason === 'unreachable'}
         <!-- Without any other site, the address is probably wrong. -->

@@ -79,10 +79,10 @@
               onclick={() => toggled.set(key, !isOpen)}
             >
               {#if isOpen}<ChevronDown size={14} />{:else}<ChevronRight size={14} />{/if}
-              <span
-                >{service.name}
-                <span class="small quiet">{service.app} {service.version}</span></span
-              >
+              <span>
+                {service.name}
+                <span class="small quiet">{service.app} {service.version}</span>
+              </span>
             </button>
           </th>
           <td class="words second">{service.cluster}</td>
@@ -107,9 +107,9 @@
         </tr>
         {#if isOpen}
           <tr>
-            <td class="copies" colspan={mayChoose ? 6 : 5}
-              ><CopyTable {service} {text} {decisions} /></td
-            >
+            <td class="copies" colspan={mayChoose ? 6 : 5}>
+              <CopyTable {service} {text} {decisions} />
+            </td>
           </tr>
         {/if}
       {/each}

@@ -68,12 +68,12 @@
         <div class="code note" role="group" aria-label={t('ui.replicas.code', { number })}>
           <code>{code}</code>
           <div class="tools">
-            <Button size="low" icon={Copy} onclick={() => void copyText(code, t)}
-              >{t('ui.do.copy')}</Button
-            >
-            <Button size="low" kind="quiet" onclick={() => void copyText(`syncer join ${code}`, t)}
-              >{t('ui.replicas.copy-command')}</Button
-            >
+            <Button size="low" icon={Copy} onclick={() => void copyText(code, t)}>
+              {t('ui.do.copy')}
+            </Button>
+            <Button size="low" kind="quiet" onclick={() => void copyText(`syncer join ${code}`, t)}>
+              {t('ui.replicas.copy-command')}
+            </Button>
           </div>
         </div>
       {/each}
@@ -94,10 +94,11 @@
             does="inviteReplicas"
             disabled={isBusy}
             onclick={() => void invite()}
-            >{open.length > 0
-              ? t('ui.replicas.invite-again')
-              : t('ui.replicas.invite', { count: missing })}</Button
           >
+            {open.length > 0
+              ? t('ui.replicas.invite-again')
+              : t('ui.replicas.invite', { count: missing })}
+          </Button>
         </div>
       {/if}
     {/if}

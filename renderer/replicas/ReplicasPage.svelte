@@ -90,13 +90,13 @@
   {#snippet sentence()}<p role="status">{t(`ui.replicas.sentence.${verdict}`, values)}</p>{/snippet}
   {#snippet actions()}
     {#if phase === 'preparing' || phase === 'ready'}
-      <Button does="cancelReplicas" onclick={() => (isCancelling = true)}
-        >{t('ui.replicas.cancel')}</Button
-      >
+      <Button does="cancelReplicas" onclick={() => (isCancelling = true)}>
+        {t('ui.replicas.cancel')}
+      </Button>
     {:else if setup?.stranded === true}
-      <Button kind="main" does="cancelReplicas" disabled={isBusy} onclick={() => void cancel()}
-        >{t('ui.replicas.back-to-one')}</Button
-      >
+      <Button kind="main" does="cancelReplicas" disabled={isBusy} onclick={() => void cancel()}>
+        {t('ui.replicas.back-to-one')}
+      </Button>
     {/if}
   {/snippet}
 
@@ -130,8 +130,10 @@
                 kind={verdict === 'ready' ? 'main' : 'plain'}
                 does="switchToCluster"
                 disabled={isBusy || verdict !== 'ready'}
-                onclick={() => void switchMode()}>{t('ui.replicas.switch')}</Button
+                onclick={() => void switchMode()}
               >
+                {t('ui.replicas.switch')}
+              </Button>
             </div>
           </div>
         </Card>

@@ -49,9 +49,9 @@
 <Card title={t('ui.replicas.title')}>
   {#snippet actions()}
     {#if cluster && syncers.isCurrent && canHandOver(cluster)}
-      <Button size="low" does="transferLeader" onclick={() => (isAsking = true)}
-        >{t('ui.replicas.hand-over')}</Button
-      >
+      <Button size="low" does="transferLeader" onclick={() => (isAsking = true)}>
+        {t('ui.replicas.hand-over')}
+      </Button>
     {/if}
     {@render more?.()}
   {/snippet}

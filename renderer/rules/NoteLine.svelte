@@ -24,9 +24,9 @@
   <p>{note.text}</p>
   {#if note.fix !== undefined && mayEdit}
     {@const { value, edit } = note.fix}
-    <Button size="low" disabled={isOutdated} onclick={() => rulesDraft.edit(edit)}
-      >{t('ui.rules.use', { value })}</Button
-    >
+    <Button size="low" disabled={isOutdated} onclick={() => rulesDraft.edit(edit)}>
+      {t('ui.rules.use', { value })}
+    </Button>
   {/if}
 </div>
 

@@ -146,8 +146,9 @@
             kind="quiet"
             size="low"
             onclick={() => void insert(Math.min(index, rules.length), rule)}
-            >{t('ui.rules.restore')}</Button
           >
+            {t('ui.rules.restore')}
+          </Button>
         </span>
       </div>
     {/each}

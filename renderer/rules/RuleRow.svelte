@@ -104,8 +104,10 @@
       bind:this={handle}
       aria-label={t('ui.rules.handle', { position })}
       title={t('ui.rules.handle', { position })}
-      {onkeydown}><Grip size={14} />{position}</span
+      {onkeydown}
     >
+      <Grip size={14} />{position}
+    </span>
   {:else}
     <span class="position quiet num"><span></span>{position}</span>
   {/if}

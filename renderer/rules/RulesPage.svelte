@@ -130,9 +130,9 @@
           {#if rulesDraft.rules === undefined}
             <Notice tone="bad" word={t('ui.state.error')} text={t('ui.rules.unreadable')}>
               {#snippet actions()}
-                <Button onclick={() => router.refine({ tab: 'yaml' })}
-                  >{t('ui.rules.open-yaml')}</Button
-                >
+                <Button onclick={() => router.refine({ tab: 'yaml' })}>
+                  {t('ui.rules.open-yaml')}
+                </Button>
               {/snippet}
             </Notice>
           {:else}

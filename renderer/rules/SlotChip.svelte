@@ -51,8 +51,10 @@
     data-slot={value.path.join('.')}
     aria-haspopup="dialog"
     aria-expanded={editing.isOpen}
-    onclick={editing.onopen}>{@render content()}</button
+    onclick={editing.onopen}
   >
+    {@render content()}
+  </button>
   {#if editing.isOpen && button !== undefined}
     <Popover anchor={button} label={name} onclose={editing.onclose}>
       <div

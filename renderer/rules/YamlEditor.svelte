@@ -50,9 +50,9 @@
 
 <Card title={t('ui.rules.yaml-title')} divided>
   {#snippet actions()}
-    <Button kind="quiet" size="low" icon={Copy} onclick={() => void copyText(rulesDraft.text, t)}
-      >{t('ui.do.copy')}</Button
-    >
+    <Button kind="quiet" size="low" icon={Copy} onclick={() => void copyText(rulesDraft.text, t)}>
+      {t('ui.do.copy')}
+    </Button>
   {/snippet}
   <div
     class="editor"
@@ -74,15 +74,17 @@
           <span class="number">{number}</span>
           <span class="sign">{isAdded ? '+' : ''}</span>
           <span class="clip">
-            <span class="code" style:translate="{-scroll.left}px 0"
-              >{#each tokensOf( line, here.flatMap(({ name }) => name?.value ?? []) ) as { text, kind }, at (at)}<span
-                  class={kind}>{text}</span
-                >{/each}{#if removed.length > 0}<span class="former"
-                  >{removed.length === 1
+            <span class="code" style:translate="{-scroll.left}px 0">
+              {#each tokensOf( line, here.flatMap(({ name }) => name?.value ?? []) ) as { text, kind }, at (at)}<span
+                  class={kind}
+                >
+                  {text}
+                </span>{/each}{#if removed.length > 0}<span class="former">
+                  {removed.length === 1
                     ? `− ${removed[0]?.trim()}`
-                    : t('ui.rules.lines-removed', { count: removed.length })}</span
-                >{/if}</span
-            >
+                    : t('ui.rules.lines-removed', { count: removed.length })}
+                </span>{/if}
+            </span>
           </span>
         </div>
       {/each}

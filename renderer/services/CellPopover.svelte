@@ -83,9 +83,9 @@
             {t(`ui.services.source.${kind}` as MessageKey, { count, up })}
           </span>
           {#if rule !== ''}
-            <a href={formatRoute({ page: 'rules', query: { rule } })}
-              >{t('ui.services.rule', { rule })}</a
-            >
+            <a href={formatRoute({ page: 'rules', query: { rule } })}>
+              {t('ui.services.rule', { rule })}
+            </a>
           {/if}
         </dd>
       {/each}

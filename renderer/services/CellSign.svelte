@@ -23,9 +23,9 @@
 {:else if kind.startsWith('left-out')}
   <Sign tone="off" size={12} muted />
 {:else}
-  <svg viewBox="0 0 24 24" width="13" height="13" aria-hidden="true"
-    ><path d={outlines[outline]} /></svg
-  >
+  <svg viewBox="0 0 24 24" width="13" height="13" aria-hidden="true">
+    <path d={outlines[outline]} />
+  </svg>
 {/if}
 
 <style>

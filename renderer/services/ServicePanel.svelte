@@ -71,8 +71,10 @@
             <dt>
               <a
                 href={instancesLink(row, cluster)}
-                aria-label={t('ui.services.show-of', { service: row.name, cluster })}>{cluster}</a
+                aria-label={t('ui.services.show-of', { service: row.name, cluster })}
               >
+                {cluster}
+              </a>
             </dt>
             <dd><Cell cell={cellAt(row, cluster)} /></dd>
           {/each}

@@ -43,8 +43,9 @@
       kind="main"
       disabled={blocked || busy}
       onclick={() => (isPlain ? void confirm() : (asking = true))}
-      >{isPlain && !blocked ? t('ui.settings.apply') : t('ui.settings.review')}</Button
     >
+      {isPlain && !blocked ? t('ui.settings.apply') : t('ui.settings.review')}
+    </Button>
   </footer>
 {/if}
 {#if asking}

@@ -92,9 +92,9 @@
     {:else}
       <div class="elsewhere">
         <output {...attributes}>{otherPage.value}</output>
-        <Button href={formatRoute({ page: otherPage.page, query: {} })} iconAfter={ArrowRight}
-          >{otherPage.action}</Button
-        >
+        <Button href={formatRoute({ page: otherPage.page, query: {} })} iconAfter={ArrowRight}>
+          {otherPage.action}
+        </Button>
       </div>
     {/if}
   {/snippet}

@@ -153,10 +153,13 @@
         onclick={() =>
           void carryOut(desktop.exportSettings({}), t, ({ path }) =>
             t('ui.desktop.exported', { path }),
-          )}>{t('ui.desktop.export')}</Button
+          )}
       >
-      <Button onclick={() => void save(desktop.importSettings({}))}>{t('ui.desktop.import')}</Button
-      >
+        {t('ui.desktop.export')}
+      </Button>
+      <Button onclick={() => void save(desktop.importSettings({}))}>
+        {t('ui.desktop.import')}
+      </Button>
     </div>
   </Card>
 {/if}

@@ -147,8 +147,9 @@
     </p>
   {/snippet}
   {#snippet actions()}
-    <Button does="applyConfig" onclick={() => router.go('wizard')}>{t('ui.settings.wizard')}</Button
-    >
+    <Button does="applyConfig" onclick={() => router.go('wizard')}>
+      {t('ui.settings.wizard')}
+    </Button>
   {/snippet}
 
   {#if config.error !== undefined && (isDown || daemonState.connection.state === 'connected')}

@@ -82,9 +82,9 @@
                 {:else}<Time timeMs={token.usedMs} />{/if}
               </td>
               <td>
-                <Button kind="quiet" does="withdrawToken" onclick={() => (leaving = token.name)}
-                  >{t('ui.tokens.withdraw')}<span class="spoken">{token.name}</span></Button
-                >
+                <Button kind="quiet" does="withdrawToken" onclick={() => (leaving = token.name)}>
+                  {t('ui.tokens.withdraw')}<span class="spoken">{token.name}</span>
+                </Button>
               </td>
             </tr>
           {/each}
@@ -125,9 +125,9 @@
       }))}
       onchange={(value: (typeof validities)[number]) => (days = value)}
     />
-    <Button does="createToken" disabled={name.trim() === ''} onclick={() => void create()}
-      >{t('ui.tokens.make')}</Button
-    >
+    <Button does="createToken" disabled={name.trim() === ''} onclick={() => void create()}>
+      {t('ui.tokens.make')}
+    </Button>
   </form>
 </Card>
 

@@ -38,8 +38,9 @@
         kind={step === 'check' ? 'plain' : 'main'}
         onclick={() =>
           void desktop.update({ step }).catch((error: unknown) => noteFailure(error, t))}
-        >{t(`desktop.update.do.${step}`)}</Button
       >
+        {t(`desktop.update.do.${step}`)}
+      </Button>
     {/if}
   {/snippet}
 </Notice>

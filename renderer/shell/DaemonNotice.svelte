@@ -76,9 +76,9 @@
     {/snippet}
     {#if process.state === 'failed'}
       <p>
-        <a href={formatRoute({ page: 'settings', query: { section: 'pool' } })}
-          >{t('ui.process.change-settings')}</a
-        >
+        <a href={formatRoute({ page: 'settings', query: { section: 'pool' } })}>
+          {t('ui.process.change-settings')}
+        </a>
         {t('ui.process.change-settings-about')}
       </p>
     {/if}

@@ -27,9 +27,9 @@
       : t('ui.pool.open')}
   >
     {#snippet actions()}
-      <Button does="secure" onclick={() => router.go('clusters')}
-        >{isClosing ? t('ui.pool.show-codes') : t('ui.pool.close')}</Button
-      >
+      <Button does="secure" onclick={() => router.go('clusters')}>
+        {isClosing ? t('ui.pool.show-codes') : t('ui.pool.close')}
+      </Button>
     {/snippet}
   </Notice>
 {/if}

@@ -10,6 +10,6 @@
 </script>
 
 <Button does="rollBackConfig" onclick={() => void goBack(host)}>{t('ui.watch.go-back')}</Button>
-<Button does="restart" kind="main" onclick={() => void restart(host)}
-  >{t('ui.watch.restart')}</Button
->
+<Button does="restart" kind="main" onclick={() => void restart(host)}>
+  {t('ui.watch.restart')}
+</Button>

@@ -36,8 +36,9 @@
       <Button
         kind="main"
         onclick={() => void carryOut(desktop.start({}), t, () => t('ui.process.started'))}
-        >{t('ui.process.start')}</Button
       >
+        {t('ui.process.start')}
+      </Button>
     {/snippet}
   </Notice>
 {:else}

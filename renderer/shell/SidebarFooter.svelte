@@ -48,8 +48,9 @@
         aria-label={t('ui.sign-in.out')}
         title={t('ui.sign-in.out')}
         onclick={() => void signOut().catch((error: unknown) => noteFailure(error, t))}
-        ><LogOut size={14} /></button
       >
+        <LogOut size={14} />
+      </button>
     </div>
   {/if}
   <div class="row small quiet">
@@ -59,15 +60,19 @@
       lang={otherLocale}
       disabled={lockOf('language') !== undefined}
       title={lockOf('language')}
-      onclick={() => preferences.setLanguage(otherLocale)}>{t(`ui.language.${otherLocale}`)}</button
+      onclick={() => preferences.setLanguage(otherLocale)}
     >
+      {t(`ui.language.${otherLocale}`)}
+    </button>
     <button
       type="button"
       disabled={lockOf('theme') !== undefined}
       aria-label={t(`ui.theme.${preferences.theme}`)}
       title={lockOf('theme') ?? t('ui.theme.next', { theme: t(`ui.theme.${nextTheme}`) })}
-      onclick={() => preferences.setTheme(nextTheme)}><ThemeIcon size={14} /></button
+      onclick={() => preferences.setTheme(nextTheme)}
     >
+      <ThemeIcon size={14} />
+    </button>
   </div>
 </div>
 

@@ -56,9 +56,9 @@
         {#if access.may('pause')}
           <PauseEnd cluster={subject} untilMs={endOf(condition)} />
         {/if}
-        <Button does="resume" onclick={() => resume(daemon, subject)}
-          >{t('ui.pause.resume')}<span class="spoken">{subject}</span></Button
-        >
+        <Button does="resume" onclick={() => resume(daemon, subject)}>
+          {t('ui.pause.resume')}<span class="spoken">{subject}</span>
+        </Button>
       {:else if code === 'config-restart'}
         <RestartDue />
       {:else if code === 'config-waits'}

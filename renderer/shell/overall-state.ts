@@ -14,7 +14,12 @@ import { processState } from '../lib/process-state.svelte.ts';
 
 /** A state of the whole, or of the daemon's process where that says more. */
 export type OverallState =
-  Overall | 'connecting' | 'stopped' | 'failed' | 'stopping' | 'session-ended';
+  | Overall
+  | 'connecting'
+  | 'stopped'
+  | 'failed'
+  | 'stopping'
+  | 'session-ended';
 
 /** Reads reactive state: call it from markup or `$derived`. */
 export function overallState(): OverallState {

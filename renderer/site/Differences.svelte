@@ -78,18 +78,17 @@
                       href={formatRoute({
                         page: 'instances',
                         query: { text: row.originInstanceId },
-                      })}>{row.service?.name} {row.service?.version}</a
+                      })}
                     >
+                      {row.service?.name}
+                      {row.service?.version}
+                    </a>
                   {/if}
                 </td>
                 <td><code>{row.endpoints[0] ?? '–'}</code></td>
-                <td
-                  >{#if row.sinceMs === 0}–{:else}<Time
-                      timeMs={row.sinceMs}
-                      as="age"
-                      brief
-                    />{/if}</td
-                >
+                <td>
+                  {#if row.sinceMs === 0}–{:else}<Time timeMs={row.sinceMs} as="age" brief />{/if}
+                </td>
                 <td class="words">{reasonText(row.reason)}</td>
               </tr>
             {/each}

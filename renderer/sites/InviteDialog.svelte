@@ -41,8 +41,9 @@
   });
 </script>
 
-{#snippet another()}<Button does="invite" onclick={invite}>{t('ui.invite.another')}</Button
-  >{/snippet}
+{#snippet another()}<Button does="invite" onclick={invite}>
+    {t('ui.invite.another')}
+  </Button>{/snippet}
 
 <Dialog title={t('ui.invite.title')} oncancel={onclose}>
   {#if use !== undefined}

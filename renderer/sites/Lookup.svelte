@@ -49,9 +49,9 @@
         size="24"
       />
     </label>
-    <Button disabled={service.trim() === '' || busy} onclick={() => void ask()}
-      >{busy ? t('ui.lookup.asking') : t('ui.lookup.ask')}</Button
-    >
+    <Button disabled={service.trim() === '' || busy} onclick={() => void ask()}>
+      {busy ? t('ui.lookup.asking') : t('ui.lookup.ask')}
+    </Button>
   </form>
   {#if answer.error !== undefined}
     <Failed what={t('ui.lookup.title')} error={answer.error} onretry={() => void ask()} />

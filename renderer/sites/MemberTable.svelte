@@ -52,9 +52,9 @@
         {#each members as member (member.name)}
           {@const status = daemonState.connection.state === 'connected' ? member.status : 'unknown'}
           <tr>
-            <th scope="row"
-              >{member.self ? t('ui.clusters.self', { name: member.name }) : member.name}</th
-            >
+            <th scope="row">
+              {member.self ? t('ui.clusters.self', { name: member.name }) : member.name}
+            </th>
             <td>
               <StateBadge tone={toneOf(status)} word={stateLabel(status)} calm />
               {#if member.status === 'failed'}
@@ -63,8 +63,9 @@
                   kind="danger"
                   size="low"
                   onclick={() => (evicted = member.name)}
-                  >{t('ui.clusters.force')} …<span class="spoken">{member.name}</span></Button
                 >
+                  {t('ui.clusters.force')} …<span class="spoken">{member.name}</span>
+                </Button>
               {/if}
             </td>
             <td class="wide"><code>{member.address}:{member.port}</code></td>

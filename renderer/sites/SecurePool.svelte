@@ -63,9 +63,9 @@
   >
     {#snippet actions()}
       {#if codes.length === 0 && (waiting.length > 0 || !isClosing)}
-        <Button does="secure" kind="main" disabled={busy} onclick={() => void secure(false)}
-          >{isClosing ? t('ui.pool.show-codes') : t('ui.pool.close')}</Button
-        >
+        <Button does="secure" kind="main" disabled={busy} onclick={() => void secure(false)}>
+          {isClosing ? t('ui.pool.show-codes') : t('ui.pool.close')}
+        </Button>
       {/if}
     {/snippet}
     {#if codes.length > 0}
@@ -75,9 +75,9 @@
           <li>
             <b>{t('ui.pool.run-at', { site })}</b>
             <code>{line}</code>
-            <Button onclick={() => void copyText(line, t)}
-              >{t('ui.do.copy')}<span class="spoken">{site}</span></Button
-            >
+            <Button onclick={() => void copyText(line, t)}>
+              {t('ui.do.copy')}<span class="spoken">{site}</span>
+            </Button>
           </li>
         {/each}
       </ul>
@@ -85,9 +85,9 @@
     {#if others.length > 0 && access.may('secure')}
       <p class="others">
         {t('ui.pool.others', { names: list(others) })}
-        <Button kind="danger" disabled={busy} onclick={() => (finishing = true)}
-          >{t('ui.pool.finish')} …</Button
-        >
+        <Button kind="danger" disabled={busy} onclick={() => (finishing = true)}>
+          {t('ui.pool.finish')} …
+        </Button>
       </p>
     {/if}
   </Notice>

@@ -28,9 +28,9 @@
       <th scope="col" class="ample">{t('ui.column.registry')}</th>
       <th scope="col" class="roomy">{t('ui.clusters.members')}</th>
       <th scope="col" class="numeric wide">{t('ui.column.copies')}</th>
-      <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}
-        >{t('ui.sites.delay-in')}</th
-      >
+      <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}>
+        {t('ui.sites.delay-in')}
+      </th>
       <th scope="col" class="numeric roomy">{t('ui.sites.delay-out')}</th>
       <th scope="col"><span class="spoken">{t('ui.column.action')}</span></th>
     </tr>
@@ -55,9 +55,9 @@
             calm
           />
         </td>
-        <td class="ample second"
-          >{registryText(peer?.registryKind, peer?.registryVersion) || '–'}</td
-        >
+        <td class="ample second">
+          {registryText(peer?.registryKind, peer?.registryVersion) || '–'}
+        </td>
         <td class="roomy"><SyncerDots {syncers} /></td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
         <td class="numeric roomy">{shown(inward.delayMs, formatDelay)}</td>

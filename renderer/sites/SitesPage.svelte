@@ -103,8 +103,10 @@
         does="invite"
         kind={sites.length === 0 && pool?.standing !== 'open' ? 'main' : 'plain'}
         icon={Plus}
-        onclick={() => (inviting = true)}>{t('ui.invite.title')}</Button
+        onclick={() => (inviting = true)}
       >
+        {t('ui.invite.title')}
+      </Button>
     {/if}
   {/snippet}
 

@@ -41,8 +41,10 @@
   </div>
   {#if !hasDelays}
     {#if site.relayFor > 0}<span class="tag">{t('ui.topology.relay')}</span>{:else if dialsOut}<span
-        class="tag">{t('ui.topology.dials-out')}</span
-      >{/if}
+        class="tag"
+      >
+        {t('ui.topology.dials-out')}
+      </span>{/if}
   {:else if !isIdle}
     <div class="delays small num">
       <span class="quiet">{t('ui.topology.in')}</span>

@@ -43,9 +43,9 @@
 </script>
 
 {#snippet dots(syncers: readonly Syncer[])}
-  <td
-    >{#if syncers.length === 0}–{:else}<SyncerDots {syncers} />{/if}</td
-  >
+  <td>
+    {#if syncers.length === 0}–{:else}<SyncerDots {syncers} />{/if}
+  </td>
 {/snippet}
 
 <div class="scroll-x">
@@ -62,16 +62,16 @@
     </thead>
     <tbody>
       <tr>
-        <th scope="row"
-          ><div class="site">
+        <th scope="row">
+          <div class="site">
             <a href={formatRoute({ page: 'replicas', query: {} })}>{state.identity?.cluster}</a>
             <span class="small quiet">
               {t('ui.topology.here')} · {registryText(state.registry?.kind)}
               {state.registry?.version}
               {#if ownRoute !== undefined}· {renderText(ownRoute, t, 0)}{/if}
             </span>
-          </div></th
-        >
+          </div>
+        </th>
         <td>
           {#if standing.tone === 'off'}
             <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
@@ -93,13 +93,13 @@
       </tr>
       {#each worstFirst(sites) as site (site.name)}
         <tr>
-          <th scope="row"
-            ><div class="site">
+          <th scope="row">
+            <div class="site">
               <a href={siteLink(site.name)}>{site.name}</a>
               <GoTag site={site.name} />
               <span class="small quiet">{aboutOf(site)}</span>
-            </div></th
-          >
+            </div>
+          </th>
           <td><StateBadge calm tone={site.tone} word={stateText(site)} /></td>
           {@render dots(site.syncers)}
           <td class="numeric">{count(site.peer?.copies)}</td>

@@ -53,9 +53,9 @@
     >
       <b>{subject.text}</b>
       <span class="second truncate">{subject.about}</span>
-      <span class="tag end"
-        >{t(`ui.why.kind.${subject.kind as 'service' | 'application' | 'address'}`)}</span
-      >
+      <span class="tag end">
+        {t(`ui.why.kind.${subject.kind as 'service' | 'application' | 'address'}`)}
+      </span>
     </Command.Item>
   {/each}
   {#if subjects.some(({ kind }) => kind !== 'address')}
@@ -72,11 +72,11 @@
 {#if meant === undefined}{@render questions()}{/if}
 {#each groups as { kind, places } (kind)}
   <Command.Group value={kind}>
-    <Command.GroupHeading
-      ><div class="heading small medium quiet">
+    <Command.GroupHeading>
+      <div class="heading small medium quiet">
         {t(`ui.search.${kind}`)}
-      </div></Command.GroupHeading
-    >
+      </div>
+    </Command.GroupHeading>
     <Command.GroupItems>
       {#each places as place (idOf(place))}
         {@const { label, hint, route } = place}

@@ -35,9 +35,9 @@
 </div>
 {#if action !== undefined}
   <div class="tools">
-    <Button does={methods[action.verb]} kind="main" onclick={() => onact(action)}
-      >{action.label === undefined ? action.verb : renderText(action.label, t, 0)}</Button
-    >
+    <Button does={methods[action.verb]} kind="main" onclick={() => onact(action)}>
+      {action.label === undefined ? action.verb : renderText(action.label, t, 0)}
+    </Button>
     <span class="quiet">{t('ui.why.command')} <code>{action.command}</code></span>
   </div>
 {/if}
@@ -63,9 +63,10 @@
         <li>
           <StateBadge tone={toneOf(syncState(row))} word={stateLabel(syncState(row))} />
           <code>{row.endpoints[0]?.split('?')[0] ?? row.hostName}</code>
-          <span class="quiet"
-            >{row.key?.name} {row.key?.version} · {row.originCluster} · {row.status}</span
-          >
+          <span class="quiet">
+            {row.key?.name}
+            {row.key?.version} · {row.originCluster} · {row.status}
+          </span>
         </li>
       {/each}
     </ul>

@@ -65,9 +65,9 @@
           address,
         })}
       >
-        <Button size="low" onclick={() => use(probed)}
-          >{t('ui.wizard.pool.use', { address: suggested(probed) })}</Button
-        >
+        <Button size="low" onclick={() => use(probed)}>
+          {t('ui.wizard.pool.use', { address: suggested(probed) })}
+        </Button>
       </Checked>
     {:else if found === 'silent'}
       <Checked

@@ -44,9 +44,9 @@
     </div>
     <span class="row end">
       {#if detail.login === undefined && !hasLogin}
-        <Button kind="quiet" size="low" onclick={() => (wantsLogin = true)}
-          >{t('ui.wizard.registry.add-login')}</Button
-        >
+        <Button kind="quiet" size="low" onclick={() => (wantsLogin = true)}>
+          {t('ui.wizard.registry.add-login')}
+        </Button>
       {/if}
       <StateBadge tone="good" word={t('ui.wizard.registry.recognised')} chip />
     </span>

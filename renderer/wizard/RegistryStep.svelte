@@ -52,15 +52,15 @@
       bind:value={draft.clusterName}
     />
   </div>
-  <a class="small" href={replicaRoute} onclick={() => (draft.pool = 'code')}
-    >{t('ui.wizard.registry.replica')}</a
-  >
+  <a class="small" href={replicaRoute} onclick={() => (draft.pool = 'code')}>
+    {t('ui.wizard.registry.replica')}
+  </a>
   {#snippet footer()}
     <span class="small quiet">{t('ui.wizard.registry.kinds')}</span>
     <span class="end">
-      <Button kind="main" disabled={!draft.isAnswered('registry')} onclick={next}
-        >{t('ui.wizard.continue')}</Button
-      >
+      <Button kind="main" disabled={!draft.isAnswered('registry')} onclick={next}>
+        {t('ui.wizard.continue')}
+      </Button>
     </span>
   {/snippet}
 </StepForm>

@@ -36,9 +36,10 @@
     {#if outward?.state === 'connected'}<path d="M134 24l-7-3.5v7z" />{/if}
     {#each delays as { key, arrow, y, ms } (key)}
       {#if ms !== undefined}
-        <text x="67" {y} class="num"
-          ><title>{t(key)}</title>{arrow} {formatDelay(ms, language.locale)}</text
-        >
+        <text x="67" {y} class="num">
+          <title>{t(key)}</title>{arrow}
+          {formatDelay(ms, language.locale)}
+        </text>
       {/if}
     {/each}
   </svg>

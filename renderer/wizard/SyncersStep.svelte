@@ -68,9 +68,9 @@
     <Button onclick={() => router.go('wizard', { step: 'pool' })}>{t('ui.wizard.back')}</Button>
     <CopyCommands kind="quiet" />
     <span class="end">
-      <Button kind="main" disabled={!draft.isAnswered('syncers')} onclick={begin}
-        >{t('ui.wizard.start')}</Button
-      >
+      <Button kind="main" disabled={!draft.isAnswered('syncers')} onclick={begin}>
+        {t('ui.wizard.start')}
+      </Button>
     </span>
   {/snippet}
 </StepForm>

@@ -37,9 +37,9 @@
         {#if remedy !== ''}<p class="small second">{remedy}</p>{/if}
       </div>
       {#if query !== undefined}
-        <Button size="low" href={formatRoute({ page: 'wizard', query })}
-          >{t('ui.wizard.change')}</Button
-        >
+        <Button size="low" href={formatRoute({ page: 'wizard', query })}>
+          {t('ui.wizard.change')}
+        </Button>
       {:else if id === 'copy' && oninvite !== undefined}
         <Button size="low" does="invite" onclick={oninvite}>{t('ui.invite.title')}</Button>
       {:else if tone === 'good' && tookMs !== undefined}

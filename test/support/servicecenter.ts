@@ -17,8 +17,8 @@ import { startMongoDb, type MongoDb } from './mongodb.ts';
 
 /** The binary, or why there is none, for the names of skipped tests. */
 export const serviceCenterBinary:
-  { readonly path: string; readonly is2x: boolean } | { readonly missing: string } =
-  binaryFromEnvironment();
+  | { readonly path: string; readonly is2x: boolean }
+  | { readonly missing: string } = binaryFromEnvironment();
 
 /** The binary of 2.2.0, for tests that need this version whatever SERVICECENTER_BIN is. */
 export const serviceCenter2Binary = pathFrom('SERVICECENTER_2_BIN');

@@ -79,7 +79,13 @@ export interface JoinFailure {
    * or names.
    */
   readonly reason:
-    'unreachable' | 'timeout' | 'rpc-port' | 'http-port' | 'key' | 'refused-merge' | 'bad-answer';
+    | 'unreachable'
+    | 'timeout'
+    | 'rpc-port'
+    | 'http-port'
+    | 'key'
+    | 'refused-merge'
+    | 'bad-answer';
   readonly detail: string;
 }
 

@@ -15,7 +15,8 @@ export interface StorageState {
   readonly unsaved?: string | undefined;
   /** Set if this run found the state file damaged or missing. `orders` is `kept` or `lost`. */
   readonly lost?:
-    { readonly atMs: number; readonly detail: string; readonly orders: string } | undefined;
+    | { readonly atMs: number; readonly detail: string; readonly orders: string }
+    | undefined;
   readonly restored?: RestoreReport | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[] | undefined;

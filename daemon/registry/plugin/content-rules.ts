@@ -9,7 +9,8 @@ import type { Loss } from '../driver.ts';
 export interface ContentRules {
   /** Fields that come back empty. */
   readonly drops?:
-    readonly ('hostName' | 'healthCheck' | 'dataCenterInfo' | 'properties')[] | undefined;
+    | readonly ('hostName' | 'healthCheck' | 'dataCenterInfo' | 'properties')[]
+    | undefined;
   /** The statuses that the registry knows. Others come back as `otherStatus`. */
   readonly statuses?: readonly InstanceStatus[] | undefined;
   /** One of `statuses`. The default is `DOWN`. */

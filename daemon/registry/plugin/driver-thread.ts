@@ -27,7 +27,14 @@ import type { Command, WorkerSettings } from './commands.ts';
 /** A fault of a driver, with a code for programs. */
 export interface DriverFault {
   readonly code:
-    'not-loaded' | 'exited' | 'crashed' | 'hangs' | 'late' | 'threw' | 'garbage' | 'contradiction';
+    | 'not-loaded'
+    | 'exited'
+    | 'crashed'
+    | 'hangs'
+    | 'late'
+    | 'threw'
+    | 'garbage'
+    | 'contradiction';
   readonly detail: string;
 }
 

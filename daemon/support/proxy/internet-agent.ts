@@ -17,7 +17,10 @@ import { race, type AllFailed, type Attempt } from './race.ts';
  * - `direct`, or a proxy with the name of its setting: only that.
  */
 export type Route =
-  'proxy-first' | 'direct-first' | 'direct' | { readonly proxy: string; readonly setting: string };
+  | 'proxy-first'
+  | 'direct-first'
+  | 'direct'
+  | { readonly proxy: string; readonly setting: string };
 
 export interface InternetOptions extends Pick<Pool.Options, 'connections' | 'pipelining'> {
   /** `proxy-first` by default. */

@@ -30,7 +30,8 @@ export interface Derived {
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;
   readonly problem:
-    { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason } | undefined;
+    | { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason }
+    | undefined;
 }
 
 type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'>;

@@ -46,7 +46,8 @@ export interface RemovalEvidence {
   /** The peer exports the instance. */
   readonly live: boolean;
   readonly removal:
-    { readonly proof: 'tombstone' | 'absence'; readonly revision: number } | undefined;
+    | { readonly proof: 'tombstone' | 'absence'; readonly revision: number }
+    | undefined;
   /** The peer is connected, and this removal is no older than anything that we may have missed (sync/peers/catch-up.ts). */
   readonly current: boolean;
   /** The peer's export is complete, and its registry is healthy. */

@@ -98,7 +98,13 @@ export interface InstanceRow {
 export interface Probe {
   /** `never`: its address may not be tried. `not-leader`: another replica tries it. `not-offered`: its site does not offer it now. */
   readonly result:
-    'open' | 'refused' | 'silent' | 'not-yet' | 'never' | 'not-leader' | 'not-offered';
+    | 'open'
+    | 'refused'
+    | 'silent'
+    | 'not-yet'
+    | 'never'
+    | 'not-leader'
+    | 'not-offered';
   readonly address?: string;
   /** Milliseconds since 1970. */
   readonly atMs?: number;
@@ -128,4 +134,6 @@ export interface InstanceFilter {
 }
 
 export type HeldSelection =
-  { readonly ids: readonly string[] } | { readonly cluster: string } | { readonly all: true };
+  | { readonly ids: readonly string[] }
+  | { readonly cluster: string }
+  | { readonly all: true };

@@ -11,7 +11,8 @@ export interface WeighedProcess {
 
 /** Where members run: on loopback, or in network namespaces, `membersPerHost` in each. */
 export type Places =
-  { readonly hosts: readonly Host[]; readonly membersPerHost: number } | undefined;
+  | { readonly hosts: readonly Host[]; readonly membersPerHost: number }
+  | undefined;
 
 /** Returns the host of a member; `undefined` for loopback. */
 export function placeOf(places: Places, index: number): Host | undefined {

@@ -17,7 +17,8 @@ const settleMs = 15_000;
 const timeoutMs = 120_000;
 
 export type ShellFigures =
-  { readonly usableMs: Distribution; readonly idleCores: number } | { readonly missing: string };
+  | { readonly usableMs: Distribution; readonly idleCores: number }
+  | { readonly missing: string };
 
 /**
  * Starts it `starts` times, and once more to watch it for `seconds`. `built` is the path of dist.

@@ -2,7 +2,7 @@
 
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatMarkdown } from '../../../build/format-markdown.ts';
 import { countOutcomes } from '../../../daemon/cli/driver/report-labels.ts';
 import type { PromiseResult } from '../../../daemon/driver-kit/conformance/run.ts';
 
@@ -50,6 +50,5 @@ export async function writeIndex(folder: string): Promise<void> {
     ...rows,
   ].join('\n');
   const file = join(folder, 'README.md');
-  const style = await resolveConfig(file);
-  await writeFile(file, await format(`${head}\n${table}\n`, { ...style, filepath: file }));
+  await writeFile(file, await formatMarkdown(`${head}\n${table}\n`));
 }

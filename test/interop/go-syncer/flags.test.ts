@@ -146,72 +146,64 @@ it.concurrent.for([
   },
 );
 
-it.concurrent(
-  'rightly gives no effect to the passphrase of 1.3',
-  async ({ expect, skip }) => {
-    const missing = goSyncerUnavailable('1.3');
-    if (missing !== undefined) skip(missing);
-    await using directory = await workingDirectory();
-    const keyFile = writeCertificates(directory.path, [`IP:${host}`]);
-    const form = {
-      type: 'pkcs1',
-      format: 'pem',
-      cipher: 'aes-256-cbc',
-      passphrase: 'sesame',
-    } as const;
-    writeFileSync(keyFile, createPrivateKey(readFileSync(keyFile)).export(form));
-    const args = await commandLines['1.3'](directory.path, await place(), await place());
-    const file =
-      'tls_config: { enabled: true, passphrase: sesame }\nservicecenter: { tls_config: {} }\n';
-    writeFileSync(join(directory.path, 'go.yaml'), file);
-    await using go = run('1.3', args, directory.path);
-    await expect.poll(() => go.output, patiently).toContain('decrypt key file');
-  },
-  90_000,
-);
+it.concurrent('rightly gives no effect to the passphrase of 1.3', async ({ expect, skip }) => {
+  const missing = goSyncerUnavailable('1.3');
+  if (missing !== undefined) skip(missing);
+  await using directory = await workingDirectory();
+  const keyFile = writeCertificates(directory.path, [`IP:${host}`]);
+  const form = {
+    type: 'pkcs1',
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase: 'sesame',
+  } as const;
+  writeFileSync(keyFile, createPrivateKey(readFileSync(keyFile)).export(form));
+  const args = await commandLines['1.3'](directory.path, await place(), await place());
+  const file =
+    'tls_config: { enabled: true, passphrase: sesame }\nservicecenter: { tls_config: {} }\n';
+  writeFileSync(join(directory.path, 'go.yaml'), file);
+  await using go = run('1.3', args, directory.path);
+  await expect.poll(() => go.output, patiently).toContain('decrypt key file');
+}, 90_000);
 
-it.concurrent(
-  'keeps the TLS of 1.3, with certificates that nobody could verify',
-  async ({ expect, skip }) => {
-    const missing = goSyncerUnavailable('1.3') ?? registryUnavailable('servicecenter');
-    if (missing !== undefined) skip(missing);
-    await using stack = new AsyncDisposableStack();
-    const close = (part: { close(): Promise<void> }): Promise<void> => part.close();
-    const startPair = async (cluster: string, seed?: string) => {
-      const site = stack.adopt(await startSite('servicecenter', cluster), close);
-      const options = { version: '1.3', cluster, registry: site.url } as const;
-      const go = stack.adopt(
-        await startGoSyncer({ ...options, ...(seed && { join: seed }) }),
-        close,
-      );
-      await go.stop('SIGKILL');
-      writeCertificates(go.directory, ['DNS:elsewhere']);
-      const file = 'tls_config: { enabled: true }\nservicecenter: { tls_config: {} }\n';
-      writeFileSync(join(go.directory, 'go.yaml'), file);
-      const start = (which: '1.3' | 'ours') =>
-        stack.use(run(which, [...go.args, '--config', 'go.yaml'], go.directory));
-      return { site, gossip: go.gossip, start };
-    };
-    const north = await startPair('north');
-    const south = await startPair('south', north.gossip);
-    const cross = async (address: string): Promise<void> => {
-      for (const { site } of [north, south]) await site.register(address);
-      for (const [here, there] of [
-        [north, south],
-        [south, north],
-      ] as const) {
-        await expect
-          .poll(() => here.site.list(there.site), patiently)
-          .toContainEqual(expect.objectContaining({ host: address }));
-      }
-    };
-    const first = north.start('ours');
-    await expect.poll(() => first.output, patiently).toContain('ready');
-    const go = south.start('1.3');
-    await cross('10.0.0.1');
-    await go.stop();
-    south.start('ours');
-    await cross('10.0.0.2');
-  },
-  300_000,
-);
+it.concurrent('keeps the TLS of 1.3, with certificates that nobody could verify', async ({
+  expect,
+  skip,
+}) => {
+  const missing = goSyncerUnavailable('1.3') ?? registryUnavailable('servicecenter');
+  if (missing !== undefined) skip(missing);
+  await using stack = new AsyncDisposableStack();
+  const close = (part: { close(): Promise<void> }): Promise<void> => part.close();
+  const startPair = async (cluster: string, seed?: string) => {
+    const site = stack.adopt(await startSite('servicecenter', cluster), close);
+    const options = { version: '1.3', cluster, registry: site.url } as const;
+    const go = stack.adopt(await startGoSyncer({ ...options, ...(seed && { join: seed }) }), close);
+    await go.stop('SIGKILL');
+    writeCertificates(go.directory, ['DNS:elsewhere']);
+    const file = 'tls_config: { enabled: true }\nservicecenter: { tls_config: {} }\n';
+    writeFileSync(join(go.directory, 'go.yaml'), file);
+    const start = (which: '1.3' | 'ours') =>
+      stack.use(run(which, [...go.args, '--config', 'go.yaml'], go.directory));
+    return { site, gossip: go.gossip, start };
+  };
+  const north = await startPair('north');
+  const south = await startPair('south', north.gossip);
+  const cross = async (address: string): Promise<void> => {
+    for (const { site } of [north, south]) await site.register(address);
+    for (const [here, there] of [
+      [north, south],
+      [south, north],
+    ] as const) {
+      await expect
+        .poll(() => here.site.list(there.site), patiently)
+        .toContainEqual(expect.objectContaining({ host: address }));
+    }
+  };
+  const first = north.start('ours');
+  await expect.poll(() => first.output, patiently).toContain('ready');
+  const go = south.start('1.3');
+  await cross('10.0.0.1');
+  await go.stop();
+  south.start('ours');
+  await cross('10.0.0.2');
+}, 300_000);

@@ -1,6 +1,6 @@
 // Makes the text of docs/callers.md, which says which applications can call which, from the results of `callers.test.ts`.
 
-import { format, resolveConfig } from 'prettier';
+import { formatMarkdown } from '../../../build/format-markdown.ts';
 
 export interface Outcome {
   readonly caller: string;
@@ -60,8 +60,7 @@ export async function callersPage(
       ),
     ]),
   ].join('\n');
-  const config = await resolveConfig(import.meta.filename);
-  return format(text, { ...config, parser: 'markdown' });
+  return formatMarkdown(text);
 }
 
 function table([first = [], ...rows]: readonly (readonly string[])[]): string {

@@ -15,7 +15,13 @@ export interface Site {
 
 export interface Finding {
   readonly kind:
-    'missing' | 'orphan' | 'duplicate' | 'differs' | 'echo' | 'service-missing' | 'service-differs';
+    | 'missing'
+    | 'orphan'
+    | 'duplicate'
+    | 'differs'
+    | 'echo'
+    | 'service-missing'
+    | 'service-differs';
   readonly site: string;
   readonly detail: string;
 }

@@ -18,7 +18,8 @@ export interface Natives {
 }
 
 type ReadResult<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ReadingTrouble };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: ReadingTrouble };
 
 export class Files {
   readonly paths: { readonly own: string; readonly copies: string };

@@ -44,7 +44,8 @@ export interface Blocking {
  * All operations were applied, or none. `errors` has Consul's messages by the index of the operation.
  */
 export type Transacted =
-  { readonly done: true } | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
+  | { readonly done: true }
+  | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
 
 export interface ConsulApi {
   /** Returns the names of all services, each with its tags as one string. */

@@ -68,7 +68,8 @@ export function createClient(
   const { origin, pathname } = new URL(server);
   const prefix = pathname.replace(/\/$/, '');
   let open:
-    { readonly tls: string; readonly calls: Dispatcher; readonly watches: Dispatcher } | undefined;
+    | { readonly tls: string; readonly calls: Dispatcher; readonly watches: Dispatcher }
+    | undefined;
 
   /** Opens new connections if the certificate has changed. Calls in progress can still finish. */
   const connected = (login: Login) => {

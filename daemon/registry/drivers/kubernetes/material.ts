@@ -7,7 +7,8 @@ import { readPem } from '../../../support/pem-file.ts';
 
 /** A string, or a file that contains it and may be renewed. `otherwise` replaces a missing file. */
 export type Material =
-  { readonly text: string } | { readonly file: string; readonly otherwise?: string | undefined };
+  | { readonly text: string }
+  | { readonly file: string; readonly otherwise?: string | undefined };
 
 /** Inline data has precedence over a file. */
 export function material<Name extends string>(
