@@ -111,7 +111,7 @@ async function fetchCertificate(
 }
 
 /** If the proxy forbids one address and fails to reach another, the other one is closer to working. */
-const problemOrder = ['invalid', 'login', 'failed', 'forbidden'] as const;
+const problemOrder = ['invalid', 'login', 'scheme', 'failed', 'forbidden'] as const;
 
 function unreachable(errors: readonly unknown[]): SyncerError {
   const failures = errors.filter((error) => error instanceof DialError);
