@@ -1,7 +1,7 @@
 // The entry: checks the runtime before anything native is loaded, then runs the command line.
 // `launch.mjs` starts it on the right Node where the present one is too old.
 
-import { followParent, followParentVariable } from '../proto/follow-parent.ts';
+import { followParent, followParentVariable } from '../proto/system/follow-parent.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions)) {
@@ -16,7 +16,7 @@ if (isNodeEnough(process.versions)) {
   process.exitCode = await runCli(process.argv.slice(2));
 } else {
   const { describeError, SyncerError } = await import('../proto/errors.ts');
-  const { createTranslator, pickLocale } = await import('../proto/translate.ts');
+  const { createTranslator, pickLocale } = await import('../proto/text/translate.ts');
   const { systemLocale } = await import('./cli/system-locale.ts');
   const error = new SyncerError('runtime.too-old', {
     found: process.version,

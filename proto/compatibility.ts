@@ -1,7 +1,7 @@
 // Every meaning or default that has changed since a release, and the compatibility level at which it changes. A site has
 // the behaviour of the version that its setting `compatibility` names. Code asks `hasChange`, and never compares versions.
 
-import type { Locale } from './translate.ts';
+import type { Locale } from './text/translate.ts';
 
 /** The key in the configuration. */
 export const levelKey = 'compatibility';

@@ -7,7 +7,7 @@ import {
   isErrorCode,
   SyncerError,
 } from './errors.ts';
-import { createTranslator, pickLocale } from './translate.ts';
+import { createTranslator, pickLocale } from './text/translate.ts';
 
 describe('the error table', () => {
   it('has an exit code and an English message for each entry', () => {

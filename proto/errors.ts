@@ -2,11 +2,11 @@
 // messages `errors.<code>.text` and `errors.<code>.remedy` in `locales/`.
 
 import { errorMessage } from './error-message.ts';
-import { redactValues } from './redact.ts';
-import { fileErrors } from './system-reason.ts';
-import { englishCatalogue, translatorOf } from './translator.ts';
-import type { MessageKey, MessageParameters, Translate } from './translate.ts';
-import { shellWord } from './typed-text.ts';
+import { redactValues } from './text/redact.ts';
+import { fileErrors } from './text/system-reason.ts';
+import { englishCatalogue, translatorOf } from './text/translator.ts';
+import type { MessageKey, MessageParameters, Translate } from './text/translate.ts';
+import { shellWord } from './text/typed-text.ts';
 
 /** Exit codes of the program, taken from BSD's sysexits where possible. */
 export const exitCodes = {

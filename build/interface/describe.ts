@@ -8,7 +8,7 @@ import { kinds } from '../../daemon/registry/catalog/kinds.ts';
 import { defaultLevel, formerDefaults, levels } from '../../proto/compatibility.ts';
 import { requests, routes } from '../../proto/control/requests.ts';
 import { errorTable, exitCodes } from '../../proto/errors.ts';
-import { healthTable } from '../../proto/health.ts';
+import { healthTable } from '../../proto/status/health.ts';
 import { listMetrics } from '../references/metrics.ts';
 import { commandCodeFacts, type RunnableCommand } from './command-code.ts';
 import { protobufFacts } from './protobuf.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { loadCommands } from '../../daemon/cli/commands.ts';
 import { completionScript, type Shell } from '../../daemon/cli/commands/completion.ts';
-import { createTranslator, type Locale } from '../../proto/translate.ts';
+import { createTranslator, type Locale } from '../../proto/text/translate.ts';
 import { manPage } from './man-page.ts';
 
 const commands = await loadCommands();

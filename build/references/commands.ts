@@ -5,7 +5,7 @@ import { loadCommands } from '../../daemon/cli/commands.ts';
 import { configOptions } from '../../daemon/cli/config-options.ts';
 import { optionsOf } from '../../daemon/cli/program.ts';
 import { exitCodes, type ExitCodeName } from '../../proto/errors.ts';
-import { createTranslator, type Locale, type Translate } from '../../proto/translate.ts';
+import { createTranslator, type Locale, type Translate } from '../../proto/text/translate.ts';
 import { code, plain, table } from './markdown.ts';
 
 const commands = await loadCommands();

@@ -1,7 +1,7 @@
 // The table of what each compatibility level changes (docs/compatibility.md).
 
 import { changes, type Change } from '../../proto/compatibility.ts';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { plain, table } from './markdown.ts';
 
 const heads: Readonly<Record<Locale, readonly string[]>> = {

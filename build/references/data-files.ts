@@ -1,7 +1,7 @@
 // The files of the data directory, grouped by what an operator needs to know about them.
 
 import { dataFileNames, dataFiles } from '../../daemon/store/data-dir/table.ts';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { code, table } from './markdown.ts';
 
 const texts = {

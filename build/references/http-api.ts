@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { requests, routes } from '../../proto/control/requests.ts';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { routeTexts, type RouteName } from './http-api-texts.ts';
 import { code, table } from './markdown.ts';
 

@@ -1,6 +1,6 @@
 // Markdown building blocks for the generated references.
 
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 
 /** A text in both languages. */
 export type Localized = Readonly<Record<Locale, string>>;

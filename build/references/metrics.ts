@@ -1,7 +1,7 @@
 // The reference of the Prometheus metrics, from the registry that serves them.
 
 import { createMetrics } from '../../daemon/monitor/observability/metrics.ts';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { code, plain, table } from './markdown.ts';
 
 const head = {

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { configReference, optionReference } from '../../daemon/config/reference.ts';
 import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
-import { createTranslator, locales, type Locale } from '../../proto/translate.ts';
+import { createTranslator, locales, type Locale } from '../../proto/text/translate.ts';
 import { formatMarkdown } from '../format-markdown.ts';
 import { commandReference } from './commands.ts';
 import { compatibilityReference } from './compatibility.ts';

@@ -1,7 +1,7 @@
 // Finds what would prevent a daemon from starting, without starting one.
 
 import { expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { describeProblem } from '../config/problems.ts';
 import { findPage } from '../api/web/page-files.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { redact } from '../../proto/redact.ts';
+import { redact } from '../../proto/text/redact.ts';
 import { loadConfig } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
 import { secretsOf } from './log-secrets.ts';

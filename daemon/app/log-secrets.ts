@@ -1,6 +1,6 @@
 // The passwords, tokens and keys of the configuration, which must never appear in the log.
 
-import { isSecretName } from '../../proto/redact.ts';
+import { isSecretName } from '../../proto/text/redact.ts';
 import { findKey } from '../config/keys.ts';
 import type { Config } from '../config/schema.ts';
 import { receiversOf } from '../monitor/notify/receivers.ts';

@@ -1,6 +1,6 @@
 // Tells the operator which tokens are valid after a restore, in the log and in the status.
 
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import type { Tokens } from '../api/auth/tokens.ts';
 import type { RestoreReport } from '../monitor/health/storage-conditions.ts';
 import type { Logger } from '../support/logger.ts';

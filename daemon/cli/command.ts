@@ -2,7 +2,7 @@
 // command, and `completion-tree.ts` into shell completions, so both always cover all commands.
 
 import type { ExitCodeName } from '../../proto/errors.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import type { Session } from './session.ts';
 
 export interface OptionSpec {

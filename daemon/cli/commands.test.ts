@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { systemClock } from '../support/clock.ts';
 import { commands } from './commands.ts';
 import { runProgram } from './program.ts';

@@ -1,6 +1,6 @@
 // Every command, in the order of `--help`. The code of a command is loaded only if the command line names it.
 
-import type { MessageKey } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import type { CommandEntry, CommandSpec } from './command.ts';
 
 /** The names that have a summary in the catalogue. */

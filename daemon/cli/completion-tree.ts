@@ -1,6 +1,6 @@
 // Commands and options by path, for shell completion.
 
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { CommandSpec } from './command.ts';
 import { optionsOf } from './program.ts';
 

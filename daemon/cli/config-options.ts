@@ -7,7 +7,7 @@ import { aboutKey, configKeys } from '../config/keys.ts';
 import { configFileOf, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../app/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
-import { sealingKey } from '../../proto/sealing-key.ts';
+import { sealingKey } from '../../proto/system/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
 import { readConfigText, thisMachine } from '../config/machine.ts';
 import type { OptionSpec, OptionValues } from './command.ts';

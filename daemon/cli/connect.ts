@@ -4,7 +4,7 @@ import { thisAccount } from '../../proto/control/caller.ts';
 import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Environment } from '../../proto/service/paths.ts';
-import { withoutQuotes } from '../../proto/typed-text.ts';
+import { withoutQuotes } from '../../proto/text/typed-text.ts';
 import { locateDaemon, type DaemonOptions } from './locate.ts';
 
 /** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */

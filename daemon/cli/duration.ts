@@ -1,6 +1,6 @@
 // Lengths of time on the command line.
 
-import { durationMs } from '../../proto/duration.ts';
+import { durationMs } from '../../proto/text/duration.ts';
 import type { ControlClient } from '../../proto/control/client.ts';
 import { wrongArgument } from '../../proto/errors.ts';
 

@@ -1,6 +1,6 @@
 // Says why a list is empty. A mistyped site must not look like good news: “No removal waits for a decision.”
 
-import type { MessageKey } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import { textOption, type OptionValues } from './command.ts';
 import type { Session } from './session.ts';
 

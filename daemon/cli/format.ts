@@ -1,8 +1,8 @@
 // Counts, times and words of state in the language of the reader.
 
-import { formatNumber } from '../../proto/formatters.ts';
-import { formatDuration } from '../../proto/health.ts';
-import type { Locale, MessageKey, Translate } from '../../proto/translate.ts';
+import { formatNumber } from '../../proto/text/formatters.ts';
+import { formatDuration } from '../../proto/status/health.ts';
+import type { Locale, MessageKey, Translate } from '../../proto/text/translate.ts';
 
 export interface Formatter {
   readonly t: Translate;

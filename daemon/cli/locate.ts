@@ -12,7 +12,7 @@ import { stateRoot } from '../../proto/control/state-root.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { servicePaths, type Environment } from '../../proto/service/paths.ts';
-import { pathMeant } from '../../proto/typed-text.ts';
+import { pathMeant } from '../../proto/text/typed-text.ts';
 import { findHolders, isHeld } from '../config/data-dir-lock.ts';
 
 export interface DaemonOptions {

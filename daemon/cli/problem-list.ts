@@ -1,6 +1,6 @@
 // Problems of a configuration, as a list for people or for programs.
 
-import { describeConfigProblem } from '../../proto/config-problem.ts';
+import { describeConfigProblem } from '../../proto/text/config-problem.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigProblem as RenderedProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigError } from '../config/live/types.ts';

@@ -3,7 +3,7 @@
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import stringWidth from 'fast-string-width';
 import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
-import type { Locale, Translate } from '../../proto/translate.ts';
+import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
 import { commandIn, flagsOf, namesOf, pathOf } from './command-tree.ts';
 import type { CommandEntry, CommandSpec, OptionSpec, OptionValues } from './command.ts';

@@ -1,7 +1,7 @@
 // What the status says about the rules of the site, for the commands that show settings and replicas.
 
 import type { ControlClient } from '../../proto/control/client.ts';
-import { renderText } from '../../proto/health.ts';
+import { renderText } from '../../proto/status/health.ts';
 import type { Session } from './session.ts';
 
 const aboutRules = /^config-(?:differs|doubted|unshared|withheld|old-replica|too-new)/;

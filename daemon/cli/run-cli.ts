@@ -1,11 +1,16 @@
 // Runs a command line and returns its exit code. All errors are printed here.
 
 import { readFileSync } from 'node:fs';
-import { harmless } from '../../proto/harmless.ts';
+import { harmless } from '../../proto/text/harmless.ts';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
-import type { Translate } from '../../proto/message-types.ts';
-import { redact, redactValues } from '../../proto/redact.ts';
-import { englishCatalogue, pickLocale, translatorOf, type Locale } from '../../proto/translator.ts';
+import type { Translate } from '../../proto/text/message-types.ts';
+import { redact, redactValues } from '../../proto/text/redact.ts';
+import {
+  englishCatalogue,
+  pickLocale,
+  translatorOf,
+  type Locale,
+} from '../../proto/text/translator.ts';
 import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
@@ -39,7 +44,7 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
 /** Loads a language other than English only for those who read it. */
 async function loadTranslator(locale: Locale): Promise<Translate> {
   if (locale === 'en') return translatorOf(locale, englishCatalogue);
-  return (await import('../../proto/translate.ts')).createTranslator(locale);
+  return (await import('../../proto/text/translate.ts')).createTranslator(locale);
 }
 
 /** Restores the dashes of a flag that a word processor or chat has replaced by a long dash. */

@@ -11,11 +11,11 @@ import type {
   ConfigProblem as RenderedProblem,
   ConfigState,
 } from '../../proto/gen/syncer/control/v1/control.ts';
-import { parametersOf } from '../../proto/health.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import { parametersOf } from '../../proto/status/health.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import { readEnvironment } from '../config/layers.ts';
 import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
-import { redacted } from '../../proto/redact.ts';
+import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigEdit, ConfigError, ConfigValidation } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isSecretName } from '../../proto/redact.ts';
+import { isSecretName } from '../../proto/text/redact.ts';
 import { configKeys } from '../config/keys.ts';
 import { secretsIn } from './secret-arguments.ts';
 

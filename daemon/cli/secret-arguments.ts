@@ -1,7 +1,7 @@
 // Keeps the secrets of a command line out of the process list and of error messages.
 
 import { basename } from 'node:path';
-import { isSecretName, redact } from '../../proto/redact.ts';
+import { isSecretName, redact } from '../../proto/text/redact.ts';
 
 /**
  * The secret keys and flags of the configuration that `isSecretName` does not recognise. They are listed, and compared

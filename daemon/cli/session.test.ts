@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { controlAddress } from '../../proto/control/address.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { fixtureBackend } from '../api/control/backend.fixture.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { CliIo } from './io.ts';

@@ -1,13 +1,13 @@
 // One run of a command: its output, language, format and connection.
 
 import { readdir } from 'node:fs/promises';
-import { harmless } from '../../proto/harmless.ts';
+import { harmless } from '../../proto/text/harmless.ts';
 import type { ControlClient } from '../../proto/control/client.ts';
 import { isDenial } from '../../proto/control/probe.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText } from '../../proto/health.ts';
-import type { Locale, Translate } from '../../proto/translate.ts';
-import { withoutQuotes } from '../../proto/typed-text.ts';
+import { renderText } from '../../proto/status/health.ts';
+import type { Locale, Translate } from '../../proto/text/translate.ts';
+import { withoutQuotes } from '../../proto/text/typed-text.ts';
 import type { CliIo } from './io.ts';
 import type { DaemonOptions } from './locate.ts';
 import { createStyle, type Style } from './style.ts';

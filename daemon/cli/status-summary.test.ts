@@ -1,6 +1,6 @@
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { fixtureBackend } from '../api/control/backend.fixture.ts';
 import { peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
 import { viewState } from '../api/control/state-view.ts';

@@ -1,7 +1,7 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { siteStates, worstFirst, type SiteState } from '../../proto/site-state.ts';
+import { siteStates, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 import type { Session } from './session.ts';
 import {
   printCondition,

@@ -16,11 +16,16 @@ import {
   renderText,
   textOf,
   timeOfDay,
-} from '../../proto/health.ts';
-import { readLoadValues } from '../../proto/read-load.ts';
-import { ownRouteText, siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
-import { plainReason } from '../../proto/system-reason.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+} from '../../proto/status/health.ts';
+import { readLoadValues } from '../../proto/status/read-load.ts';
+import {
+  ownRouteText,
+  siteStates,
+  type SiteState,
+  type SiteTone,
+} from '../../proto/status/site-state.ts';
+import { plainReason } from '../../proto/text/system-reason.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
 import type { Cell, Column } from './table.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pickLocale } from '../../proto/translate.ts';
+import { pickLocale } from '../../proto/text/translate.ts';
 import { firstAppleLanguage, systemLocale } from './system-locale.ts';
 
 it('is used only if neither a flag nor a variable names a language', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import stringWidth from 'string-width';
-import { harmless } from '../../proto/harmless.ts';
+import { harmless } from '../../proto/text/harmless.ts';
 import { createStyle } from './style.ts';
 import { renderTable } from './table.ts';
 import { pad, truncate, truncateMiddle, wrap } from './width.ts';

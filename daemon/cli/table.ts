@@ -2,7 +2,7 @@
 // are left out, and then the widest ones are cut.
 
 import stringWidth from 'fast-string-width';
-import { harmless } from '../../proto/harmless.ts';
+import { harmless } from '../../proto/text/harmless.ts';
 import type { Style, Tone } from './style.ts';
 import { pad, truncate, truncateMiddle } from './width.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Command, CommanderError } from 'commander';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
-import { shellWord } from '../../proto/typed-text.ts';
+import { shellWord } from '../../proto/text/typed-text.ts';
 import { nearestFlag } from '../config/layers.ts';
 import { nearest } from '../support/nearest.ts';
 import { commandIn, flagsOf, namesOf, pathOf } from './command-tree.ts';

@@ -2,13 +2,13 @@
 // value, source and the closest valid value.
 
 import * as z from 'zod';
-import { isSecretName } from '../../proto/redact.ts';
-import type { MessageKey, MessageParameters } from '../../proto/translate.ts';
+import { isSecretName } from '../../proto/text/redact.ts';
+import type { MessageKey, MessageParameters } from '../../proto/text/translate.ts';
 import { unknownKey } from './layers.ts';
 import type { RawValue } from './layers.ts';
 import { nearest } from '../support/nearest.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
-import { redacted } from '../../proto/redact.ts';
+import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigProblem, Message } from './problems.ts';
 
 /** Returns the problems of a value, if any. */

@@ -1,7 +1,7 @@
 // What the configuration says of cluster mode: the walk-through of the original guide, and each error.
 
 import { describe, expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { loadConfig, type LoadedConfig } from './load.ts';
 import { describeProblem } from './problems.ts';
 

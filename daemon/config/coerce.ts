@@ -11,7 +11,7 @@ import {
   withPlainScheme,
   withPlainSigns,
   wordsOf,
-} from '../../proto/typed-text.ts';
+} from '../../proto/text/typed-text.ts';
 import { bareSchema } from './keys.ts';
 import { quantityOf } from './quantity.ts';
 import { textForms, type TextForm } from './values.ts';

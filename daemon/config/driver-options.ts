@@ -16,7 +16,7 @@ import { checkValue } from './check.ts';
 import { checkForKind, checkLogin } from './kind-rules.ts';
 import type { RawValue } from './layers.ts';
 import { type ConfigProblem, type ValueSource } from './problems.ts';
-import { redacted } from '../../proto/redact.ts';
+import { redacted } from '../../proto/text/redact.ts';
 
 /** The key of all options. */
 export const optionsKey = 'registry.options';

@@ -1,7 +1,7 @@
 // The keys of the schema as a list: path, flag, environment variable, kind, default.
 
 import * as z from 'zod';
-import type { MessageKey } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import { configSchema, keyFacts } from './schema.ts';
 
 /** How a value is written in a flag or a variable. */

@@ -4,7 +4,7 @@ import type { Login } from '../registry/access.ts';
 import type { KindDescription } from '../registry/settings.ts';
 import type { RawValue } from './layers.ts';
 import { sourceName, type ConfigProblem } from './problems.ts';
-import { redacted } from '../../proto/redact.ts';
+import { redacted } from '../../proto/text/redact.ts';
 
 /** Returns the problems of this kind of registry with the common keys. */
 export function checkForKind(

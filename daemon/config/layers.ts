@@ -2,12 +2,12 @@
 // sources, and reports unknown keys.
 
 import { isAlias, isMap, isScalar } from 'yaml';
-import { isSecretName } from '../../proto/redact.ts';
+import { isSecretName } from '../../proto/text/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { nearest } from '../support/nearest.ts';
 import { goSyncerFlags, originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
-import { redacted } from '../../proto/redact.ts';
+import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
 import { colonProblem, readYamlText, slipProblem, syntaxProblem } from './yaml-document.ts';
 

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { configKeys } from './keys.ts';
 import { loadConfig } from './load.ts';
 import type { LoadedConfig } from './load.ts';

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { openSync, closeSync, fstatSync, readFileSync, readSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { decodeText } from '../../proto/decode-text.ts';
+import { decodeText } from '../../proto/text/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';

@@ -3,9 +3,9 @@
 import { describeError, errorMessageKeys, reasonKeyOf } from '../../proto/errors.ts';
 import type { ErrorCode } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type TextValue } from '../../proto/health.ts';
-import { redact, redacted } from '../../proto/redact.ts';
-import type { MessageKey, MessageParameters, Translate } from '../../proto/translate.ts';
+import { textOf, type TextValue } from '../../proto/status/health.ts';
+import { redact, redacted } from '../../proto/text/redact.ts';
+import type { MessageKey, MessageParameters, Translate } from '../../proto/text/translate.ts';
 
 /** Where a value was found. */
 export type ValueSource =

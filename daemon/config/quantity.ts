@@ -1,8 +1,8 @@
 // Reads numbers as people type them: `1_000`, `20%`, or with a unit if the name of the key contains one
 // (`windowSeconds: 2m`, `fileMaxMb: 1 GB`).
 
-import { durationMs } from '../../proto/duration.ts';
-import { withoutQuotes, withPlainSigns } from '../../proto/typed-text.ts';
+import { durationMs } from '../../proto/text/duration.ts';
+import { withoutQuotes, withPlainSigns } from '../../proto/text/typed-text.ts';
 
 const megabytes: Readonly<Record<string, number>> = { k: 1 / 1_024, m: 1, g: 1_024, t: 1_048_576 };
 

@@ -1,7 +1,7 @@
 // Tables for the manual: all keys (docs/configuration.md), and the options of each kind of registry
 // (docs/registries.md).
 
-import type { Locale, Translate } from '../../proto/translate.ts';
+import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { kinds } from '../registry/catalog/kinds.ts';
 import { describeOption } from '../registry/plugin/definition.ts';
 import { aboutKey, configKeys } from './keys.ts';

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { nameFields, parseNameTemplate, type NameField } from '../model/name-template.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import { isNetworkText, readNetwork } from '../model/network.ts';
 import type { EndpointRewrite } from '../model/rules.ts';
 import { absencePolicy } from './values.ts';

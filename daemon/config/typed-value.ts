@@ -8,7 +8,7 @@ import {
   withPlainScheme,
   withPlainSigns,
   withDefaultPort,
-} from '../../proto/typed-text.ts';
+} from '../../proto/text/typed-text.ts';
 import { asMeant } from './coerce.ts';
 import { optionsKey } from './driver-options.ts';
 import type { ConfigKey } from './keys.ts';

@@ -1,7 +1,7 @@
 // What people type into a configuration, and what it means.
 
 import { describe, expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { loadConfig, type LoadedConfig } from './load.ts';
 import { describeProblem } from './problems.ts';
 

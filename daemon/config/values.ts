@@ -3,8 +3,8 @@
 
 import { isIP } from 'node:net';
 import * as z from 'zod';
-import { durationMs } from '../../proto/duration.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import { durationMs } from '../../proto/text/duration.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import { readNetwork } from '../model/network.ts';
 import { parseObjective } from '../model/objective.ts';
 import type { AbsencePolicy } from '../model/rules.ts';

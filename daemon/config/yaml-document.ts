@@ -4,8 +4,8 @@
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
 import type { Alias, Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
 import { SyncerError } from '../../proto/errors.ts';
-import { isSecretName } from '../../proto/redact.ts';
-import { aliasLimit, maxAliasUses } from '../../proto/typed-yaml.ts';
+import { isSecretName } from '../../proto/text/redact.ts';
+import { aliasLimit, maxAliasUses } from '../../proto/text/typed-yaml.ts';
 import { yamlCause } from '../support/yaml-cause.ts';
 import { findKey } from './keys.ts';
 import { longListProblem } from './long-lists.ts';

@@ -1,8 +1,8 @@
 // The coordinator of one of several replicas: its etcd, the state that it shares there, and its part in the election.
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { describeError, SyncerError } from '../../proto/errors.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { EtcdHeldList } from '../store/etcd/held.ts';
 import { EtcdOverrides } from '../store/etcd/overrides.ts';
 import { EtcdHistory } from '../store/etcd/site-history.ts';

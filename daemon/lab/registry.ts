@@ -1,6 +1,6 @@
 // An in-memory registry that behaves like ServiceCenter, without the network part.
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Instance, Service } from './content.ts';
 import type { Context, Dialect, InstanceEvent } from './context.ts';

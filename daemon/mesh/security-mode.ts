@@ -4,7 +4,7 @@
 import { homedir } from 'node:os';
 import { hasChange } from '../../proto/compatibility.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Random } from '../support/random.ts';

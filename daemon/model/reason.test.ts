@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { renderText } from '../../proto/health.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { renderText } from '../../proto/status/health.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { because, readReason, verbatim, writeReason } from './reason.ts';
 
 it('is put into words in the language of the reader', () => {

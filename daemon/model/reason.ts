@@ -2,8 +2,8 @@
 // only worded where it is read, in the reader's language.
 
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textArguments, textOf, type TextValue } from '../../proto/health.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import { textArguments, textOf, type TextValue } from '../../proto/status/health.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 
 /** A text by its key (`reason.tombstone`) with its values. */
 export type Reason = Text;

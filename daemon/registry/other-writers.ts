@@ -1,7 +1,7 @@
 // What else copies instances into a registry: another sync tool, or the registry's own replication. The engine leaves
 // such an instance alone, and writes no second one (sync/plan/other-writers.ts).
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 
 /** An instance that another sync tool has written. It is neither native nor ours. */

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { offerSystemProxy, type ProxyResolver } from '../../proto/system-proxy.ts';
-import { plainReason } from '../../proto/system-reason.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { offerSystemProxy, type ProxyResolver } from '../../proto/system/system-proxy.ts';
+import { plainReason } from '../../proto/text/system-reason.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { dial, hasProxyFor, type DialError, type DialOptions } from './dial.ts';
 import { startProxy, useProxyVariables, useTestNames } from './proxy/proxy.fixture.ts';
 import type { TestProxy } from './proxy/proxy.fixture.ts';

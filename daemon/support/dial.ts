@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { ProxyError, type HttpProxy, type ProxyProblem } from '../../proto/proxy/url.ts';
 import { environmentProxy } from '../../proto/proxy/variables.ts';
-import { systemProxyResolver } from '../../proto/system-proxy.ts';
+import { systemProxyResolver } from '../../proto/system/system-proxy.ts';
 import { isLoopback, readAddress } from './address.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { hasProxyVariable, proxiesFor } from './proxy/environment-proxy.ts';

@@ -2,7 +2,7 @@
 // attempt.
 
 import { errorMessage } from '../../proto/error-message.ts';
-import { withoutOpenSslFrame } from '../../proto/openssl-reason.ts';
+import { withoutOpenSslFrame } from '../../proto/text/openssl-reason.ts';
 
 const wrapped =
   /^(?:\d+ [A-Z_]+: )?(?:No connection established\. Last error: )?(?:Error: )?(.*?)(?: \(\d{4}-[^)]*Z\))?\.?(?: Resolution note: .*)?$/s;

@@ -4,7 +4,7 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os';
 import { hasChange, type Level } from '../../proto/compatibility.ts';
-import { isPrivateIPv4 } from '../../proto/private-address.ts';
+import { isPrivateIPv4 } from '../../proto/system/private-address.ts';
 import { isLoopback, isWildcard, readAddress } from './address.ts';
 import { defaultRoute } from './default-route.ts';
 

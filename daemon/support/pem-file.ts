@@ -3,7 +3,7 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { decodeText } from '../../proto/decode-text.ts';
+import { decodeText } from '../../proto/text/decode-text.ts';
 
 /** PEM in one line, as web forms and variables leave it. */
 const oneLine = /(-----BEGIN [A-Z ]+-----) *([A-Za-z0-9+/= ]+)(-----END [A-Z ]+-----)/g;

@@ -5,7 +5,7 @@
 //   a moment later      reconciler.ts    plans the dirty services, and queues writes
 //   as fast as allowed  apply/writer.ts  writes; the view shows accepted writes at once
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import type { ImportSink } from '../model/records.ts';
 import { sampleOf } from '../model/registry-sample.ts';
 import type { Rule } from '../model/rules.ts';

@@ -12,10 +12,10 @@ import type {
   ValidateConfigResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
-import { textArguments } from '../../proto/health.ts';
+import { textArguments } from '../../proto/status/health.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
-import { redacted } from '../../proto/redact.ts';
-import { renameWithRetry } from '../../proto/replace-file.ts';
+import { redacted } from '../../proto/text/redact.ts';
+import { renameWithRetry } from '../../proto/system/replace-file.ts';
 import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
 import { ensureConfigFile } from './paths.ts';

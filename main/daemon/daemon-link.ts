@@ -7,7 +7,7 @@ import {
   controlLink,
   type ControlLink,
 } from '../../proto/control/contract-handlers.ts';
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError, type ErrorCode } from '../../proto/errors.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../proto/ipc/contract.ts';

@@ -7,7 +7,7 @@ const urlOf = (file: string): string => new URL(file, import.meta.url).href;
 
 it("keeps a command alive until it knows the system's proxy, and no longer", async () => {
   const command = `
-    import { systemProxyResolver } from '${urlOf('../../proto/system-proxy.ts')}';
+    import { systemProxyResolver } from '${urlOf('../../proto/system/system-proxy.ts')}';
     process.exitCode = (await systemProxyResolver()('https://hub:443/')).join() === 'http://proxy:3128' ? 0 : 1;`;
   const args = ['--import', urlOf('follow-parent.ts'), '--input-type=module', '--eval', command];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'inherit', 'ipc'] });

@@ -1,7 +1,7 @@
 // Preloaded into a daemon that runs on plain Node, so that it ends with the desktop program and can ask it for proxies.
 
 import { isMainThread } from 'node:worker_threads';
-import { followParent } from '../../proto/follow-parent.ts';
+import { followParent } from '../../proto/system/follow-parent.ts';
 import { connectToDesktop, type MessageToDaemon } from './messages.ts';
 
 // The daemon's workers load this file as well, but have no such input.

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { utilityProcess } from 'electron';
-import type { ProxyResolver } from '../../proto/system-proxy.ts';
+import type { ProxyResolver } from '../../proto/system/system-proxy.ts';
 import type { MessageToDaemon, ProxyQuery } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
 

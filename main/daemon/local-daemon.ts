@@ -6,7 +6,7 @@ import { userInfo } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
 import { hasChange, isLevel } from '../../proto/compatibility.ts';
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';

@@ -1,6 +1,6 @@
 // The messages between the desktop program and the process of its daemon, and the daemon's side of them.
 
-import { offerSystemProxy } from '../../proto/system-proxy.ts';
+import { offerSystemProxy } from '../../proto/system/system-proxy.ts';
 
 /** From the daemon: which proxy does the system use for this address? */
 export interface ProxyQuery {

@@ -1,6 +1,6 @@
 // Carries out the decisions of the state machine (machine.ts): finds, starts, watches and stops the daemon.
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { errorMessage } from '../../proto/error-message.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { LaunchedDaemon, Launcher } from './launcher.ts';

@@ -2,7 +2,7 @@
 // script that follows on the command line.
 
 import { pathToFileURL } from 'node:url';
-import { leaveSealingKey } from '../../proto/sealing-key.ts';
+import { leaveSealingKey } from '../../proto/system/sealing-key.ts';
 import { connectToDesktop, type MessageToDaemon } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
 

@@ -2,7 +2,7 @@
 // show it on Alt; its shortcuts work everywhere.
 
 import { Menu } from 'electron';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { TrayAction, TrayEntry } from '../tray/tray-view.ts';
 import { menuItem } from '../tray/tray.ts';
 

@@ -8,7 +8,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
 import type { SystemSupport } from '../../proto/ipc/settings.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { bundleFileName, zipBundle } from '../../proto/support-bundle/zip.ts';
 import type { BundleFile } from '../../proto/ipc/contract.ts';
 import { collectDesktopBundle, type BundleSources } from '../bundle/desktop-bundle.ts';

@@ -5,7 +5,7 @@ import {
   pickLocale,
   type Locale,
   type Translate,
-} from '../../proto/translate.ts';
+} from '../../proto/text/translate.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 
 /** Returns the language for a choice; `systemLocale` as `app.getLocale()` says it. */

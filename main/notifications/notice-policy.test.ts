@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { settingsSchema } from '../../proto/ipc/settings.ts';
-import { textOf } from '../../proto/health.ts';
-import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/state.fixture.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { textOf } from '../../proto/status/health.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/status/state.fixture.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { routeOf, wordsOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 

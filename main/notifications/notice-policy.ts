@@ -32,7 +32,7 @@ const outageCodes = [
   'peer-unheard',
 ];
 
-/** Returns the category of a condition of proto/health.ts; `undefined`: not for a notification. */
+/** Returns the category of a condition of proto/status/health.ts; `undefined`: not for a notification. */
 function categoryOf({ code, severity }: Condition): Category | undefined {
   if (severity !== 'warning' && severity !== 'error') return undefined;
   if (code === 'held-removals') return 'held';

@@ -1,10 +1,10 @@
 // What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
 import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText, timeOfDay } from '../../proto/health.ts';
+import { renderText, timeOfDay } from '../../proto/status/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
-import type { Translate } from '../../proto/translate.ts';
-import { faultHeadline, heldVerdict, routeOfAction } from '../../proto/verdict.ts';
+import type { Translate } from '../../proto/text/translate.ts';
+import { faultHeadline, heldVerdict, routeOfAction } from '../../proto/status/verdict.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
 import { outageKey, type Cause } from './notice-policy.ts';
 

@@ -4,7 +4,7 @@ import { dialog, Notification } from 'electron';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { routeOf, wordsOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 

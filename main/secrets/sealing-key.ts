@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { renameWithRetry } from '../../proto/replace-file.ts';
+import { renameWithRetry } from '../../proto/system/replace-file.ts';
 
 const keyBytes = 32;
 

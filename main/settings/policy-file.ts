@@ -5,7 +5,7 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
-import { decodeText } from '../../proto/decode-text.ts';
+import { decodeText } from '../../proto/text/decode-text.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { settingsSchema, type Settings } from '../../proto/ipc/settings.ts';
 import { isAdministratorsOnly } from '../../proto/service/windows-acl.ts';

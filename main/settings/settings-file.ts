@@ -2,13 +2,13 @@
 // aside instead of overwritten.
 
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
-import { decodeText } from '../../proto/decode-text.ts';
+import { decodeText } from '../../proto/text/decode-text.ts';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, parseDocument, visit } from 'yaml';
 import { errorCode } from '../../proto/error-message.ts';
 import { settingsSchema, settingsVersion, type Settings } from '../../proto/ipc/settings.ts';
-import { replaceFile } from '../../proto/replace-file.ts';
+import { replaceFile } from '../../proto/system/replace-file.ts';
 import { migrate } from './migrations.ts';
 
 export interface ReadSettings {

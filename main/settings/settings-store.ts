@@ -1,6 +1,6 @@
 // The effective settings: the user's file, overridden by what an administrator fixes.
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Settings, SettingsState, settingsPatch } from '../../proto/ipc/settings.ts';

@@ -1,10 +1,10 @@
 // The sites in the tray's menu: a few with one line each, or else trouble by name and the rest folded.
 
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { formatDuration, renderText, textArgument } from '../../proto/health.ts';
-import { worstFirst, type SiteState } from '../../proto/site-state.ts';
-import type { Translate } from '../../proto/translate.ts';
-import { routeOfAction } from '../../proto/verdict.ts';
+import { formatDuration, renderText, textArgument } from '../../proto/status/health.ts';
+import { worstFirst, type SiteState } from '../../proto/status/site-state.ts';
+import type { Translate } from '../../proto/text/translate.ts';
+import { routeOfAction } from '../../proto/status/verdict.ts';
 import { item, submenu, type TrayEntry } from './tray-entry.ts';
 
 const maxLines = 6;

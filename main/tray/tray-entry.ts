@@ -1,7 +1,7 @@
 // The entries of the tray's menu, as plain data.
 
 import type { UpdateStep } from '../../proto/ipc/update.ts';
-import type { SiteTone } from '../../proto/site-state.ts';
+import type { SiteTone } from '../../proto/status/site-state.ts';
 
 /** One shape each (build/icons/shapes.ts). */
 export type TrayIcon =

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/state.fixture.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/status/state.fixture.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { withoutMeasurements, type TrayEntry } from './tray-entry.ts';
 import { trayView, wholeSentence } from './tray-view.ts';
 

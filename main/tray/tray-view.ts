@@ -1,14 +1,14 @@
 // Derives the tray's icon, tooltip and menu from the state, as plain data.
 
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence, timeOfDay } from '../../proto/health.ts';
+import { renderSentence, timeOfDay } from '../../proto/status/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
-import { nextMorningMs } from '../../proto/next-morning.ts';
-import { siteStates } from '../../proto/site-state.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
-import { routeOfAction, verdictOf, type Action } from '../../proto/verdict.ts';
+import { nextMorningMs } from '../../proto/text/next-morning.ts';
+import { siteStates } from '../../proto/status/site-state.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
+import { routeOfAction, verdictOf, type Action } from '../../proto/status/verdict.ts';
 import { midSentence, siteEntries } from './site-entries.ts';
 import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 

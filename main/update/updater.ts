@@ -1,7 +1,7 @@
 // The steps of an update: check, download, install. Only the check runs by itself, because installing
 // restarts the daemon.
 
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { remoteFailure } from '../../proto/ipc/failure.ts';
 import {

@@ -1,7 +1,7 @@
 // Shows the manual that is built into the program (build/manual.ts), so that Help works offline.
 
 import { BrowserWindow, shell } from 'electron';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { pageOrigin } from './page-scheme.ts';
 
 let window: BrowserWindow | undefined;

@@ -3,7 +3,7 @@
 
 import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
 import { asSyncerError, errorTable, isErrorCode, SyncerError, type ErrorCode } from '../errors.ts';
-import type { MessageParameters } from '../translate.ts';
+import type { MessageParameters } from '../text/translate.ts';
 
 const codeKey = 'syncer-error';
 /** Binary, because header values are ASCII and parameters are any text. */

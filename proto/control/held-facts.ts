@@ -7,8 +7,8 @@ import type {
   HeldSite,
   ReviewHeldResponse,
 } from '../gen/syncer/control/v1/held.ts';
-import { textOf } from '../health.ts';
-import type { Translate } from '../translate.ts';
+import { textOf } from '../status/health.ts';
+import type { Translate } from '../text/translate.ts';
 
 const none: HeldCounts = { waiting: 0, kept: 0, approved: 0, answering: 0, notAnswering: 0 };
 

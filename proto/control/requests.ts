@@ -3,7 +3,7 @@
 
 import * as z from 'zod';
 import type { ControlServiceService, HeldSelection } from '../gen/syncer/control/v1/control.ts';
-import { parametersOf } from '../health.ts';
+import { parametersOf } from '../status/health.ts';
 import type { ProbeResult } from '../probes/result.ts';
 import { controlApi } from './api-version.ts';
 import type { Role } from './roles.ts';

@@ -1,7 +1,7 @@
 // The health of a service in words, the same on the page and on the command line.
 
 import type { MatrixRow } from '../gen/syncer/control/v1/service_matrix.ts';
-import type { Translate } from '../translate.ts';
+import type { Translate } from '../text/translate.ts';
 
 type HealthTone = 'bad' | 'warn' | 'unknown' | 'good' | 'off';
 

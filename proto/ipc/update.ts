@@ -1,7 +1,7 @@
 // The state of the desktop program's own update, and what the tray and the window say about it.
 
-import { timeOfDay } from '../health.ts';
-import type { Translate } from '../translate.ts';
+import { timeOfDay } from '../status/health.ts';
+import type { Translate } from '../text/translate.ts';
 import type { RemoteFailure } from './verbs.ts';
 
 /** Why an installation cannot replace itself. Each has a text in `desktop.update.manual`. */

@@ -2,7 +2,7 @@
 
 import { request } from 'node:https';
 import type { ProbeResult } from './result.ts';
-import { withoutOuterBlanks, withPlainScheme, withPlainSigns } from '../typed-text.ts';
+import { withoutOuterBlanks, withPlainScheme, withPlainSigns } from '../text/typed-text.ts';
 import { askZooKeeper } from './zookeeper-probe.ts';
 
 /** A registry that takes longer is too slow to be useful. */

@@ -1,7 +1,7 @@
 // The URL of an HTTP proxy. No error contains its login.
 
 import { unescape } from 'node:querystring';
-import { redacted } from '../redact.ts';
+import { redacted } from '../text/redact.ts';
 
 export interface HttpProxy {
   /** `host:port`. */

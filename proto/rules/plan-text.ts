@@ -6,7 +6,7 @@ import type {
   ServiceChanges,
   SiteEffect,
 } from '../gen/syncer/control/v1/rules.ts';
-import type { Translate } from '../translate.ts';
+import type { Translate } from '../text/translate.ts';
 
 export interface PlanLine {
   readonly name: string;

@@ -2,7 +2,7 @@
 
 import { isMap, isSeq, YAMLSeq, type Document } from 'yaml';
 import { isRecord } from './pairing.ts';
-import { aliasLimit } from '../typed-yaml.ts';
+import { aliasLimit } from '../text/typed-yaml.ts';
 import { attachFirstComment, expandAliases, parseYaml, patched, printYaml } from './yaml-edit.ts';
 
 export const directions = ['export', 'import'] as const;

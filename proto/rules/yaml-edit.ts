@@ -12,7 +12,7 @@ import {
   type Document,
   type Node,
 } from 'yaml';
-import { aliasLimit, withTypedDigits } from '../typed-yaml.ts';
+import { aliasLimit, withTypedDigits } from '../text/typed-yaml.ts';
 import { fingerprint, isRecord, pairItems } from './pairing.ts';
 
 export function parseYaml(text: string): Document {

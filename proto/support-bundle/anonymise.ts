@@ -3,7 +3,7 @@
 
 import { homedir } from 'node:os';
 import { accountName } from '../control/caller.ts';
-import { redact, redacted } from '../redact.ts';
+import { redact, redacted } from '../text/redact.ts';
 
 /** Secrets as they are written in a YAML file or a flag, which messages never quote. */
 const setting =

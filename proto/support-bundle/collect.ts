@@ -6,7 +6,7 @@ import { errorMessage } from '../error-message.ts';
 import { controlApi } from '../control/api-version.ts';
 import type { ControlClient } from '../control/client.ts';
 import type { BundleFile } from '../ipc/contract.ts';
-import { toArray } from '../to-array.ts';
+import { toArray } from '../system/to-array.ts';
 import { anonymise } from './anonymise.ts';
 
 /** The daemon keeps no more than a few thousand log lines. */

@@ -1,8 +1,8 @@
 // Entries of the activity log: those that belong to an incident, and the columns of exports.
 
 import type { Activity, Incident } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence, renderText, textArgument } from '../../proto/health.ts';
-import type { Translate } from '../../proto/translate.ts';
+import { renderSentence, renderText, textArgument } from '../../proto/status/health.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 
 /** What belongs to each kind of incident: actions, and for removals the keys of their reasons. */

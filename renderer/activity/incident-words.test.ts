@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/health.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { textOf } from '../../proto/status/health.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { belongsTo } from './entries.ts';
 import { countRecent, isOpen, wordsOf } from './incident-words.ts';
 

@@ -1,8 +1,13 @@
 // An incident as a row of a list: a sign, what happened, and what came of it. The daemon's sentence has all the facts.
 
 import type { Incident, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { formatDuration, parametersOf, renderSentence, timeOfDay } from '../../proto/health.ts';
-import type { MessageKey, MessageParameters, Translate } from '../../proto/translate.ts';
+import {
+  formatDuration,
+  parametersOf,
+  renderSentence,
+  timeOfDay,
+} from '../../proto/status/health.ts';
+import type { MessageKey, MessageParameters, Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 
 const dayMs = 86_400_000;

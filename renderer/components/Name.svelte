@@ -1,6 +1,6 @@
 <!-- A name that is shortened in the middle if needed, because similar names usually differ at the end. -->
 <script lang="ts">
-  import { harmless } from '../../proto/harmless.ts';
+  import { harmless } from '../../proto/text/harmless.ts';
 
   interface Props {
     text: string;

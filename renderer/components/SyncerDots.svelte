@@ -1,6 +1,6 @@
 <!-- One dot per syncer: a ringed one leads, a hollow one does not answer. -->
 <script lang="ts">
-  import type { Syncer } from '../../proto/site-state.ts';
+  import type { Syncer } from '../../proto/status/site-state.ts';
   import { language } from '../lib/language.svelte.ts';
 
   interface Props {

@@ -1,6 +1,6 @@
 <!-- A time in the reader's time zone, and in UTC on hover. -->
 <script lang="ts">
-  import { formatDuration } from '../../proto/health.ts';
+  import { formatDuration } from '../../proto/status/health.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatBriefly, formatTime, formatUtc } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

@@ -1,6 +1,6 @@
 <!-- The field in which a removal is confirmed by typing a name or a number. -->
 <script lang="ts">
-  import { withPlainSigns } from '../../proto/typed-text.ts';
+  import { withPlainSigns } from '../../proto/text/typed-text.ts';
 
   interface Props {
     expected: string;

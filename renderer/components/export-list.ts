@@ -1,6 +1,6 @@
 // Turns a list into a CSV or JSON file.
 
-import { byteOrderMark, csvCell, csvOptions, type ExportColumn } from '../../proto/csv.ts';
+import { byteOrderMark, csvCell, csvOptions, type ExportColumn } from '../../proto/text/csv.ts';
 import { loadPart } from '../lib/load-part.ts';
 import type { RowPage } from './data-table.ts';
 

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
-  import { isPeerCheck } from '../../proto/checks.ts';
+  import { isPeerCheck } from '../../proto/status/checks.ts';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import CheckRow from './CheckRow.svelte';

@@ -1,8 +1,8 @@
 <!-- The result of a self-check, its remedy, and a button to repeat it. -->
 <script lang="ts">
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
-  import { checkTitle, siteOfCheck } from '../../proto/checks.ts';
-  import { formatDuration, renderText } from '../../proto/health.ts';
+  import { checkTitle, siteOfCheck } from '../../proto/status/checks.ts';
+  import { formatDuration, renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';

@@ -3,9 +3,9 @@
   import Copy from '@lucide/svelte/icons/copy';
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { onMount } from 'svelte';
-  import { checkTitle } from '../../proto/checks.ts';
+  import { checkTitle } from '../../proto/status/checks.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import type { ExportColumn } from '../components/export-list.ts';
   import ExportMenu from '../components/ExportMenu.svelte';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { renderText } from '../../proto/health.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { renderText } from '../../proto/status/health.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { groupsOf, verdictOf, type Result } from './results.ts';
 
 const resultsOf = (statuses: Readonly<Record<string, string>>): readonly Result[] =>

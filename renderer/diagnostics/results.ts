@@ -1,8 +1,8 @@
 // The results of the self-checks as a verdict, and in the order of the page.
 
-import { isPeerCheck, peersCheckId } from '../../proto/checks.ts';
+import { isPeerCheck, peersCheckId } from '../../proto/status/checks.ts';
 import type { DiagnosticResult, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/health.ts';
+import { textOf } from '../../proto/status/health.ts';
 import type { Tone } from '../components/tone.ts';
 
 export interface Result extends DiagnosticResult {

@@ -1,7 +1,7 @@
 // The columns of exported instances.
 
 import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { reasonText } from '../lib/labels.ts';
 

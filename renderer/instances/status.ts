@@ -1,7 +1,7 @@
 // The status that a registry gives an instance, as a sign and a word.
 
 import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 
 const tones: Readonly<Record<string, Tone>> = {

@@ -1,6 +1,6 @@
 // Puts a text on the clipboard, and says so.
 
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { toasts } from './toasts.svelte.ts';
 
 /** Copies `text`, and notes whether it went well. `said` is the text of the good note. */

@@ -3,7 +3,7 @@
 
 import { describeError, isErrorCode } from '../../proto/errors.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { PartNotLoaded } from './load-part.ts';
 
 export interface Failure {

@@ -1,7 +1,7 @@
 // Figures and times in the reader's language. Nothing here knows where they come from.
 
-import { formatMeasured } from '../../proto/health.ts';
-import type { Locale, Translate } from '../../proto/translate.ts';
+import { formatMeasured } from '../../proto/status/health.ts';
+import type { Locale, Translate } from '../../proto/text/translate.ts';
 
 /** Caches formatters, because creating one costs a hundred times as much as using it. */
 function madeOnce<Format>(make: (locale: Locale, kind: string) => Format) {

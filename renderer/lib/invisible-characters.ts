@@ -1,7 +1,7 @@
 // Shows invisible characters in all text of the page. Names come from other machines, and such characters can reverse
 // them or make two look alike. Only the text nodes change: the data keeps the real names, which requests need.
 
-import { showInvisible } from '../../proto/harmless.ts';
+import { showInvisible } from '../../proto/text/harmless.ts';
 
 /** Watches everything below `root`. Observers run before the browser paints. */
 export function showInvisibleCharacters(root: Element): void {

@@ -1,6 +1,6 @@
 // Keeps right-to-left names from reordering the text around them.
 
-import type { MessageParameters } from '../../proto/translate.ts';
+import type { MessageParameters } from '../../proto/text/translate.ts';
 
 /** Letters of right-to-left scripts, and control characters that change the direction of text. */
 const turning = /[\u0590-\u08ff\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/;

@@ -2,8 +2,8 @@
 // is shown in. A word that this version does not know is shown as it is.
 
 import type { Activity, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText, textArgument } from '../../proto/health.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import { renderText, textArgument } from '../../proto/status/health.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import { language } from './language.svelte.ts';
 

@@ -1,13 +1,13 @@
 // The reader's language, switched without a reload: everything that is shown asks `language.t`.
 
-import type { MessageKey, MessageParameters } from '../../proto/message-types.ts';
+import type { MessageKey, MessageParameters } from '../../proto/text/message-types.ts';
 import {
   englishCatalogue,
   pickLocale,
   translatorOf,
   type Catalogue,
   type Locale,
-} from '../../proto/translator.ts';
+} from '../../proto/text/translator.ts';
 import { isolated } from './isolated.ts';
 import { loadPart } from './load-part.ts';
 import { noteFailure } from './order.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { defineRunes } from './runes.fixture.ts';
 
 const say = createTranslator('en');

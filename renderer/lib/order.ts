@@ -1,7 +1,7 @@
 // Sends a command to the daemon, and shows a note with the result or the error.
 
 import { RemoteError } from '../../proto/ipc/verbs.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { describeFailure, isOfConnection, isSessionOver, type Failure } from './failure.ts';
 import { toasts } from './toasts.svelte.ts';
 

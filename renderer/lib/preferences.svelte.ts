@@ -2,7 +2,7 @@
 // that the tray speaks the same language; a browser keeps them itself.
 
 import type { Settings, SettingsState } from '../../proto/ipc/settings.ts';
-import type { Locale } from '../../proto/translate.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import type { Host } from './host.ts';
 import { language } from './language.svelte.ts';
 import { noteFailure } from './order.ts';

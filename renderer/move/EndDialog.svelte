@@ -7,8 +7,8 @@
     MoveReport,
     MoveStep,
   } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { obstacleText } from '../../proto/move-text.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import { obstacleText } from '../../proto/text/move-text.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';

@@ -9,7 +9,7 @@
   import Menu from '../components/Menu.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { moveColumns } from '../../proto/move-columns.ts';
+  import { moveColumns } from '../../proto/text/move-columns.ts';
   import type { End } from './heading.ts';
   import { endsOf } from './view.ts';
 

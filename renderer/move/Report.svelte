@@ -1,7 +1,7 @@
 <!-- The report of a move, below its verdict. -->
 <script lang="ts">
   import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { obstacleText, sideName } from '../../proto/move-text.ts';
+  import { obstacleText, sideName } from '../../proto/text/move-text.ts';
   import Button from '../components/Button.svelte';
   import Sign from '../components/Sign.svelte';
   import { access } from '../lib/access.svelte.ts';

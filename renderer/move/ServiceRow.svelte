@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { MoveReport, MoveService } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { asksText, nextStepText } from '../../proto/move-text.ts';
+  import { asksText, nextStepText } from '../../proto/text/move-text.ts';
   import Sign from '../components/Sign.svelte';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

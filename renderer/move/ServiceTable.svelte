@@ -4,8 +4,13 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import CircleQuestionMark from '@lucide/svelte/icons/circle-question-mark';
   import type { MoveReport, MoveService } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { harmless } from '../../proto/harmless.ts';
-  import { blindSpotText, movedSummary, moveStateText, sideName } from '../../proto/move-text.ts';
+  import { harmless } from '../../proto/text/harmless.ts';
+  import {
+    blindSpotText,
+    movedSummary,
+    moveStateText,
+    sideName,
+  } from '../../proto/text/move-text.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import FilterBox from '../components/FilterBox.svelte';

@@ -1,6 +1,6 @@
 <!-- The state of a service in a move. None of them is trouble. -->
 <script lang="ts">
-  import { moveStateText } from '../../proto/move-text.ts';
+  import { moveStateText } from '../../proto/text/move-text.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import { language } from '../lib/language.svelte.ts';
 

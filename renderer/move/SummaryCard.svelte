@@ -1,7 +1,7 @@
 <!-- The two sites, the progress, and the three checks that the verdict rests on. -->
 <script lang="ts">
   import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { moveChecks, sideName } from '../../proto/move-text.ts';
+  import { moveChecks, sideName } from '../../proto/text/move-text.ts';
   import Card from '../components/Card.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { language } from '../lib/language.svelte.ts';

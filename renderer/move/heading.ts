@@ -1,8 +1,8 @@
 // The headline of the page Move, in each of its states.
 
 import type { ListMovesResponse, MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
-import { moveVerdict, sideName } from '../../proto/move-text.ts';
-import type { Translate } from '../../proto/translate.ts';
+import { moveVerdict, sideName } from '../../proto/text/move-text.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import { tones, type Pair } from './view.ts';
 

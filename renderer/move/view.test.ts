@@ -5,7 +5,7 @@ import {
   MoveReport,
   MoveService,
 } from '../../proto/gen/syncer/control/v1/move.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { headingOf, type Known } from './heading.ts';
 import { endsOf, pairOf, qualifiersOf, rowsOf, segmentsOf } from './view.ts';
 

@@ -2,7 +2,7 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
+  import { renderSentence, renderText, timeOfDay } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';

@@ -1,7 +1,7 @@
 <!-- The four figures above the topology. Each opens the page with its details. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import { countedHere } from '../lib/counted-here.ts';
   import { formatCount, formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

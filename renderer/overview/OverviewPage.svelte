@@ -3,9 +3,9 @@
   import Pause from '@lucide/svelte/icons/pause';
   import Plus from '@lucide/svelte/icons/plus';
   import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
-  import { renderText } from '../../proto/health.ts';
-  import { siteStates } from '../../proto/site-state.ts';
-  import { verdictOf } from '../../proto/verdict.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
+  import { verdictOf } from '../../proto/status/verdict.ts';
   import PastIncidents from '../activity/PastIncidents.svelte';
   import Button from '../components/Button.svelte';
   import Loading from '../components/Loading.svelte';

@@ -2,7 +2,12 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { isInTrouble, ownSyncers, worstFirst, type SiteState } from '../../proto/site-state.ts';
+  import {
+    isInTrouble,
+    ownSyncers,
+    worstFirst,
+    type SiteState,
+  } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import { keeping } from '../lib/keep-equal.ts';

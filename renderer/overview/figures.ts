@@ -1,6 +1,6 @@
 // The figures of the overview that are derived from the states of the sites.
 
-import { worstFirst, type SiteState } from '../../proto/site-state.ts';
+import { worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 
 /** Returns how many sites are in each state other than in sync, the worst first. */
 export function countsByTone(sites: readonly SiteState[]) {

@@ -1,9 +1,9 @@
 // Turns conditions into the rows of open incidents.
 
 import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/health.ts';
-import type { SiteState } from '../../proto/site-state.ts';
-import { actionOf, type Action } from '../../proto/verdict.ts';
+import { textOf } from '../../proto/status/health.ts';
+import type { SiteState } from '../../proto/status/site-state.ts';
+import { actionOf, type Action } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 
 interface OpenIncident {

@@ -9,7 +9,7 @@
   } from '../../proto/control/held-facts.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { HeldSite, ReviewHeldResponse } from '../../proto/gen/syncer/control/v1/held.ts';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Card from '../components/Card.svelte';
   import Sign from '../components/Sign.svelte';
   import type { Tone } from '../components/tone.ts';

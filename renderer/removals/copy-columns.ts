@@ -1,7 +1,7 @@
 // The columns of an export of held copies.
 
 import type { HeldCopy } from '../../proto/gen/syncer/control/v1/held.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 
 const answers = ['open', 'refused', 'silent'] as const;

@@ -1,7 +1,7 @@
 <!-- What the switch depends on, ticked off as the machines report it. -->
 <script lang="ts">
   import type { SwitchCheck } from '../../proto/gen/syncer/control/v1/replicas.ts';
-  import { checkText, checkTitle } from '../../proto/replica-checks.ts';
+  import { checkText, checkTitle } from '../../proto/status/replica-checks.ts';
   import Card from '../components/Card.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import type { Tone } from '../components/tone.ts';

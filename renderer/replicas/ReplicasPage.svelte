@@ -1,6 +1,6 @@
 <!-- The syncers of this site, and the guided way from one to three: invitations, checks, and the switch last. -->
 <script lang="ts">
-  import { failureText } from '../../proto/replica-checks.ts';
+  import { failureText } from '../../proto/status/replica-checks.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';

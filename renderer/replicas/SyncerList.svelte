@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';

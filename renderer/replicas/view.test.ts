@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/health.ts';
+import { textOf } from '../../proto/status/health.ts';
 import { canHandOver, syncerRows, verdictOf } from './view.ts';
 
 function site(statuses: readonly string[], more: Partial<ClusterState>): ClusterState {

@@ -2,7 +2,7 @@
 
 import type { ClusterState, Replica } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ReplicaSetup } from '../../proto/gen/syncer/control/v1/replicas.ts';
-import { machineRole } from '../../proto/replica-checks.ts';
+import { machineRole } from '../../proto/status/replica-checks.ts';
 import type { Tone } from '../components/tone.ts';
 
 export const siteSize = 3;

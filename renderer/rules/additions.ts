@@ -1,7 +1,7 @@
 // What can be added: new rules, and further parts of a rule. Missing values are empty, and are asked for. Pure.
 
 import type { Direction } from '../../proto/rules/rules-text.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { choosesInstances } from './sentence.ts';
 import { listOf, recordOf, valueAt, withValue, type Path, type TypedRule } from './slots.ts';
 

@@ -2,8 +2,8 @@
 
 import { isNode } from 'yaml';
 import type { PreviewRulesResponse } from '../../proto/gen/syncer/control/v1/control.ts';
-import { describeConfigProblem } from '../../proto/config-problem.ts';
-import { textArgument } from '../../proto/health.ts';
+import { describeConfigProblem } from '../../proto/text/config-problem.ts';
+import { textArgument } from '../../proto/status/health.ts';
 import { warningText } from '../../proto/rules/plan-text.ts';
 import {
   readRules,
@@ -12,7 +12,7 @@ import {
   type RuleEdit,
 } from '../../proto/rules/rules-text.ts';
 import { parseYaml } from '../../proto/rules/yaml-edit.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { pathOfName, withValue, type Path } from './slots.ts';
 
 export interface Note {

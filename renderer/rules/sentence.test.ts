@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { directions, type Direction } from '../../proto/rules/rules-text.ts';
-import { createTranslator, locales } from '../../proto/translate.ts';
+import { createTranslator, locales } from '../../proto/text/translate.ts';
 import { additionsTo, newRules } from './additions.ts';
 import { lineChanges, listChanges } from './changes.ts';
 import { plainText, sentenceOf, slotsOf } from './sentence.ts';

@@ -2,7 +2,7 @@
 
 import { fingerprint, isRecord } from '../../proto/rules/pairing.ts';
 import type { Direction } from '../../proto/rules/rules-text.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { isPair, listOf, recordOf, typedText, type Path, type TypedRule } from './slots.ts';
 
 export interface Slot {

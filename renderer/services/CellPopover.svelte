@@ -4,9 +4,9 @@
   import Server from '@lucide/svelte/icons/server';
   import Share from '@lucide/svelte/icons/share-2';
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import { renderText } from '../../proto/health.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
   import Popover from '../components/Popover.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { tick, untrack, type Snippet } from 'svelte';
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import Name from '../components/Name.svelte';
   import type { Range } from '../components/row-pages.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';

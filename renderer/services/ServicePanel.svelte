@@ -1,7 +1,7 @@
 <!-- One service: its health, what each site has of it, and the way that brought it here. -->
 <script lang="ts">
   import { foundText, healthTone } from '../../proto/control/service-health.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import Choice from '../components/Choice.svelte';
   import DetailPanel from '../components/DetailPanel.svelte';
   import Failed from '../components/Failed.svelte';

@@ -7,7 +7,7 @@
     ServiceMatrix,
     ServiceMatrixRequest,
   } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import { isInTrouble, siteStates } from '../../proto/site-state.ts';
+  import { isInTrouble, siteStates } from '../../proto/status/site-state.ts';
   import Choice from '../components/Choice.svelte';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';

@@ -1,7 +1,7 @@
 <!-- The name of a site above its column, with its trouble or else the kind of its registry. -->
 <script lang="ts">
-  import { renderText } from '../../proto/health.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import Name from '../components/Name.svelte';
   import Sign from '../components/Sign.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';

@@ -2,7 +2,7 @@
 
 import { foundText } from '../../proto/control/service-health.ts';
 import type { MatrixCell, MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 
 const unknown: MatrixCell = { kind: 'unknown', instances: 0, up: 0, sources: [] };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { verdictOf } from './verdict.ts';
 
 const of = (health: string, count: number, names: string[] = [], sites: string[] = []) => ({

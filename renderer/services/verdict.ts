@@ -1,8 +1,8 @@
 // The headline of the Services page, and the sentence below it.
 
 import type { HealthCount } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-import { formatDuration } from '../../proto/health.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import { formatDuration } from '../../proto/status/health.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 
 /** More would not fit on one line. The tabs have the rest. */
 const maxClauses = 2;

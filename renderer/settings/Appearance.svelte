@@ -1,6 +1,6 @@
 <!-- Language and theme, as in the side bar. They take effect at once. -->
 <script lang="ts">
-  import { locales, type Locale } from '../../proto/translator.ts';
+  import { locales, type Locale } from '../../proto/text/translator.ts';
   import Card from '../components/Card.svelte';
   import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';

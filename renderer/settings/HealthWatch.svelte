@@ -1,7 +1,7 @@
 <!-- Compares the problems after a change with those before it, and offers to undo the change. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
   import type { Tone } from '../components/tone.ts';

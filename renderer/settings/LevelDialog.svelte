@@ -1,6 +1,6 @@
 <!-- The plan for another compatibility level: which changes concern this site, and who gains or loses copies. -->
 <script lang="ts">
-  import { levelPlanText } from '../../proto/compatibility-text.ts';
+  import { levelPlanText } from '../../proto/text/compatibility-text.ts';
   import { levelKey } from '../../proto/compatibility.ts';
   import { confirmationOf } from '../../proto/rules/plan-text.ts';
   import Dialog from '../components/Dialog.svelte';

@@ -1,6 +1,6 @@
 // The policy for a silent site (`grace 10m`) as the three inputs of its field.
 
-import { durationMs } from '../../proto/duration.ts';
+import { durationMs } from '../../proto/text/duration.ts';
 
 export const units = ['s', 'm', 'h', 'd'] as const;
 export type Unit = (typeof units)[number];

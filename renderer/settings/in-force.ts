@@ -1,8 +1,8 @@
 // What protects this site now, whatever the fields say: a pool made by invitation has mutual TLS without any setting.
 
 import type { ConfigState, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textArgument } from '../../proto/health.ts';
-import type { MessageKey } from '../../proto/translate.ts';
+import { textArgument } from '../../proto/status/health.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import { hiddenJson } from './keys.ts';
 

@@ -3,8 +3,8 @@
 import { parseDocument, stringify } from 'yaml';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
-import { withPlainSigns } from '../../proto/typed-text.ts';
-import { withTypedDigits } from '../../proto/typed-yaml.ts';
+import { withPlainSigns } from '../../proto/text/typed-text.ts';
+import { withTypedDigits } from '../../proto/text/typed-yaml.ts';
 
 /** The value of a secret that is set. */
 export const hiddenJson = '"(hidden)"';

@@ -1,7 +1,7 @@
 // Where each key of the configuration stands on the page: sections, and groups of fields within them.
 
 import type { ConfigEntry, ConfigState } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 
 /** The prefix of the options of the registry's driver. */
 const optionsKey = 'registry.options';

@@ -1,7 +1,7 @@
 // Copies that rules would take out, as rows of a table.
 
 import type { RuleLoss } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 
 /** Returns the rows. Copies of our instances at other clusters have no cluster name. */
 export function lossRows(

@@ -2,7 +2,7 @@
 // machines run would stop the synchronisation.
 
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { Page } from '../lib/router.svelte.ts';
 import { choiceLabel } from './value-words.ts';
 

@@ -1,9 +1,9 @@
 // An error in the configuration in the reader's language.
 
-import { describeConfigProblem, parametersIn } from '../../proto/config-problem.ts';
+import { describeConfigProblem, parametersIn } from '../../proto/text/config-problem.ts';
 import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textArgument } from '../../proto/health.ts';
-import type { Translate } from '../../proto/translate.ts';
+import { textArgument } from '../../proto/status/health.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 
 export function describeProblem(
   problem: ConfigProblem,

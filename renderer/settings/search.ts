@@ -1,6 +1,6 @@
 // Finds settings by their label, key, group or description: for the search of the page, and for Ctrl-K.
 
-import type { MessageKey, Translate } from '../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { helpOf, labelOf, placeOf, places, type Section } from './layout.ts';
 
 export interface FoundSetting {

@@ -2,7 +2,7 @@
 
 import { levelKey } from '../../proto/compatibility.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { readAbsence } from './absence.ts';
 import { hiddenJson, kindOf, toText } from './keys.ts';
 import { optionalText } from './layout.ts';

@@ -1,7 +1,7 @@
 <!-- Explains why the figures are not up to date: no connection, or no daemon. -->
 <script lang="ts">
   import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';

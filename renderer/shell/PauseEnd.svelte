@@ -1,7 +1,7 @@
 <!-- When a pause ends: by hand, or by itself at a time that fits a night or an hour of work. -->
 <script lang="ts">
-  import { timeOfDay } from '../../proto/health.ts';
-  import { nextMorningMs } from '../../proto/next-morning.ts';
+  import { timeOfDay } from '../../proto/status/health.ts';
+  import { nextMorningMs } from '../../proto/text/next-morning.ts';
   import Choice from '../components/Choice.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';

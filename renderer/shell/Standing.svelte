@@ -1,7 +1,7 @@
 <!-- Conditions that need a person, shown on every page until resolved, each with a button. -->
 <script lang="ts">
   import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';

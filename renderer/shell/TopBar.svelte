@@ -2,7 +2,7 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import Search from '@lucide/svelte/icons/search';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

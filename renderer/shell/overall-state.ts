@@ -1,9 +1,9 @@
 // The overall state in one word. Without a connection, the state of the connection is used instead.
 
-import type { Overall } from '../../proto/health.ts';
-import { siteStates } from '../../proto/site-state.ts';
-import type { Translate } from '../../proto/translate.ts';
-import { verdictOf } from '../../proto/verdict.ts';
+import type { Overall } from '../../proto/status/health.ts';
+import { siteStates } from '../../proto/status/site-state.ts';
+import type { Translate } from '../../proto/text/translate.ts';
+import { verdictOf } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';

@@ -8,7 +8,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { chartPeriod, linesOf } from './chart-data.ts';
   import { formatMoment, stateWord } from './history-words.ts';
-  import { marksOf } from '../../proto/site-periods.ts';
+  import { marksOf } from '../../proto/status/site-periods.ts';
   import Plot from './Plot.svelte';
 
   interface Props {

@@ -1,7 +1,7 @@
 <!-- What crosses from a site to this one, and from this one to that site. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Sign from '../components/Sign.svelte';

@@ -6,7 +6,7 @@
     impactVerdict,
     remainderText,
     unaffectedText,
-  } from '../../proto/impact-text.ts';
+  } from '../../proto/text/impact-text.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';

@@ -1,6 +1,6 @@
 <!-- Takes this syncer out of the pool and stops it. -->
 <script lang="ts">
-  import { formatDuration } from '../../proto/health.ts';
+  import { formatDuration } from '../../proto/status/health.ts';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';

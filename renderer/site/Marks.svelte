@@ -2,7 +2,7 @@
 <script lang="ts">
   import Sign from '../components/Sign.svelte';
   import { markText } from './history-words.ts';
-  import { spaced, type Mark, type Period } from '../../proto/site-periods.ts';
+  import { spaced, type Mark, type Period } from '../../proto/status/site-periods.ts';
 
   interface Props {
     marks: readonly Mark[];

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
-  import { nextMorningMs } from '../../proto/next-morning.ts';
+  import { nextMorningMs } from '../../proto/text/next-morning.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import { getHost } from '../lib/context.ts';

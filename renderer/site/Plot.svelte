@@ -10,7 +10,7 @@
   import { loneValues, timeTicks, valueTicks, type Lines } from './chart-data.ts';
   import { formatTick, stateWord } from './history-words.ts';
   import Marks from './Marks.svelte';
-  import type { Mark, Period } from '../../proto/site-periods.ts';
+  import type { Mark, Period } from '../../proto/status/site-periods.ts';
 
   interface Props {
     lines: Lines;

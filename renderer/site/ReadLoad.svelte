@@ -1,8 +1,8 @@
 <!-- What reading costs this site's registry, its limit, and the delay that follows from it. -->
 <script lang="ts">
   import type { Registry } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { formatDuration } from '../../proto/health.ts';
-  import { readLoadValues } from '../../proto/read-load.ts';
+  import { formatDuration } from '../../proto/status/health.ts';
+  import { readLoadValues } from '../../proto/status/read-load.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import StateBadge from '../components/StateBadge.svelte';

@@ -3,8 +3,8 @@
   import Lock from '@lucide/svelte/icons/lock';
   import LockOpen from '@lucide/svelte/icons/lock-open';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
-  import { ownRouteText, ownSyncers, type SiteState } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import { ownRouteText, ownSyncers, type SiteState } from '../../proto/status/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';

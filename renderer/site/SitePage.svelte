@@ -1,7 +1,7 @@
 <!-- One site, another or this one: its state over time, both directions, and what its failure would cost. -->
 <script lang="ts">
-  import { formatDuration, renderText } from '../../proto/health.ts';
-  import { siteStates } from '../../proto/site-state.ts';
+  import { formatDuration, renderText } from '../../proto/status/health.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
@@ -26,7 +26,7 @@
   import Differences from './Differences.svelte';
   import Directions from './Directions.svelte';
   import Impact from './Impact.svelte';
-  import { connectedSinceMs } from '../../proto/site-periods.ts';
+  import { connectedSinceMs } from '../../proto/status/site-periods.ts';
   import ReadLoad from './ReadLoad.svelte';
   import SiteActions from './SiteActions.svelte';
   import SiteFacts from './SiteFacts.svelte';

@@ -19,7 +19,7 @@
     marksOf,
     summarize,
     wholeOf,
-  } from '../../proto/site-periods.ts';
+  } from '../../proto/status/site-periods.ts';
 
   interface Props {
     history: SiteHistory;

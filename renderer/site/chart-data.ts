@@ -1,7 +1,7 @@
 // The lines of a chart from the samples of a site's history.
 
 import type { SiteHistory, SiteSample } from '../../proto/gen/syncer/control/v1/site_history.ts';
-import type { Period } from '../../proto/site-periods.ts';
+import type { Period } from '../../proto/status/site-periods.ts';
 
 export type Figure = Exclude<keyof SiteSample, 'timeMs'>;
 /** As uPlot takes them: the times, and the values of two lines. `null` breaks a line. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Link } from '../../proto/gen/syncer/control/v1/control.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { directionCells } from './direction-rows.ts';
 
 const outward: Link = {

@@ -1,10 +1,10 @@
 // The facts of one direction of a link, in words. What the other site does not report is unknown.
 
 import type { Link, Peer } from '../../proto/gen/syncer/control/v1/control.ts';
-import { formatDuration } from '../../proto/health.ts';
-import type { Direction } from '../../proto/site-state.ts';
-import { plainReason } from '../../proto/system-reason.ts';
-import type { Locale, Translate } from '../../proto/translate.ts';
+import { formatDuration } from '../../proto/status/health.ts';
+import type { Direction } from '../../proto/status/site-state.ts';
+import { plainReason } from '../../proto/text/system-reason.ts';
+import type { Locale, Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import { formatBriefly, formatCount, formatDelay, formatLag } from '../lib/format.ts';
 import type { Route } from '../lib/router.svelte.ts';

@@ -1,9 +1,9 @@
 // The history of a site in the reader's language.
 
-import { formatDuration } from '../../proto/health.ts';
-import type { Locale } from '../../proto/translate.ts';
+import { formatDuration } from '../../proto/status/health.ts';
+import type { Locale } from '../../proto/text/translate.ts';
 import { language } from '../lib/language.svelte.ts';
-import type { Mark, Summary, Total } from '../../proto/site-periods.ts';
+import type { Mark, Summary, Total } from '../../proto/status/site-periods.ts';
 
 const { t } = language;
 const formats = {

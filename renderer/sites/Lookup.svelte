@@ -3,7 +3,7 @@
   because they may have some.
 -->
 <script lang="ts">
-  import { plainReason } from '../../proto/system-reason.ts';
+  import { plainReason } from '../../proto/text/system-reason.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';

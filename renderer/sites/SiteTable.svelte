@@ -1,7 +1,7 @@
 <!-- The other sites, one per row. A row opens the page of its site. -->
 <script lang="ts">
-  import { renderText } from '../../proto/health.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
   import StateBadge from '../components/StateBadge.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { isErrorCode } from '../../proto/errors.ts';
-  import { siteStates } from '../../proto/site-state.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';

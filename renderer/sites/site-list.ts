@@ -1,7 +1,7 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
-import { renderText } from '../../proto/health.ts';
-import { isInTrouble, worstFirst, type SiteState } from '../../proto/site-state.ts';
+import { renderText } from '../../proto/status/health.ts';
+import { isInTrouble, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { countedHere } from '../lib/counted-here.ts';
 import { registryLabel } from '../lib/labels.ts';

@@ -1,7 +1,7 @@
 <!-- A box of the topology at its place. Only trouble tints it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isInTrouble } from '../../proto/site-state.ts';
+  import { isInTrouble } from '../../proto/status/site-state.ts';
   import type { Tone } from '../components/tone.ts';
   import type { Rect } from './geometry.ts';
 

@@ -1,6 +1,6 @@
 <!-- Explains the marks that the picture has at the moment. -->
 <script lang="ts">
-  import type { SiteState, Syncer } from '../../proto/site-state.ts';
+  import type { SiteState, Syncer } from '../../proto/status/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { lookOf, type LineLook } from './line-look.ts';

@@ -1,7 +1,7 @@
 <!-- The box of this site: its registry, what it shares, and its syncers. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { ownSyncers, type Syncer } from '../../proto/site-state.ts';
+  import { ownSyncers, type Syncer } from '../../proto/status/site-state.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';

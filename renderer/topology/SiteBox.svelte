@@ -1,6 +1,6 @@
 <!-- Another site in a large box. Its delays stand on its line. -->
 <script lang="ts">
-  import { isInTrouble, type SiteState } from '../../proto/site-state.ts';
+  import { isInTrouble, type SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { goSites } from '../lib/go-sites.ts';

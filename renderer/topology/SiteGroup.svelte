@@ -1,8 +1,8 @@
 <!-- Many sites as squares. A square in trouble becomes its sign, and a row below names the site. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
-  import { renderText } from '../../proto/health.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import { formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

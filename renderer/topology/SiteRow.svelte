@@ -1,6 +1,6 @@
 <!-- Another site in a low box. Trouble replaces its second line. -->
 <script lang="ts">
-  import { isInTrouble, type SiteState } from '../../proto/site-state.ts';
+  import { isInTrouble, type SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';

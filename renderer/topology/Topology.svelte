@@ -4,7 +4,7 @@
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import type { Snippet } from 'svelte';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { SiteState } from '../../proto/site-state.ts';
+  import type { SiteState } from '../../proto/status/site-state.ts';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
   import { lookOf } from './line-look.ts';

@@ -1,14 +1,14 @@
 <!-- The facts of the picture as a table: this site, and then the others, trouble first. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import {
     ownRouteText,
     ownSyncers,
     worstFirst,
     type SiteState,
     type Syncer,
-  } from '../../proto/site-state.ts';
+  } from '../../proto/status/site-state.ts';
   import GoTag from '../components/GoTag.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';

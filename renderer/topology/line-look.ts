@@ -1,6 +1,6 @@
 // How the line to a site or to a group of sites is drawn.
 
-import { isInTrouble, worstFirst, type SiteState } from '../../proto/site-state.ts';
+import { isInTrouble, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 import type { Tone } from '../components/tone.ts';
 
 export interface LineLook {

@@ -1,7 +1,7 @@
 // What the picture and its table say about a site.
 
-import { renderText } from '../../proto/health.ts';
-import type { Direction, SiteState } from '../../proto/site-state.ts';
+import { renderText } from '../../proto/status/health.ts';
+import type { Direction, SiteState } from '../../proto/status/site-state.ts';
 import { clock } from '../lib/daemon-state.svelte.ts';
 import { formatDelay } from '../lib/format.ts';
 import { registryLabel } from '../lib/labels.ts';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { ControlMethod } from '../../proto/control/requests.ts';
   import type { WhyAction, WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/health.ts';
-  import { whyNotes } from '../../proto/why-notes.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import { whyNotes } from '../../proto/text/why-notes.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';

@@ -1,6 +1,6 @@
 // The sites, pages and settings that the search leads to.
 
-import type { Translate } from '../../proto/translate.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import { formatRoute, pages, type Route } from '../lib/router.svelte.ts';
 import { findSettings } from '../settings/search.ts';
 

@@ -1,6 +1,6 @@
 <!-- The ports of this syncer. They stay folded away unless one of them cannot be used. -->
 <script lang="ts">
-  import type { MessageKey } from '../../proto/translate.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';

@@ -1,8 +1,8 @@
 <!-- The start, as a list that is ticked off while the syncer reports what works. -->
 <script lang="ts">
-  import { formatDuration } from '../../proto/health.ts';
+  import { formatDuration } from '../../proto/status/health.ts';
   import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import { getHost } from '../lib/context.ts';

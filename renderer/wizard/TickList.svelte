@@ -1,6 +1,6 @@
 <!-- The lines of the list at the end, each with the time that it took, or with the way to its answer. -->
 <script lang="ts">
-  import { formatDuration } from '../../proto/health.ts';
+  import { formatDuration } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';

@@ -1,8 +1,8 @@
 // The list at the end of the wizard. A line is only ticked off by what the running daemon reports.
 
 import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText } from '../../proto/health.ts';
-import type { Translate } from '../../proto/translate.ts';
+import { renderText } from '../../proto/status/health.ts';
+import type { Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import type { Failure } from '../lib/failure.ts';
 

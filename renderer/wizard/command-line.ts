@@ -1,7 +1,7 @@
 // The answers of the wizard as the commands that do the same.
 
-import type { Translate } from '../../proto/translate.ts';
-import { shellWord } from '../../proto/typed-text.ts';
+import type { Translate } from '../../proto/text/translate.ts';
+import { shellWord } from '../../proto/text/typed-text.ts';
 
 /** Flags of the keys that the wizard asks for (daemon/config/schema.ts). */
 export const flags: Readonly<Record<string, string>> = {

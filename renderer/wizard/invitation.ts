@@ -1,8 +1,8 @@
 // An invitation into a pool: a text that one site copies and another pastes. It names gossip
 // addresses only; where the pool is encrypted, its key is handed over by another way.
 
-import { codeLetters, plainCode, sizeOfCode } from '../../proto/invite-code.ts';
-import { wordsOf } from '../../proto/typed-text.ts';
+import { codeLetters, plainCode, sizeOfCode } from '../../proto/text/invite-code.ts';
+import { wordsOf } from '../../proto/text/typed-text.ts';
 
 const prefix = 'syncer-join:';
 /** More would be no invitation but an error. */

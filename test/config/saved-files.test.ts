@@ -11,7 +11,7 @@ import { readConfigText } from '../../daemon/config/machine.ts';
 import { describeProblem } from '../../daemon/config/problems.ts';
 import { readPem } from '../../daemon/support/pem-file.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { testAuthority, type CertificateFiles } from '../support/certificates.ts';
 
 const translate = createTranslator('en');

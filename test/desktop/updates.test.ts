@@ -5,7 +5,7 @@ import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, it } from 'vitest';
-import { shellWord } from '../../proto/typed-text.ts';
+import { shellWord } from '../../proto/text/typed-text.ts';
 import { copiesIn } from '../support/copies-in.ts';
 import { poll } from '../support/poll.ts';
 import {

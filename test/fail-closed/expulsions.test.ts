@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { takeProof } from '../../daemon/mesh/trust/proof.ts';
 import { backUp, empty, lose } from './disk.ts';
-import { blockWrites } from '../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, outcomeOf, type Machine } from './machine.ts';
 import { row } from './table.ts';
 

@@ -2,7 +2,7 @@ import { linkSync, renameSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
-import { blockWrites } from '../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 

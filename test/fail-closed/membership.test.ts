@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { findMarkers, markClosed } from '../../daemon/mesh/trust/closed-marker.ts';
 import { backUp, damage, empty, lose, newDataDir } from './disk.ts';
-import { blockWrites } from '../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 

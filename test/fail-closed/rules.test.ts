@@ -4,7 +4,7 @@ import { loadChecked } from '../../daemon/app/load-checked.ts';
 import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
-import { blockWrites } from '../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { row } from './table.ts';
 
 const strict = fileHiding('bank', 'payments');

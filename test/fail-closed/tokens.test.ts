@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { compareTokens } from '../../daemon/mesh/trust/shared-tokens.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
-import { blockWrites } from '../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 

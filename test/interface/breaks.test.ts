@@ -60,7 +60,7 @@ const breaks = [
   ],
   ['exit io 74', 'proto/errors.ts', 'io: 74', 'io: 73'],
   ['error config.damaged exits 78', 'proto/errors.ts', "'config.damaged':", "'config.broken':"],
-  ['condition no-peers', 'proto/health.ts', "'no-peers':", "'alone':"],
+  ['condition no-peers', 'proto/status/health.ts', "'no-peers':", "'alone':"],
   [
     'metric syncer_peer_link gauge {peer,state}',
     'daemon/monitor/observability/metrics.ts',

@@ -21,10 +21,10 @@ import type {
 import { randomInt, seededRandom } from '../../daemon/support/random.ts';
 import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
-import { renderText } from '../../proto/health.ts';
-import { siteStates } from '../../proto/site-state.ts';
-import { createTranslator } from '../../proto/translate.ts';
-import { whyNotes } from '../../proto/why-notes.ts';
+import { renderText } from '../../proto/status/health.ts';
+import { siteStates } from '../../proto/status/site-state.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
+import { whyNotes } from '../../proto/text/why-notes.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 const english = createTranslator('en');

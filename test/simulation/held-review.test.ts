@@ -8,8 +8,8 @@ import { incidentText } from '../../daemon/sync/history/incident-text.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { heldCopies, idsOfGroup, reviewHeld } from '../../daemon/sync/removal/held-review.ts';
 import { answerText, causeText } from '../../proto/control/held-facts.ts';
-import { renderSentence, renderText } from '../../proto/health.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import { renderSentence, renderText } from '../../proto/status/health.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 const english = createTranslator('en');

@@ -6,7 +6,7 @@ import type { OverrideListener } from '../../daemon/store/overrides.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
-import { Emitter } from '../../proto/emitter.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 import { driverOver } from './assembled-driver.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { coordinatorOf, setUp } from './one-engine.ts';

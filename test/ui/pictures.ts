@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Browser } from 'playwright';
-import type { MessageKey } from '../../proto/translate.ts';
-import { createTranslator } from '../../proto/translate.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 import { launchBrowser } from './support/browser.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { desktopPackage, headlessPackage, insteadOf } from '../linux/configuration.ts';
 import { writeDebScripts } from '../linux/deb-scripts.ts';
 import { writeLinuxRoot } from '../linux/root.ts';

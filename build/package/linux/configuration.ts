@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { ConfigurationInput } from '../configuration-input.ts';
 import { libraryDepends } from '../system-libraries.ts';
 

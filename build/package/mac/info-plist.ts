@@ -2,7 +2,7 @@
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createTranslator, type Locale } from '../../../proto/translate.ts';
+import { createTranslator, type Locale } from '../../../proto/text/translate.ts';
 
 /** The language folders, named as Electron's own. */
 const folders: Readonly<Record<Locale, string>> = { en: 'en.lproj', 'zh-CN': 'zh_CN.lproj' };

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { taskName } from '../../../proto/service/scheduled-task.ts';
-import { createTranslator, type Locale, type MessageKey } from '../../../proto/translate.ts';
+import { createTranslator, type Locale, type MessageKey } from '../../../proto/text/translate.ts';
 import { taskLines } from './task.ts';
 
 /** All rules share it, so that one command removes them. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { describeError, type SyncerError } from '../../../proto/errors.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { systemClock } from '../../support/clock.ts';
 import { client, startMockProvider, type Quirks } from './provider.fixture.ts';
 import { createSignIn, type SignIn, type SignInSettings } from './sign-in.ts';

@@ -2,7 +2,7 @@
 // the file lets nobody in.
 
 import { createHash, randomBytes } from 'node:crypto';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { isRole, type Role } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';

@@ -2,7 +2,7 @@
 
 import type { ClusterState } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import { encryptionText, leadCondition } from '../../monitor/health/cluster-conditions.ts';
 import type { ClusterOperations, ClusterView } from '../../ha/operations.ts';
 import type { ControlBackend } from './ports.ts';

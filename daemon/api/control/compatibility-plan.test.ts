@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Level } from '../../../proto/compatibility.ts';
 import { planParts } from '../../../proto/rules/plan-text.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { loadConfig } from '../../config/load.ts';
 import { rulesOf } from '../../config/rule-values.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';

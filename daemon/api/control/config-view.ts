@@ -11,9 +11,9 @@ import type {
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
-import { textArguments } from '../../../proto/health.ts';
+import { textArguments } from '../../../proto/status/health.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import { locales, type MessageParameters } from '../../../proto/translate.ts';
+import { locales, type MessageParameters } from '../../../proto/text/translate.ts';
 import { formerOptions } from '../../config/compatibility.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { because } from '../../model/reason.ts';
 import { describeError, SyncerError } from '../../../proto/errors.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { fixtureBackend, type FixtureBackend } from './backend.fixture.ts';

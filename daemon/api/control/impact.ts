@@ -7,7 +7,7 @@ import type {
   ImpactedService,
   ImpactRequest,
 } from '../../../proto/gen/syncer/control/v1/impact.ts';
-import { textArgument } from '../../../proto/health.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import { reachedThrough } from '../../mesh/directory/routes.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';

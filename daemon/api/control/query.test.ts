@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { answerLookup } from './lookup.ts';

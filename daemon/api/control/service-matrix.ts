@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { compactCells } from '../../../proto/control/compact-matrix.ts';
-import { compareNames } from '../../../proto/site-state.ts';
+import { compareNames } from '../../../proto/status/site-state.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type {
   HealthCount,

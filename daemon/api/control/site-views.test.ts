@@ -1,10 +1,10 @@
 // Sites that dial out or are not heard, from the members and links to the words that people read.
 
 import { describe, expect, it } from 'vitest';
-import { renderSentence, renderText } from '../../../proto/health.ts';
-import { ownRouteText, siteStates } from '../../../proto/site-state.ts';
-import { createTranslator } from '../../../proto/translate.ts';
-import { verdictOf } from '../../../proto/verdict.ts';
+import { renderSentence, renderText } from '../../../proto/status/health.ts';
+import { ownRouteText, siteStates } from '../../../proto/status/site-state.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
+import { verdictOf } from '../../../proto/status/verdict.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { directoryWith, type Sources } from '../../mesh/directory/directory.fixture.ts';
 import { withDialsOut } from '../../mesh/directory/tags.ts';

@@ -1,6 +1,6 @@
 // Suggests services, applications and addresses while a person types.
 
-import { withPlainSigns } from '../../../proto/typed-text.ts';
+import { withPlainSigns } from '../../../proto/text/typed-text.ts';
 import type { Subject } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { addressOf } from '../../monitor/explain/question.ts';
 import type { SyncEngine } from '../../sync/types.ts';

@@ -2,8 +2,8 @@
 // daemon/monitor/explain.
 
 import { expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { instanceRow } from './samples.fixture.ts';

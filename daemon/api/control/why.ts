@@ -2,7 +2,7 @@
 // enough.
 
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
 import { probeOf, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';

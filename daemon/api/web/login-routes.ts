@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { bearerOf } from '../../../proto/control/caller.ts';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { createTranslator, pickLocale } from '../../../proto/translate.ts';
+import { createTranslator, pickLocale } from '../../../proto/text/translate.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { SignIn } from '../auth/sign-in.ts';
 import { send, sendJson, statusOf } from './responses.ts';

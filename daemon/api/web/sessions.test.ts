@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { blockWrites } from '../../../proto/replace-file.fixture.ts';
+import { blockWrites } from '../../../proto/system/replace-file.fixture.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createSessions } from './sessions.ts';
 

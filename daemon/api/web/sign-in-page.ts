@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import type { Role } from '../../../proto/control/roles.ts';
 import { describeError, type SyncerError } from '../../../proto/errors.ts';
-import type { Translate } from '../../../proto/translate.ts';
+import type { Translate } from '../../../proto/text/translate.ts';
 
 const style = `
 :root{color-scheme:light dark;--line:light-dark(#c9ced6,#454b55);--accent:light-dark(#1f5fbf,#7fb0ff)}

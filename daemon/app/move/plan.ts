@@ -2,7 +2,7 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import type { MoveReport, MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';
-import type { MessageParameters } from '../../../proto/translate.ts';
+import type { MessageParameters } from '../../../proto/text/translate.ts';
 
 export function step(code: string, values: MessageParameters): MoveStep {
   const made: MoveStep = { code, texts: {}, numbers: {} };

@@ -7,9 +7,9 @@ import type {
   StartMoveRequest,
   StartMoveResponse,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { renderText } from '../../../proto/health.ts';
-import { replaceFile } from '../../../proto/replace-file.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { replaceFile } from '../../../proto/system/replace-file.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { editsOf, errorOf } from '../../api/control/config-view.ts';
 import { holdDataDir } from '../../config/data-dir.ts';
 import { configErrorOf, noFile } from '../../config/live/errors.ts';

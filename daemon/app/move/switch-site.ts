@@ -5,8 +5,8 @@
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { redacted } from '../../../proto/redact.ts';
-import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import { redacted } from '../../../proto/text/redact.ts';
+import { renameWithRetry, replaceFile } from '../../../proto/system/replace-file.ts';
 import { isHeld } from '../../config/data-dir-lock.ts';
 import { holdDataDir } from '../../config/data-dir.ts';
 import type { ConfigInput } from '../../config/input.ts';

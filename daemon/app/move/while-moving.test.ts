@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { whileMoving } from './while-moving.ts';
 

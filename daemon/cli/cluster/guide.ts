@@ -4,8 +4,13 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
-import { checkText, checkTitle, failureText, machineRole } from '../../../proto/replica-checks.ts';
-import { wordsOf } from '../../../proto/typed-text.ts';
+import {
+  checkText,
+  checkTitle,
+  failureText,
+  machineRole,
+} from '../../../proto/status/replica-checks.ts';
+import { wordsOf } from '../../../proto/text/typed-text.ts';
 import { afterRestart } from '../after-restart.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';

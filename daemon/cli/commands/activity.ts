@@ -2,7 +2,7 @@
 
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence } from '../../../proto/health.ts';
+import { renderSentence } from '../../../proto/status/health.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { printEmpty } from '../empty-list.ts';
 import { numberOption } from '../paging.ts';

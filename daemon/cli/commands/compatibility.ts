@@ -1,6 +1,6 @@
 // `syncer compatibility`: shows the level of the site and what another one would change, and changes over to it.
 
-import { levelPlanText } from '../../../proto/compatibility-text.ts';
+import { levelPlanText } from '../../../proto/text/compatibility-text.ts';
 import { levelKey, levels } from '../../../proto/compatibility.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';

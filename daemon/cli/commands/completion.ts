@@ -1,7 +1,7 @@
 // `syncer completion`: a completion script for the shell, generated from the commands.
 
 import { exitCodes } from '../../../proto/errors.ts';
-import type { Translate } from '../../../proto/translate.ts';
+import type { Translate } from '../../../proto/text/translate.ts';
 import type { CommandSpec } from '../command.ts';
 import { completionTree, type CompletionNode } from '../completion-tree.ts';
 

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import type { Translate } from '../../../proto/translate.ts';
+import type { Translate } from '../../../proto/text/translate.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import { driverOptionsOf } from '../../api/control/config-view.ts';

@@ -1,11 +1,11 @@
 // `syncer doctor`: runs the self-checks in the daemon, or in this process if none runs.
 
-import { checkTitle, isPeerCheck } from '../../../proto/checks.ts';
+import { checkTitle, isPeerCheck } from '../../../proto/status/checks.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { renderText } from '../../../proto/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import type { DiagnosticResult } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { toArray } from '../../../proto/to-array.ts';
+import { toArray } from '../../../proto/system/to-array.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';

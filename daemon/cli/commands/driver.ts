@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../proto/error-message.ts';
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { PromiseResult } from '../../driver-kit/conformance/run.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { driverNames } from '../../registry/driver-names.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';

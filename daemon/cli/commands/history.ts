@@ -9,7 +9,7 @@ import {
   marksOf,
   summarize,
   wholeOf,
-} from '../../../proto/site-periods.ts';
+} from '../../../proto/status/site-periods.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
 

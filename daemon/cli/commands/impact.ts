@@ -7,7 +7,7 @@ import {
   impactVerdict,
   remainderText,
   unaffectedText,
-} from '../../../proto/impact-text.ts';
+} from '../../../proto/text/impact-text.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
 import { markOf } from '../style.ts';

@@ -2,8 +2,8 @@
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { KeysResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
-import { withoutQuotes } from '../../../proto/typed-text.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
+import { withoutQuotes } from '../../../proto/text/typed-text.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';

@@ -1,6 +1,6 @@
 // `syncer logs`: the recent log of the daemon, and with `--follow` what comes next.
 
-import { harmless } from '../../../proto/harmless.ts';
+import { harmless } from '../../../proto/text/harmless.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { LogLine } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOption, type CommandSpec } from '../command.ts';

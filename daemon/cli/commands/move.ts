@@ -1,10 +1,10 @@
 // `syncer move`: how far a move from one registry to another is, and whether the old one can be switched off.
 
 import { stringify } from 'csv-stringify/sync';
-import { byteOrderMark, csvCell, csvOptions } from '../../../proto/csv.ts';
+import { byteOrderMark, csvCell, csvOptions } from '../../../proto/text/csv.ts';
 import { exitCodes, wrongArgument } from '../../../proto/errors.ts';
 import type { MoveReport, MoveService } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { callersText, moveColumns } from '../../../proto/move-columns.ts';
+import { callersText, moveColumns } from '../../../proto/text/move-columns.ts';
 import {
   asksText,
   blindSpotText,
@@ -15,7 +15,7 @@ import {
   nextStepText,
   obstacleText,
   sideName,
-} from '../../../proto/move-text.ts';
+} from '../../../proto/text/move-text.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { moveStepCommands } from '../move/commands.ts';
 import { pageFrom, printRemainder } from '../paging.ts';

@@ -1,6 +1,6 @@
 // `syncer pause` and `syncer resume`: stop and resume writing, for one cluster or all.
 
-import { timeOfDay } from '../../../proto/health.ts';
+import { timeOfDay } from '../../../proto/status/health.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom, endOf } from '../duration.ts';
 import type { Session } from '../session.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fakeHost, systemdHost } from '../../../proto/service/host.fixture.ts';
 import type { Host } from '../../../proto/service/host.ts';
-import { createTranslator, type Locale } from '../../../proto/translate.ts';
+import { createTranslator, type Locale } from '../../../proto/text/translate.ts';
 import { systemClock } from '../../support/clock.ts';
 import { runProgram } from '../program.ts';
 import { serviceNotices } from '../service-notice.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { toArray } from '../../../proto/to-array.ts';
+import { toArray } from '../../../proto/system/to-array.ts';
 import { readHolder } from '../../config/data-dir-lock.ts';
 import type { CommandSpec } from '../command.ts';
 import { loadFrom, orOfService } from '../config-options.ts';

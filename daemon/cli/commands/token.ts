@@ -2,7 +2,7 @@
 
 import { roles } from '../../../proto/control/roles.ts';
 import type { Token } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { timeOfDay } from '../../../proto/health.ts';
+import { timeOfDay } from '../../../proto/status/health.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';

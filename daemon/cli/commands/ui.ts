@@ -1,6 +1,6 @@
 // `syncer ui`: a link that opens the daemon's page in a browser, once.
 
-import { formatDuration } from '../../../proto/health.ts';
+import { formatDuration } from '../../../proto/status/health.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 

@@ -3,7 +3,7 @@
 
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import { whyNotes } from '../../../proto/why-notes.ts';
+import { whyNotes } from '../../../proto/text/why-notes.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
 import { endpointCell, routeColumn, stateCell } from '../status-view.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import stringWidth from 'string-width';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { createStyle } from '../style.ts';
 import { demoPicture } from './picture.ts';
 

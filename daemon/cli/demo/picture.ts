@@ -1,7 +1,7 @@
 // The live picture of the demo, as lines of text.
 
-import { formatDuration } from '../../../proto/health.ts';
-import type { Translate } from '../../../proto/translate.ts';
+import { formatDuration } from '../../../proto/status/health.ts';
+import type { Translate } from '../../../proto/text/translate.ts';
 import type { Style } from '../style.ts';
 import { pad, truncate } from '../width.ts';
 import type { StepResult } from './steps.ts';

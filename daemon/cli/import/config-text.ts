@@ -1,7 +1,7 @@
 // Writes the configuration of one site, with comments in the reader's language. Pure.
 
 import { newestLevel } from '../../../proto/compatibility.ts';
-import type { MessageKey, Translate } from '../../../proto/translate.ts';
+import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
 import type { Rule } from '../../model/rules.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
 import { describeOption } from '../../registry/plugin/definition.ts';

@@ -1,7 +1,7 @@
 // Imports a text, loads the written files as a daemon does, and lets their rules decide about some services.
 
 import { expect } from 'vitest';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { rulesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import { sampleInstance, sampleService } from '../../driver-kit/conformance/native-application.ts';

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { createReadStream, existsSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
-import { decodeText, encodingOf } from '../../../proto/decode-text.ts';
+import { decodeText, encodingOf } from '../../../proto/text/decode-text.ts';
 import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { setupOfConsulK8s } from './consul-k8s.ts';

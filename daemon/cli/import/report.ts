@@ -1,6 +1,6 @@
 // Prints the result of an import: the files, what crosses, what differs, and the next commands. Never a secret.
 
-import { shellWord } from '../../../proto/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { Session } from '../session.ts';
 import { keyOfNote, type Note, type Setup } from './setup.ts';
 import type { SiteFile } from './site-files.ts';

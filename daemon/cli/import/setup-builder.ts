@@ -1,7 +1,7 @@
 // Collects the sites and transfers of a tool that has a list of tasks. Leaves out, with a note, what a syncer cannot do.
 
 import { unescape } from 'node:querystring';
-import { withDefaultPort, withPlainScheme, wordsOf } from '../../../proto/typed-text.ts';
+import { withDefaultPort, withPlainScheme, wordsOf } from '../../../proto/text/typed-text.ts';
 import { baseUrl } from '../../config/values.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';

@@ -1,6 +1,6 @@
 // What another sync tool was set up to do, in the terms of this syncer. Each tool's reader returns one `Setup`.
 
-import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
+import type { MessageKey, MessageParameters } from '../../../proto/text/translate.ts';
 import type { ServiceMatch, ServiceRename } from '../../model/rules.ts';
 import type { StringMap } from '../../model/service.ts';
 import type { DriverName } from '../../registry/driver-names.ts';

@@ -4,7 +4,7 @@ import { lstatSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { replaceFile } from '../../../proto/replace-file.ts';
+import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { loadConfig, type LoadedConfig } from '../../config/load.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import type { Session } from '../session.ts';

@@ -1,7 +1,7 @@
 // Prints the plan of a step of a move.
 
 import type { MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
 import type { Session } from '../session.ts';
 
 function textOfStep({ t }: Session, { code, texts, numbers }: MoveStep): string {

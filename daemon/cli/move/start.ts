@@ -10,7 +10,7 @@ import type {
   SecondDaemon,
   StartMoveRequest,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry } from '../../app/move/check-registry.ts';
 import type { OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';

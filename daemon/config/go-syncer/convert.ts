@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { Document } from 'yaml';
-import { redacted } from '../../../proto/redact.ts';
+import { redacted } from '../../../proto/text/redact.ts';
 import type { ConfigEntry } from '../load.ts';
 
 const pathKey = /(?:^|\.)(?:dataDir|ca|cert|key)$/;

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { temporaryDirectory, writeGoSyncerData } from '../../store/go-syncer/directory.fixture.ts';
 import type { ConfigInput } from '../input.ts';
 import { loadConfig } from '../load.ts';

@@ -7,7 +7,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { ConfigInput } from '../input.ts';
 import { areSettingsNamed, type LoadedConfig } from '../load.ts';
 import { sourceName, type ConfigProblem } from '../problems.ts';
-import { redacted } from '../../../proto/redact.ts';
+import { redacted } from '../../../proto/text/redact.ts';
 import {
   defaultRuleValues,
   differingKeys,

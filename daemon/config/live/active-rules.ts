@@ -4,7 +4,7 @@
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { defaultLevel, levelKey } from '../../../proto/compatibility.ts';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { writeJson } from '../../store/data-dir/json.ts';
 import type {
   ConfirmationReason,

@@ -1,7 +1,7 @@
 // Which keys differ between two configurations, and which of them take effect without a restart.
 
 import type { ConfigEntry, LoadedConfig } from '../load.ts';
-import { redacted } from '../../../proto/redact.ts';
+import { redacted } from '../../../proto/text/redact.ts';
 import { isOfRules } from '../rule-values.ts';
 
 /** Keys that take effect at once. All others need a restart. */

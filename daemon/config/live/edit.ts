@@ -9,7 +9,7 @@ import { asTyped, withPlainBlanks } from '../yaml-document.ts';
 import type { ConfigEdit } from './types.ts';
 import { replaceRules } from './rules-section.ts';
 import { expandAliases, parseYaml, patched, printYaml } from '../../../proto/rules/yaml-edit.ts';
-import { aliasLimit, withTypedDigits } from '../../../proto/typed-yaml.ts';
+import { aliasLimit, withTypedDigits } from '../../../proto/text/typed-yaml.ts';
 
 /**
  * Returns the text with some keys changed; `undefined` removes a key. A text that is not YAML, or that has a plain

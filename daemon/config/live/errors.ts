@@ -1,6 +1,6 @@
 // Errors of the configuration file as a whole, and all errors as the control API reports them.
 
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { findKey } from '../keys.ts';
 import type { ConfigProblem } from '../problems.ts';
 import type { ConfigError } from './types.ts';

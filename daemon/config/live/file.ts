@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { isBlank } from '../file-outline.ts';
 import type { ConfigInput } from '../input.ts';
 import { configFileOf, loadConfig, type LoadedConfig } from '../load.ts';
-import { redacted } from '../../../proto/redact.ts';
+import { redacted } from '../../../proto/text/redact.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
 import { readRulesRecord } from '../rules-record.ts';
 import { optionBefore } from '../typed-value.ts';

@@ -4,7 +4,7 @@ import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { replaceFile, type Ownership } from '../../../proto/replace-file.ts';
+import { replaceFile, type Ownership } from '../../../proto/system/replace-file.ts';
 
 /** Writes the whole file or nothing. `configFile` is the configuration that it belongs to. Throws `settings.unwritable`. */
 export function replaceConfig(file: string, text: string, configFile: string): void {

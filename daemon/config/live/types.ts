@@ -2,7 +2,7 @@
 
 import type { Level } from '../../../proto/compatibility.ts';
 import type { ErrorCode } from '../../../proto/errors.ts';
-import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
+import type { MessageKey, MessageParameters } from '../../../proto/text/translate.ts';
 import type { ConfigProblem } from '../problems.ts';
 import type { ConfirmationReason } from '../../store/data-dir/rules-schema.ts';
 import type { Config } from '../schema.ts';

@@ -3,7 +3,7 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { describeProblem } from '../problems.ts';
 import type { ConfigStatus } from './types.ts';
 import type { Clock, Timer } from '../../support/clock.ts';

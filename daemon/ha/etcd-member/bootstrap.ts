@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import { renameWithRetry, replaceFile } from '../../../proto/system/replace-file.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import { readTags } from '../../mesh/directory/tags.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';

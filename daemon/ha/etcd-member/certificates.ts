@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
-import { replaceFile } from '../../../proto/replace-file.ts';
+import { replaceFile } from '../../../proto/system/replace-file.ts';
 import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import {
   hasSigned,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Readiness } from '../../../proto/gen/syncer/pool/v1/pool.ts';
-import { checkNames, checkText } from '../../../proto/replica-checks.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { checkNames, checkText } from '../../../proto/status/replica-checks.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { switchChecks, type MachineFacts, type SwitchFacts } from './checks.ts';
 
 const ready: Readiness = {

@@ -2,7 +2,11 @@
 
 import type { NewMachine, SwitchCheck } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import type { Readiness } from '../../../proto/gen/syncer/pool/v1/pool.ts';
-import { checkNames, type CheckName, type CheckReason } from '../../../proto/replica-checks.ts';
+import {
+  checkNames,
+  type CheckName,
+  type CheckReason,
+} from '../../../proto/status/replica-checks.ts';
 import { areCompatible } from '../etcd-member/version.ts';
 
 /** How many machines join the first one. */

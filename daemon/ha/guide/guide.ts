@@ -14,8 +14,8 @@ import type {
   NewMachine,
   ReplicaSetup,
 } from '../../../proto/gen/syncer/control/v1/replicas.ts';
-import { checkText } from '../../../proto/replica-checks.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { checkText } from '../../../proto/status/replica-checks.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Setting } from '../../../proto/gen/syncer/pool/v1/pool.ts';
-import { replaceFile } from '../../../proto/replace-file.ts';
+import { replaceFile } from '../../../proto/system/replace-file.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
 import {
   differingKeys,

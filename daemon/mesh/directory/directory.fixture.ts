@@ -1,6 +1,6 @@
 // A directory whose sources a test plays.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import type { PoolEvent, PoolMember } from '../gossip/pool.ts';

@@ -1,7 +1,7 @@
 // Which sites exist, where they are, how they are reached, and what each has announced. Gossip, the roster, the links
 // and replication report into it, and everything else only reads it.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';

@@ -1,7 +1,7 @@
 // The exchange with Go syncers. Connects the importers, the responder and the announcer.
 
 import { status } from '@grpc/grpc-js';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { GoSite } from '../../model/go-site.ts';
 import type { ImportSink } from '../../model/records.ts';
 import { every, type Timer } from '../../support/clock.ts';

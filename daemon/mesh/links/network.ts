@@ -1,7 +1,7 @@
 // The links of this member, the routes that they offer, and the tunnels along those routes. It knows no transport:
 // handshake.ts attaches the connections.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member, Open, Routes } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';

@@ -3,7 +3,7 @@
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import { describeError } from '../../../proto/errors.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { GossipPool, JoinFailure, JoinResult } from '../gossip/pool.ts';
 import { backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';

@@ -1,6 +1,6 @@
 // Turns the members of the pool into the clusters to replicate with: joins, and tells replication where to connect.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Directory } from '../directory/directory.ts';
 import type { MemberEvent } from '../directory/members.ts';
 import { withAbsence, writeTags, type SyncerTags } from '../directory/tags.ts';

@@ -1,7 +1,7 @@
 // Replication between clusters. Connects the server, the dialers and the streams.
 
 import { isDeepStrictEqual } from 'node:util';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type {
   GossipAddress,
   MoveFacts,

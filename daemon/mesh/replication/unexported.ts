@@ -3,8 +3,8 @@
 
 import { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Unexported } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { renderText } from '../../../proto/health.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { maxUnexported, unexportedListOf, type UnexportedList } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { ExportHealth } from '../../model/records.ts';

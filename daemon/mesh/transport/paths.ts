@@ -1,6 +1,6 @@
 // Chooses between a direct connection and a tunnel for each member, and goes back to the direct one when it works again.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { readAddress } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';

@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { replaceFile } from '../../../proto/replace-file.ts';
+import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 
 export interface MarkerLocations {

@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';

@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { isIPv4, isIPv6 } from 'node:net';
 import { SyncerError } from '../../../proto/errors.ts';
-import { codeLetters, plainCode, sizeOfCode } from '../../../proto/invite-code.ts';
+import { codeLetters, plainCode, sizeOfCode } from '../../../proto/text/invite-code.ts';
 import { readAddress } from '../../support/address.ts';
 
 export interface Invitation {

@@ -12,8 +12,8 @@ import type { Clock } from '../../support/clock.ts';
 import type { AddressOrder } from '../../support/host-addresses.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type TextValue } from '../../../proto/health.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
+import { textOf, type TextValue } from '../../../proto/status/health.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
 import type { HostPort } from '../../config/values.ts';
 
 /** etcd as a running replica sees it. */

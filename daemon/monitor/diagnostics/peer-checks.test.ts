@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
-import { toArray } from '../../../proto/to-array.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { toArray } from '../../../proto/system/to-array.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { CheckContext, OtherSites, OtherSite } from './check.ts';
 import { runChecks, type SharedRuns } from './run-checks.ts';

@@ -1,6 +1,6 @@
 // The checks of other sites: one for each (`peer:NAME`), and `peers`, which fails if none of them answers.
 
-import { peerCheckId, peersCheckId } from '../../../proto/checks.ts';
+import { peerCheckId, peersCheckId } from '../../../proto/status/checks.ts';
 import { fail, ok, skipped, warn, type Check, type CheckContext, type OtherSite } from './check.ts';
 import { probeSite, type SiteFinding } from './site-probe.ts';
 import { findingByClock, findingByRoute, withRoute } from './site-route.ts';

@@ -1,8 +1,8 @@
 // Runs the self-checks in parallel, and yields each result as it arrives.
 
 import { errorMessage } from '../../../proto/error-message.ts';
-import { textOf } from '../../../proto/health.ts';
-import { isPeerCheck, peersCheckId } from '../../../proto/checks.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import { isPeerCheck, peersCheckId } from '../../../proto/status/checks.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import { advertiseAddress } from './checks/advertise-address.ts';
 import { bindAddress } from './checks/bind-address.ts';

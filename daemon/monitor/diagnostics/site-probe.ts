@@ -1,9 +1,9 @@
 // Tries one other site: both ports of each of its syncers, their certificates and their clocks.
 
 import { connect } from 'node:net';
-import { textOf, type TextValue } from '../../../proto/health.ts';
+import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
 import type { SyncerAddress } from '../../mesh/directory/addresses.ts';
 import type { ClockOffset } from '../../mesh/replication/probe.ts';
 import { splitAddress } from '../../config/addresses.ts';

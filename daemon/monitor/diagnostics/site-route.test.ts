@@ -1,9 +1,9 @@
 // The self-checks where sites dial out.
 
 import { expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
-import { toArray } from '../../../proto/to-array.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { toArray } from '../../../proto/system/to-array.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SiteRoute } from '../../mesh/directory/types.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

@@ -1,9 +1,9 @@
 // Judges another site of a closed pool by the links, where its ports say nothing: it dials out, or we do.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
-import { routeText } from '../../../proto/site-state.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import { routeText } from '../../../proto/status/site-state.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes } from '../../mesh/directory/types.ts';
 import { clocksApart } from '../health/route-conditions.ts';

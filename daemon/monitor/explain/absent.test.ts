@@ -1,7 +1,7 @@
 // Each situation in which people ask about something that is not here, with the answer and the suggested command.
 
 import { describe, expect, it } from 'vitest';
-import { timeOfDay } from '../../../proto/health.ts';
+import { timeOfDay } from '../../../proto/status/health.ts';
 import { because } from '../../model/reason.ts';
 import {
   decided,

@@ -1,6 +1,6 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import { countUnnamed, type UnexportedService } from '../../model/consumer-view.ts';
 import { nearest } from '../../support/nearest.ts';
 import { mayHaveLostData } from '../../sync/local/condition.ts';

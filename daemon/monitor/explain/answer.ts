@@ -1,9 +1,9 @@
 // An answer is a sentence from the catalogues (`why.text.*`), and one thing to do.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type TextValue } from '../../../proto/health.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { textOf, type TextValue } from '../../../proto/status/health.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 
 /** Stable words: scripts rely on them. */
 export type AnswerCode =

@@ -1,7 +1,7 @@
 // What an answer says besides its sentence: what consumers get for the copies, and whether the address was tried.
 
 import type { ConsumerView, Probe } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
 import { writeReason } from '../../model/reason.ts';
 import type { InstanceRow } from '../../sync/types.ts';

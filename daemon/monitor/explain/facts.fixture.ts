@@ -1,6 +1,6 @@
 // The facts of a site with one peer, for tests to change.
 
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ServiceKey } from '../../model/service.ts';
 import type { InstanceRow, KnownService } from '../../sync/types.ts';

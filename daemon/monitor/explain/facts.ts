@@ -1,7 +1,7 @@
 // What an answer is based on: the engine's facts about the subject, and what other sites have reported. Plain data:
 // api/control/why.ts gathers it, tests write it down.
 
-import type { SiteWay } from '../../../proto/site-state.ts';
+import type { SiteWay } from '../../../proto/status/site-state.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';

@@ -1,6 +1,6 @@
 // The answer if matching instances are known: in the registry, or offered by a site.
 
-import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
+import { textArgument, textOf, type TextValue } from '../../../proto/status/health.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
 import type { Reason } from '../../model/reason.ts';

@@ -2,7 +2,7 @@
 // type it or copy it from somewhere.
 
 import { isIP } from 'node:net';
-import { withoutQuotes, withPlainSigns } from '../../../proto/typed-text.ts';
+import { withoutQuotes, withPlainSigns } from '../../../proto/text/typed-text.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import { bracketed, hostPort, readAddress } from '../../support/address.ts';
 import { namesOf } from '../../sync/rules/dubbo-names.ts';

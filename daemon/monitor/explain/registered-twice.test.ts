@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import { because } from '../../model/reason.ts';
 import { factsOf, found, nowMs, say } from './facts.fixture.ts';
 import { siteLines } from './sites.ts';

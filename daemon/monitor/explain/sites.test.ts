@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import { factsOf, found, nowMs, say, silent, site } from './facts.fixture.ts';
 import { siteLines } from './sites.ts';
 

@@ -1,8 +1,8 @@
 // Which sites have it: a line for this site, and for each that has it or does not know. The others are counted.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
-import { routeText } from '../../../proto/site-state.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import { routeText } from '../../../proto/status/site-state.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { isCalled } from './absent.ts';

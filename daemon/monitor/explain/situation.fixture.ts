@@ -1,6 +1,6 @@
 // A question to `why` and its answer, as the tables of the tests have them.
 
-import { renderText } from '../../../proto/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import { commandOf } from './answer.ts';
 import { factsOf, nowMs, say } from './facts.fixture.ts';
 import type { WhyFacts } from './facts.ts';

@@ -1,7 +1,7 @@
 // Each situation in which people ask about instances that are known here, with the answer and the suggested command.
 
 import { describe, expect, it } from 'vitest';
-import { renderText, timeOfDay } from '../../../proto/health.ts';
+import { renderText, timeOfDay } from '../../../proto/status/health.ts';
 import { because } from '../../model/reason.ts';
 import { offeredToOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, Trace } from '../../sync/types.ts';

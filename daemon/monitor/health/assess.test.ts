@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { healthTable, renderSentence, renderText, type HealthCode } from '../../../proto/health.ts';
+import {
+  healthTable,
+  renderSentence,
+  renderText,
+  type HealthCode,
+} from '../../../proto/status/health.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
 import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';

@@ -3,7 +3,7 @@
 import type { EncryptionView } from '../../ha/etcd-member/encryption.ts';
 import type { ClusterProblem, NoLeaderReason } from '../../ha/diagnosis.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type TextValue } from '../../../proto/health.ts';
+import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import { condition, type Condition } from './condition.ts';
 
 /** The lead as a replica knows it. */

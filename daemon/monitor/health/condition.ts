@@ -1,10 +1,10 @@
 // One condition with its three texts: what is wrong, what to do, and its part of the summary.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { healthTable, textOf } from '../../../proto/health.ts';
-import type { HealthCode, Severity, TextValue } from '../../../proto/health.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { healthTable, textOf } from '../../../proto/status/health.ts';
+import type { HealthCode, Severity, TextValue } from '../../../proto/status/health.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 
 /** One thing that is not as it should be. */
 export interface Condition {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import { goSite } from '../../mesh/go-syncer/exchange.fixture.ts';

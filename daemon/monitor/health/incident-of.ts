@@ -1,6 +1,6 @@
 // Finds the incident that belongs to a condition.
 
-import type { HealthCode } from '../../../proto/health.ts';
+import type { HealthCode } from '../../../proto/status/health.ts';
 import type { Incident, IncidentKind } from '../../model/incident.ts';
 
 const kinds: Readonly<Partial<Record<HealthCode, readonly IncidentKind[]>>> = {

@@ -1,7 +1,7 @@
 // Measurements of a healthy site with one peer, for tests to change.
 
 import fc from 'fast-check';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { HealthInput } from './input.ts';

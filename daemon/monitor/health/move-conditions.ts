@@ -1,7 +1,7 @@
 // The condition of the second daemon of a move. It has no page and no notifications, so the first daemon reports for it.
 
 import type { Condition as ToldCondition } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { condition, type Condition } from './condition.ts';
 
 export interface SecondDaemonHealth {

@@ -1,6 +1,6 @@
 // Problems between us and one peer.
 
-import type { TextValue } from '../../../proto/health.ts';
+import type { TextValue } from '../../../proto/status/health.ts';
 import type { Admission } from '../../mesh/directory/types.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
 import { causeOf } from '../../model/reason.ts';

@@ -1,7 +1,7 @@
 // What a site says if it and another one do not reach each other.
 
 import { expect, it } from 'vitest';
-import { renderSentence, renderText } from '../../../proto/health.ts';
+import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { LinksStatus } from '../../mesh/directory/types.ts';

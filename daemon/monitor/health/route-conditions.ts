@@ -1,8 +1,8 @@
 // What the routes add to the conditions: copies in a private network of another site, and the remedy for an absent site.
 
-import { textOf, type HealthCode } from '../../../proto/health.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { textOf, type HealthCode } from '../../../proto/status/health.ts';
+import type { MessageKey } from '../../../proto/text/translate.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { renderSentence } from '../../../proto/health.ts';
+import { renderSentence } from '../../../proto/status/health.ts';
 import { syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';

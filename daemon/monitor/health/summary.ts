@@ -4,7 +4,7 @@
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { oneWayCodes, stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
+import { oneWayCodes, stopsWriting, textOf, type Overall } from '../../../proto/status/health.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isStale } from './peer-conditions.ts';
 

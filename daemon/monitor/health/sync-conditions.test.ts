@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import { verbatim } from '../../model/reason.ts';
 import { assess } from './assess.ts';
 import { english, input, nowMs } from './input.fixture.ts';

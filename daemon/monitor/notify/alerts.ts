@@ -1,7 +1,7 @@
 // Decides which conditions people are notified of, and when: those that last, once when they start and once when they
 // are over, combined into few messages. Pure: the caller brings the time and the conditions.
 
-import type { HealthCode } from '../../../proto/health.ts';
+import type { HealthCode } from '../../../proto/status/health.ts';
 import type { Condition } from '../health/condition.ts';
 
 /** A condition of daemon/monitor/health, as far as a message needs it. */

@@ -2,7 +2,7 @@
 
 import { request, type Dispatcher } from 'undici';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { redact } from '../../../proto/redact.ts';
+import { redact } from '../../../proto/text/redact.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { interpretResponse, retryAfterMsOf, type Delivery } from './responses.ts';
 import { oneLine, type Message } from './formats.ts';

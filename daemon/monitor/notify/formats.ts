@@ -3,8 +3,8 @@
 
 import { createHmac } from 'node:crypto';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence, renderText } from '../../../proto/health.ts';
-import type { Translate } from '../../../proto/translate.ts';
+import { renderSentence, renderText } from '../../../proto/status/health.ts';
+import type { Translate } from '../../../proto/text/translate.ts';
 import type { Notification, Alert } from './alerts.ts';
 import type { WebhookFormat } from '../../model/webhook-format.ts';
 

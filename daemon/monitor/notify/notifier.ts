@@ -1,6 +1,6 @@
 // Notifies people by webhook when somebody is needed, and when it is over.
 
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { readJson, writeJson } from '../../store/data-dir/json.ts';
 import type { FailingWebhook } from '../health/notify-conditions.ts';
 import { every, type Clock } from '../../support/clock.ts';

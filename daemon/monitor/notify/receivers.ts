@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import type { Locale } from '../../../proto/translate.ts';
+import type { Locale } from '../../../proto/text/translate.ts';
 import { formatOf } from './formats.ts';
 import { type WebhookFormat } from '../../model/webhook-format.ts';
 

@@ -1,7 +1,7 @@
 // Keeps the last lines of the log in memory, for the control API. Each level has its own limit, so that a flood of
 // one does not push out the errors.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 

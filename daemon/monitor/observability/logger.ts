@@ -3,7 +3,7 @@
 
 import { pino } from 'pino';
 import { prettyFactory } from 'pino-pretty';
-import { redact } from '../../../proto/redact.ts';
+import { redact } from '../../../proto/text/redact.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { LogEntry, LogLevel, LogRing } from './log-ring.ts';
 import type { RotatingFile } from './rotating-file.ts';

@@ -1,6 +1,6 @@
 // Why a call got no answer, from the errors of undici and of Node's sockets.
 
-import { withoutOpenSslFrame } from '../../../proto/openssl-reason.ts';
+import { withoutOpenSslFrame } from '../../../proto/text/openssl-reason.ts';
 import type { CallFailure } from '../result.ts';
 
 export type { CallFailure };

@@ -1,6 +1,6 @@
 // Finds the credentials in a request, in each form in which a server may repeat them.
 
-import { isSecretName } from '../../../proto/redact.ts';
+import { isSecretName } from '../../../proto/text/redact.ts';
 
 /** Shorter passwords, such as `nacos`, also occur in the words of an error that a driver has to recognise. */
 const minPasswordLength = 8;

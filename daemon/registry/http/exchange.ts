@@ -5,7 +5,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { errors, type Dispatcher } from 'undici';
-import { redact } from '../../../proto/redact.ts';
+import { redact } from '../../../proto/text/redact.ts';
 import { systemClock, type Clock } from '../../support/clock.ts';
 import { credentialsOf } from './credentials.ts';
 

@@ -3,7 +3,7 @@
 
 import { Worker } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { redact } from '../../../proto/redact.ts';
+import { redact } from '../../../proto/text/redact.ts';
 import { withoutSecrets } from './secrets.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';

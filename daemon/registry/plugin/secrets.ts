@@ -1,6 +1,6 @@
 // Keeps the secrets that an external driver was given out of what it says.
 
-import { isSecretName, redact, redactValues } from '../../../proto/redact.ts';
+import { isSecretName, redact, redactValues } from '../../../proto/text/redact.ts';
 import type { DriverDescription } from './definition.ts';
 import type { WorkerSettings } from './commands.ts';
 

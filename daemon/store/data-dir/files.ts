@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import { renameWithRetry, replaceFile } from '../../../proto/system/replace-file.ts';
 import { fileIdOf } from './file-id.ts';
 import { dataFiles, dataPath, type DataFileName } from './table.ts';
 

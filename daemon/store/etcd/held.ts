@@ -1,7 +1,7 @@
 // The held removals of a cluster: one list in etcd. The leader adds and removes entries, and any replica accepts
 // decisions from people. Each write requires that the entry is still as its writer saw it.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';

@@ -1,7 +1,7 @@
 // The overrides of a cluster, in etcd, for whichever replica leads next. An override applies at once at the replica
 // where a person sets it, and is written as soon as etcd accepts it. The last write counts.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import { isOverride, type OverrideListener, type OverrideStore } from '../overrides.ts';

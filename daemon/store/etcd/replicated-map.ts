@@ -1,7 +1,7 @@
 // One prefix of etcd that all replicas share, with a copy in each replica's SQLite. Writes are queued, and reach
 // etcd in guarded batches.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv, EtcdWrite } from '../../support/etcd/kv.ts';

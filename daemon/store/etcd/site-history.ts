@@ -1,6 +1,6 @@
 // The history of the sites in a cluster. The leader writes it, and every replica can show it.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { StateStore } from '../ports.ts';
 import {

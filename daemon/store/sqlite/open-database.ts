@@ -3,7 +3,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { renameWithRetry } from '../../../proto/replace-file.ts';
+import { renameWithRetry } from '../../../proto/system/replace-file.ts';
 import { openSqlite, sqliteCode, type Database } from '../../support/sqlite/open.ts';
 import { migrate } from './migrations.ts';
 import type { Store } from '../ports.ts';

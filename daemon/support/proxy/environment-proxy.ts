@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { readProxy, type HttpProxy } from '../../../proto/proxy/url.ts';
 import { environmentProxy, valueOf, variableFor } from '../../../proto/proxy/variables.ts';
-import { systemProxyResolver } from '../../../proto/system-proxy.ts';
+import { systemProxyResolver } from '../../../proto/system/system-proxy.ts';
 
 /** Whether `HTTPS_PROXY` is set, in either case. */
 export function hasProxyVariable(env: NodeJS.ProcessEnv): boolean {

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { request } from 'undici';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { offerSystemProxy } from '../../../proto/system-proxy.ts';
+import { offerSystemProxy } from '../../../proto/system/system-proxy.ts';
 import { proxiesFor, webVariables } from './environment-proxy.ts';
 import { internetAgent, type Route } from './internet-agent.ts';
 import { useTestNames } from './proxy.fixture.ts';

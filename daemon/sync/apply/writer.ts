@@ -1,7 +1,7 @@
 // Carries out plans: each step becomes a job for the write queue, which works out the content when it runs. Accepted
 // writes are entered into the view at once, without waiting for the driver to read them back.
 
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Reason } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { stampKeys } from '../../model/stamp.ts';

@@ -3,7 +3,7 @@
 // readers learn of a batch through `notify`.
 
 import { randomUUID } from 'node:crypto';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import {
   copyBytes,
   type ExportHealth,

@@ -2,7 +2,7 @@
 // rule). It learns nothing about the rest, not even names.
 
 import { randomUUID } from 'node:crypto';
-import { Emitter } from '../../../proto/emitter.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type {
   ExportHealth,
   ExportRecord,

@@ -1,7 +1,7 @@
 // Records every decision, and every event at the sites and at this syncer. Incidents are made from both, and are kept
 // longer than the record itself.
 
-import { textArgument } from '../../../proto/health.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import type { Incident } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';

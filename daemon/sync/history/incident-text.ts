@@ -1,7 +1,7 @@
 // Puts an incident into words, the same for the page, the command line and notifications.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textArgument, textOf } from '../../../proto/health.ts';
+import { textArgument, textOf } from '../../../proto/status/health.ts';
 import type { Incident, Tally } from '../../model/incident.ts';
 import { waitingOf } from './incidents.ts';
 

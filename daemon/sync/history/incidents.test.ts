@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { renderSentence } from '../../../proto/health.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderSentence } from '../../../proto/status/health.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { because } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 import { incidentText } from './incident-text.ts';

@@ -1,7 +1,7 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
-import { textArgument } from '../../../proto/health.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { renderText } from '../../../proto/health.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { renderText } from '../../../proto/status/health.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { because, verbatim } from '../../model/reason.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
 import { judgeAbsences, mayRemove, removalCause, type RemovalEvidence } from './guard.ts';

@@ -1,7 +1,7 @@
 // Finds out from the incidents why a site no longer lists so many instances.
 
 import type { HeldSite } from '../../../proto/gen/syncer/control/v1/held.ts';
-import { textArgument } from '../../../proto/health.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import type { Incident } from '../../model/incident.ts';
 
 /** An incident that ended longer before the removals were held has not caused them. */

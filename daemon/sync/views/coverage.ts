@@ -1,6 +1,6 @@
 // Tells another site which services have all their copies here. It names the exceptions, which are usually few.
 
-import { textArgument } from '../../../proto/health.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { PeerState } from '../peers/peer-state.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { planParts, confirmationOf } from '../../../proto/rules/plan-text.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { defaultRules, type Rules } from '../../model/rules.ts';
 import { finish } from '../../support/steps.ts';
 import { inventoryOf, subjectAt } from './rule-inventory.fixture.ts';

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { locales } from '../../../proto/translate.ts';
+import { locales } from '../../../proto/text/translate.ts';
 import { startFakeHost } from '../../ui/fake-host/host.ts';
 import { launchBrowser } from '../../ui/support/browser.ts';
 

@@ -11,7 +11,7 @@ import { tryDriver, writeReports, type Trial } from '../../../daemon/cli/driver/
 import { createFormatter } from '../../../daemon/cli/format.ts';
 import { driverApi } from '../../../daemon/registry/plugin/definition.ts';
 import { tryPromises, type PromiseResult } from '../../../daemon/driver-kit/conformance/run.ts';
-import { createTranslator } from '../../../proto/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { writeIndex } from './report-index.ts';
 import { builtInKinds, type ReportedKind } from './kinds.ts';
 

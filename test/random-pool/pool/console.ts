@@ -9,7 +9,7 @@ import type {
   StreamMethod,
 } from '../../../proto/control/requests.ts';
 import { asSyncerError, exitCodes } from '../../../proto/errors.ts';
-import { shellWord } from '../../../proto/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { poll } from '../../support/poll.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 import type { Finding } from '../history.ts';

@@ -2,7 +2,7 @@
 
 import type { Explanation, InstanceRow } from '../../../daemon/sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 
 export function explain(
   rows: readonly InstanceRow[],

@@ -1,7 +1,7 @@
 // The instances of a scenario as the engine would list them.
 
 import type { InstanceRow, ServiceRow } from '../../../daemon/sync/types.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import { randomOf, type Scenario } from './scenario.ts';
 import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
 

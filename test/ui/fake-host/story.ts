@@ -3,7 +3,7 @@
 import type { LogEntry, LogLevel } from '../../../daemon/monitor/observability/log-ring.ts';
 import type { AuditEntry } from '../../../daemon/store/ports.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { randomOf, type Scenario } from './scenario.ts';
 

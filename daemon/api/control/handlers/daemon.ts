@@ -4,7 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { because } from '../../../model/reason.ts';
 import { probeInvitation } from '../../../mesh/trust/invitation-probe.ts';
-import { textArguments } from '../../../../proto/health.ts';
+import { textArguments } from '../../../../proto/status/health.ts';
 import type { ProbeResult } from '../../../../proto/probes/result.ts';
 import { probeJoin } from '../../../../proto/probes/join-probe.ts';
 import { probeListen } from '../../../../proto/probes/listen-probe.ts';

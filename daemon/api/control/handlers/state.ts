@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
-import { topologyOf } from '../../../../proto/topology.ts';
+import { topologyOf } from '../../../../proto/status/topology.ts';
 import { readActivity } from '../activity-list.ts';
 import { compareSites } from '../difference-list.ts';
 import { impactOf } from '../impact.ts';

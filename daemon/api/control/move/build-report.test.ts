@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { MoveReport } from '../../../../proto/gen/syncer/control/v1/move.ts';
 import { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
-import { moveColumns } from '../../../../proto/move-columns.ts';
-import * as words from '../../../../proto/move-text.ts';
-import { createTranslator, locales } from '../../../../proto/translate.ts';
+import { moveColumns } from '../../../../proto/text/move-columns.ts';
+import * as words from '../../../../proto/text/move-text.ts';
+import { createTranslator, locales } from '../../../../proto/text/translate.ts';
 import type { Instance } from '../../../model/service.ts';
 import type { ReportSide } from './build-report.ts';
 import { originDigest } from './facts.ts';

@@ -6,7 +6,7 @@ import type {
   MoveRequest,
   MoveSide,
 } from '../../../../proto/gen/syncer/control/v1/move.ts';
-import { moveStates } from '../../../../proto/move-text.ts';
+import { moveStates } from '../../../../proto/text/move-text.ts';
 import type { Move, SiteService } from '../../../model/move.ts';
 import { compareStrings } from '../../../support/compare-strings.ts';
 import { pageOf } from '../page-request.ts';

@@ -8,7 +8,7 @@ import type {
   MoveSite,
 } from '../../../../proto/gen/syncer/control/v1/move.ts';
 import type { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
-import { moveStates } from '../../../../proto/move-text.ts';
+import { moveStates } from '../../../../proto/text/move-text.ts';
 import type { Move } from '../../../model/move.ts';
 import { compareStrings } from '../../../support/compare-strings.ts';
 import type { PeerStatus, SyncStatus } from '../../../sync/types.ts';

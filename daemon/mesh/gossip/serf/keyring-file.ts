@@ -3,7 +3,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { errorCode } from '../../../../proto/error-message.ts';
-import { replaceFileAsync } from '../../../../proto/replace-file.ts';
+import { replaceFileAsync } from '../../../../proto/system/replace-file.ts';
 
 /** The keyring file cannot be used. The message contains the file, the reason and the remedy. */
 class KeyringFileError extends Error {

@@ -3,7 +3,7 @@
 
 import { open, readFile, type FileHandle } from 'node:fs/promises';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { replaceFileAsync } from '../../../../proto/replace-file.ts';
+import { replaceFileAsync } from '../../../../proto/system/replace-file.ts';
 import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { isPlainName } from './node-name.ts';

@@ -1,6 +1,6 @@
 // The listeners of a pool. A listener that throws must not stop the other listeners, or the pool.
 
-import { Emitter } from '../../../../proto/emitter.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { GossipPool, PoolEvent } from '../pool.ts';
 

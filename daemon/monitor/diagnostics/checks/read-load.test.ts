@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { renderText } from '../../../../proto/health.ts';
-import { createTranslator, locales } from '../../../../proto/translate.ts';
+import { renderText } from '../../../../proto/status/health.ts';
+import { createTranslator, locales } from '../../../../proto/text/translate.ts';
 import { syncStatus } from '../../../api/control/samples.fixture.ts';
 import type { RegistryFacts } from '../../../registry/driver.ts';
 import type { CheckContext } from '../check.ts';

@@ -1,8 +1,8 @@
 // Reports what reading costs the registry, and names a cheaper way if the driver's findings show one.
 
 import type { Text } from '../../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../../proto/health.ts';
-import { readLoadValues } from '../../../../proto/read-load.ts';
+import { textOf } from '../../../../proto/status/health.ts';
+import { readLoadValues } from '../../../../proto/status/read-load.ts';
 import { inOneReason } from '../../../model/reason.ts';
 import type { RegistryFacts } from '../../../registry/driver.ts';
 import { ok, skipped, type Check, type CheckFinding } from '../check.ts';

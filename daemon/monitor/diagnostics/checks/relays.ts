@@ -1,7 +1,7 @@
 // Checks the relays: that a site that dials out has one, and that the configured ones can serve.
 
-import { textOf } from '../../../../proto/health.ts';
-import { ownRouteText } from '../../../../proto/site-state.ts';
+import { textOf } from '../../../../proto/status/health.ts';
+import { ownRouteText } from '../../../../proto/status/site-state.ts';
 import { isLinked, noRoutes, refusingRelays } from '../../../mesh/directory/routes.ts';
 import type { Routes } from '../../../mesh/directory/types.ts';
 import type { SyncStatus } from '../../../sync/types.ts';

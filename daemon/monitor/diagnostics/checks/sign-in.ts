@@ -2,7 +2,7 @@
 // secret and its authorization request.
 
 import { errorMessageKeys, SyncerError } from '../../../../proto/errors.ts';
-import type { TextValue } from '../../../../proto/health.ts';
+import type { TextValue } from '../../../../proto/status/health.ts';
 import { fail, ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
 
 /** Sign-ins allow for the difference, but logs and the expiry of tokens do not. */

@@ -4,7 +4,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Dispatcher } from 'undici';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { redact } from '../../../../proto/redact.ts';
+import { redact } from '../../../../proto/text/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { readAnswer, type AnswerFormat } from '../../http/answer.ts';
 import { classifyError } from '../../http/call-failure.ts';

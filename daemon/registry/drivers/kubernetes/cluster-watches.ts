@@ -1,7 +1,7 @@
 // Watches the objects that the driver needs, and joins them in one view. Nodes, Ingresses and ServiceExports are only
 // watched once a Service needs them, because each kind requires another permission.
 
-import { Emitter } from '../../../../proto/emitter.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import type { Client } from './client.ts';
 import { leftOut } from './exporting/left-out.ts';

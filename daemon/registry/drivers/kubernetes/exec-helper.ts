@@ -7,7 +7,7 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import * as z from 'zod';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { isSecretName, redact } from '../../../../proto/redact.ts';
+import { isSecretName, redact } from '../../../../proto/text/redact.ts';
 import { valuesIn } from './kubeconfig-file.ts';
 import type { ExecHelper, KubeContext } from './kubeconfig.ts';
 import { pemOf } from './material.ts';

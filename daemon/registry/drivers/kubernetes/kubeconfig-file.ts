@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LineCounter, parseDocument, visit, type Document } from 'yaml';
 import * as z from 'zod';
-import { decodeText } from '../../../../proto/decode-text.ts';
+import { decodeText } from '../../../../proto/text/decode-text.ts';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { yamlCause } from '../../../support/yaml-cause.ts';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { decodeText } from '../../../../proto/decode-text.ts';
+import { decodeText } from '../../../../proto/text/decode-text.ts';
 import { readPem } from '../../../support/pem-file.ts';
 
 /** A string, or a file that contains it and may be renewed. `otherwise` replaces a missing file. */

@@ -4,9 +4,9 @@
 import { accessSync, constants, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isAlias, isNode, isScalar, visit, type Pair } from 'yaml';
-import { decodeText } from '../../../../proto/decode-text.ts';
+import { decodeText } from '../../../../proto/text/decode-text.ts';
 import { errorCode } from '../../../../proto/error-message.ts';
-import { replaceFile } from '../../../../proto/replace-file.ts';
+import { replaceFile } from '../../../../proto/system/replace-file.ts';
 import { firstDocument } from './kubeconfig-file.ts';
 
 export interface RenewedTokens {

@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { fetch, type RequestInit } from 'undici';
 import * as z from 'zod';
 import { errorMessage } from '../../../../proto/error-message.ts';
-import { redact } from '../../../../proto/redact.ts';
+import { redact } from '../../../../proto/text/redact.ts';
 import { environmentProxy } from '../../../../proto/proxy/variables.ts';
 import { dispatcherOf } from './dispatcher.ts';
 import { readKubeconfigFile } from './kubeconfig-file.ts';

@@ -1,7 +1,7 @@
 // Reads a cluster from the memory of its watches. A poll also checks that the server still answers, because a watch is
 // silent both if nothing happens and if the server is gone.
 
-import { Emitter } from '../../../../proto/emitter.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { Instance } from '../../../model/service.ts';
 import {

@@ -1,6 +1,6 @@
 // Joins Services and their slices, and decodes them to the common model. A group is decoded again only after a change.
 
-import { Emitter } from '../../../../proto/emitter.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { UnexportedService } from '../../../model/consumer-view.ts';
 import { because, type Reason } from '../../../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { textArgument } from '../../../../proto/health.ts';
+import { textArgument } from '../../../../proto/status/health.ts';
 import type { ConsumerView } from '../../../model/consumer-view.ts';
 import type { Instance, Service, StringMap } from '../../../model/service.ts';
 import { contentTextOf, serviceFrom } from '../../codec/service-content.ts';

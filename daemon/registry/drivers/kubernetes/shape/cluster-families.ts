@@ -1,7 +1,7 @@
 // Finds out which address families a cluster has. No object that the driver may read says so, but the server fills them
 // in when it checks a Service without creating it.
 
-import { Emitter } from '../../../../../proto/emitter.ts';
+import { Emitter } from '../../../../../proto/system/emitter.ts';
 import { collectionPath, isNotFound } from '../api.ts';
 import type { Client } from '../client.ts';
 import { manager, owner, serviceShape, withMarks, type Marks } from '../wire.ts';

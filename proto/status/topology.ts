@@ -1,7 +1,7 @@
 // Derives the map of clusters, replicas and links from a state. The daemon uses it for `GetTopology`; a page that
 // already gets the state needs no further request.
 
-import type { State, Topology, TopologyCluster } from './gen/syncer/control/v1/control.ts';
+import type { State, Topology, TopologyCluster } from '../gen/syncer/control/v1/control.ts';
 
 /** Returns the topology. Figures that only other clusters know are absent. */
 export function topologyOf(state: State): Topology {

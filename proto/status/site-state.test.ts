@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Peer } from './gen/syncer/control/v1/control.ts';
+import type { Peer } from '../gen/syncer/control/v1/control.ts';
 import { renderText, type HealthCode } from './health.ts';
 import { siteStates } from './site-state.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
-import { createTranslator } from './translate.ts';
+import { createTranslator } from '../text/translate.ts';
 
 const t = createTranslator('en');
 const unknown = (originReason: string) => ({ originHealth: 'unknown', originReason });

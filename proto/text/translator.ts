@@ -3,7 +3,7 @@
 
 import { IntlMessageFormat } from 'intl-messageformat';
 import { formatters } from './formatters.ts';
-import en from './locales/en.json' with { type: 'json' };
+import en from '../locales/en.json' with { type: 'json' };
 import type { Translate } from './message-types.ts';
 import { plainParameters } from './system-reason.ts';
 

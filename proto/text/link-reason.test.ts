@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import en from './locales/en.json' with { type: 'json' };
+import en from '../locales/en.json' with { type: 'json' };
 import { createTranslator } from './translate.ts';
 
 const english = createTranslator('en');

@@ -5,8 +5,8 @@ import type {
   MoveReport,
   MoveService,
   MoveSide,
-} from './gen/syncer/control/v1/move.ts';
-import { formatDuration } from './health.ts';
+} from '../gen/syncer/control/v1/move.ts';
+import { formatDuration } from '../status/health.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
 
 /** The states of a service, from the first to the last. */

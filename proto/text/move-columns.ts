@@ -1,7 +1,7 @@
 // The columns of the saved list of a move, shared by the page and the command line.
 
 import type { ExportColumn } from './csv.ts';
-import type { MoveReport, MoveService } from './gen/syncer/control/v1/move.ts';
+import type { MoveReport, MoveService } from '../gen/syncer/control/v1/move.ts';
 import { asksText, moveStateText, nextStepText, sideName } from './move-text.ts';
 import type { Translate } from './translate.ts';
 

@@ -1,6 +1,6 @@
 // The words for what would happen if a site failed, shared by the page and the command line.
 
-import type { Impact, ImpactedService } from './gen/syncer/control/v1/impact.ts';
+import type { Impact, ImpactedService } from '../gen/syncer/control/v1/impact.ts';
 import type { Translate } from './translate.ts';
 
 /** Returns the worst consequence, and whether there is one. */

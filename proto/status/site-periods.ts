@@ -1,6 +1,6 @@
 // Turns the spans of a site's history into the cells of a strip, its totals, and the marks above strips and charts.
 
-import type { StateSpan } from './gen/syncer/control/v1/site_history.ts';
+import type { StateSpan } from '../gen/syncer/control/v1/site_history.ts';
 
 /** The worst first. */
 const tones = {

@@ -8,7 +8,7 @@ import type {
   Peer,
   State,
   Text,
-} from './gen/syncer/control/v1/control.ts';
+} from '../gen/syncer/control/v1/control.ts';
 import { stopsWriting, textOf, type TextValue } from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */

@@ -1,7 +1,7 @@
 // Translates the reasons that syncers give each other, such as why a link has ended. They travel in English, because
 // earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly.
 
-import en from './locales/en.json' with { type: 'json' };
+import en from '../locales/en.json' with { type: 'json' };
 import type { MessageKey, Translate } from './message-types.ts';
 
 const sources = Object.entries(en['link-reason']).map(([name, text]) => ({

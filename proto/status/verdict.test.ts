@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { healthTable, renderText, type HealthCode } from './health.ts';
 import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fixture.ts';
-import { createTranslator, locales } from './translate.ts';
+import { createTranslator, locales } from '../text/translate.ts';
 import { verdictOf } from './verdict.ts';
 
 const t = createTranslator('en');

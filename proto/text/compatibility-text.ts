@@ -1,6 +1,6 @@
 // The plan for another compatibility level in words, for the page and for `syncer compatibility`.
 
-import type { CompatibilityPlan } from './gen/syncer/control/v1/compatibility.ts';
+import type { CompatibilityPlan } from '../gen/syncer/control/v1/compatibility.ts';
 import type { Locale, Translate } from './translate.ts';
 
 export interface ChangeLine {

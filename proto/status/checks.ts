@@ -1,6 +1,6 @@
 // The ids and titles of self-checks, for the command line and the page.
 
-import type { MessageKey, Translate } from './translate.ts';
+import type { MessageKey, Translate } from '../text/translate.ts';
 
 /** The check whether any other site answers. It includes the checks of the single sites. */
 export const peersCheckId = 'peers';

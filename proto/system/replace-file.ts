@@ -4,7 +4,7 @@ import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import writeFileAtomic, { type Options } from 'write-file-atomic';
-import { errorCode } from './error-message.ts';
+import { errorCode } from '../error-message.ts';
 
 /** A second in all, which is enough for a virus scanner, the search indexer or a command that reads the file. */
 const retryDelaysMs = [5, 15, 30, 50, 100, 200, 300, 300];

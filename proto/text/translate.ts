@@ -1,6 +1,6 @@
 // Translates messages into any of the languages. The page imports only types from here (see translator.ts).
 
-import zhCN from './locales/zh-CN.json' with { type: 'json' };
+import zhCN from '../locales/zh-CN.json' with { type: 'json' };
 import type { Translate } from './message-types.ts';
 import { englishCatalogue, translatorOf, type Catalogue, type Locale } from './translator.ts';
 

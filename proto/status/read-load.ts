@@ -1,6 +1,6 @@
 // What reading costs the registry, as the values of a message.
 
-import type { Registry } from './gen/syncer/control/v1/control.ts';
+import type { Registry } from '../gen/syncer/control/v1/control.ts';
 
 type Figures = Pick<Registry, 'readShare' | 'maxReadShare' | 'readDelayMs' | 'readCapped'>;
 

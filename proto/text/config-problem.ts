@@ -1,8 +1,8 @@
 // An error in the configuration, as a daemon reports it, in the reader's language.
 
-import { describeError, isErrorCode } from './errors.ts';
-import type { ConfigProblem } from './gen/syncer/control/v1/control.ts';
-import { parametersOf, renderText } from './health.ts';
+import { describeError, isErrorCode } from '../errors.ts';
+import type { ConfigProblem } from '../gen/syncer/control/v1/control.ts';
+import { parametersOf, renderText } from '../status/health.ts';
 import type { MessageParameters, Translate } from './translate.ts';
 
 export function describeConfigProblem(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { describeConfigProblem } from './config-problem.ts';
-import { textArguments, textOf } from './health.ts';
+import { textArguments, textOf } from '../status/health.ts';
 import { createTranslator } from './translate.ts';
 
 const problem = {

@@ -1,7 +1,7 @@
 // Decodes text files that people have written: UTF-8 with or without a byte order mark, or UTF-16 from a Windows
 // editor.
 
-import { SyncerError } from './errors.ts';
+import { SyncerError } from '../errors.ts';
 
 /** Control characters, and the beginnings of files from word processors and browsers. */
 const notPlain = /[^\P{Cc}\t-\r\u0085]|^\s*(?:\{\\rtf|<!doctype html|<html)/iu;

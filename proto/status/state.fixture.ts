@@ -1,6 +1,6 @@
 // States of the daemon for the tests of what is derived from them.
 
-import { Condition, Link, Member, Peer, State } from './gen/syncer/control/v1/control.ts';
+import { Condition, Link, Member, Peer, State } from '../gen/syncer/control/v1/control.ts';
 import { healthTable, textOf, type HealthCode } from './health.ts';
 
 /** 16:52 by the clock of this machine. */

@@ -1,7 +1,7 @@
 // The state of this site in one headline, with its cause or consequence and the one thing to do about it. The page, the
 // tray and the command line all show these words.
 
-import type { Condition, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
+import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
 import { oneWayCodes, textOf } from './health.ts';
 import {
   isInTrouble,

@@ -1,7 +1,7 @@
 // The checks before the switch from one syncer to three, in words, for the page and the command line.
 
-import type { NewMachine, SwitchCheck, SwitchFailure } from './gen/syncer/control/v1/replicas.ts';
-import type { MessageKey, Translate } from './translate.ts';
+import type { NewMachine, SwitchCheck, SwitchFailure } from '../gen/syncer/control/v1/replicas.ts';
+import type { MessageKey, Translate } from '../text/translate.ts';
 
 export const checkNames = [
   'machines',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { renderText, textOf, timeOfDay } from './health.ts';
-import { createTranslator } from './translate.ts';
+import { createTranslator } from '../text/translate.ts';
 
 it('names the date of another day, once', () => {
   const at = (day: number, hour: number) => ({

@@ -3,7 +3,7 @@
 
 import { hasLinkReason, plainLinkReason } from './link-reason.ts';
 import { withoutOpenSslFrame } from './openssl-reason.ts';
-import { isLanHost } from './private-address.ts';
+import { isLanHost } from '../system/private-address.ts';
 import type { MessageKey, MessageParameters, Translate } from './message-types.ts';
 
 /** Errors of files, with texts in `config.unusable`. */

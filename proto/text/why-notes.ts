@@ -1,7 +1,7 @@
 // The sentences that follow the answer of `why`, on the command line and on the page.
 
-import type { Text, WhyAnswer } from './gen/syncer/control/v1/control.ts';
-import { textOf } from './health.ts';
+import type { Text, WhyAnswer } from '../gen/syncer/control/v1/control.ts';
+import { textOf } from '../status/health.ts';
 
 /** Returns what the sentence does not say: other differences, the name to ask for, and whether the address was tried. */
 export function whyNotes({ sentence, view, probe, instances }: WhyAnswer): readonly Text[] {

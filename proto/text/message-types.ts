@@ -1,6 +1,6 @@
 // The keys of all messages, typed by the English catalogue, and the function that translates them.
 
-import type en from './locales/en.json';
+import type en from '../locales/en.json';
 
 /** Dotted paths to the texts of a nested catalogue. */
 type Paths<Tree> = {

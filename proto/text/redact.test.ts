@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { SyncerError } from './errors.ts';
-import { textOf } from './health.ts';
+import { SyncerError } from '../errors.ts';
+import { textOf } from '../status/health.ts';
 import { redact } from './redact.ts';
 
 it.each([

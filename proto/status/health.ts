@@ -1,9 +1,9 @@
 // The health of a syncer, as shown by the command line, the tray and the page. The daemon determines the conditions
 // (daemon/monitor/health) and sends texts by their keys, so that each reader sees them in their own language.
 
-import type { Argument, Text } from './gen/syncer/control/v1/control.ts';
-import { redact } from './redact.ts';
-import type { MessageKey, MessageParameters, Translate } from './translate.ts';
+import type { Argument, Text } from '../gen/syncer/control/v1/control.ts';
+import { redact } from '../text/redact.ts';
+import type { MessageKey, MessageParameters, Translate } from '../text/translate.ts';
 
 export type Severity = 'info' | 'warning' | 'error';
 
