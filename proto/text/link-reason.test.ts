@@ -25,7 +25,7 @@ it('changes neither English nor the words of somebody else', () => {
 });
 
 it('knows the reasons as the daemon words them', () => {
-  const folder = new URL('../daemon/', import.meta.url);
+  const folder = new URL('../../daemon/', import.meta.url);
   const source = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
     .map((path) => readFileSync(new URL(path, folder), 'utf8'))
