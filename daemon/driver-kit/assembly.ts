@@ -56,7 +56,7 @@ export function assembleDriver<Raw>(
   const { builtIn, ...driver } = internal.assembleDriver<Raw>(environment, settings, (context) => {
     const parts = createParts(context);
     hasMarkers = parts.source.traits?.markersProveContinuity === true;
-    return parts;
+    return { sink: parts.sink, source: restrictToApi(parts.source), close: () => parts.close?.() };
   });
   return {
     ...driver,
@@ -64,5 +64,17 @@ export function assembleDriver<Raw>(
     ...builtIn,
     // An empty list would claim that the registry has markers, and that none exists now.
     witnesses: () => (hasMarkers ? driver.witnesses?.() : undefined),
+  };
+}
+
+/** A source may have members of its own, such as `database`, whose names mean something else to the informer. */
+function restrictToApi(source: Source): internal.Source {
+  return {
+    traits: source.traits ?? {},
+    list: (read, output) => source.list(read, output),
+    status: () => source.status(),
+    facts: () => source.facts(),
+    start: () => source.start?.(),
+    stop: () => source.stop?.(),
   };
 }

@@ -58,7 +58,7 @@ type IgnoredMembers = {
  * An external driver. `awaited`, `consumerView`, `longestLeaseSeconds` and `writesPerCall` have no effect: the syncer does
  * not read them from a driver that has its own thread.
  */
-export type PluginDriver = Omit<DriverCalls, 'builtIn'> & IgnoredMembers;
+export type PluginDriver = Omit<DriverCalls & IgnoredMembers, 'builtIn'>;
 
 /** Built-in drivers run in the syncer's own thread, so they can provide functions if `content` is not enough. */
 export type BuiltInDriver = DriverCalls & Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
