@@ -48,11 +48,13 @@ type DriverCalls = Omit<
 >;
 
 /** API 1 was released with these members, so a driver that names them must still compile. The syncer never reads them. */
-type IgnoredMembers = {
-  readonly [
-    Name in 'adoptInstance' | 'lastListedMs' | 'toolCopies' | 'replication' | 'consumersOf'
-  ]?: BuiltInFeatures[Name] | undefined;
-};
+type IgnoredMembers = Optional<
+  Pick<
+    BuiltInFeatures,
+    'adoptInstance' | 'lastListedMs' | 'toolCopies' | 'replication' | 'consumersOf'
+  >
+>;
+type Optional<T> = { [Name in keyof T]?: T[Name] | undefined };
 
 /**
  * An external driver. `awaited`, `consumerView`, `longestLeaseSeconds` and `writesPerCall` have no effect: the syncer does
