@@ -1,11 +1,22 @@
 // A process of the simulated pool. It can be started, killed, paused and restarted at another
 // address. Like the layer above memberlist, it reconnects to members that it lost (serf.md §8).
 
-import { randomInt } from '../../../support/random.ts';
+import { randomInt, type Random } from '../../../support/random.ts';
+import type { VirtualClock } from '../../../support/virtual-clock.ts';
+import type { MemberlistConfig } from '../memberlist/config.ts';
 import { Memberlist, type MemberlistStats } from '../memberlist/memberlist.ts';
 import { hostOf, type Node } from '../memberlist/node.ts';
+import type { MemoryNetwork } from '../transport/memory-transport.ts';
 import { ProcessClock } from './process-clock.ts';
-import type { World } from './world.ts';
+
+/** What a member needs of the simulated world. */
+interface Environment {
+  readonly clock: VirtualClock;
+  readonly random: Random;
+  readonly network: MemoryNetwork;
+  config(name: string, host: string): MemberlistConfig;
+  running(): SimulatedMember[];
+}
 
 const reconnectIntervalMs = 30_000;
 /** How long to wait after a failed join. */
@@ -17,7 +28,7 @@ export class SimulatedMember {
   readonly name: string;
   host: string;
   meta = '';
-  readonly #world: World;
+  readonly #world: Environment;
   #clock: ProcessClock;
   #memberlist: Memberlist | undefined;
   #leaving = false;
@@ -26,7 +37,7 @@ export class SimulatedMember {
   /** Join and leave events in their order, for the tests. */
   readonly events: string[] = [];
 
-  constructor(world: World, name: string, host: string) {
+  constructor(world: Environment, name: string, host: string) {
     this.#world = world;
     this.name = name;
     this.host = host;
