@@ -1,0 +1,12 @@
+about: A rule that is changed during a move holds for both registries, and after it.
+expected:
+  failures: [undone:rules, leak:export-rule, leak:import-rule, stuck:missing, false-green:status]
+  after: ['(export-rule|import-rule|config-back) .*during a move']
+isClosed: false
+sites:
+  - { id: oslo }
+  - { id: lima }
+steps:
+  - { do: start-move, at: oslo }
+  - { do: export-rule, at: oslo, value: exclude }
+  - { do: finish-move, at: oslo }
