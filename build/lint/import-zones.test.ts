@@ -18,6 +18,10 @@ it.each([
   ['driver-kit/template/driver.ts', 'support/clock.ts', false],
   ['cli/commands/lab.ts', 'lab/lab.ts', true],
   ['app/syncer.ts', 'lab/lab.ts', false],
+  ['monitor/health/assess.ts', 'mesh/directory/types.ts', true],
+  ['monitor/health/assess.ts', 'mesh/directory/tags.ts', false],
+  ['app/syncer.ts', 'mesh/gossip/pool.ts', false],
+  ['ha/cluster.ts', 'mesh/gossip/pool.ts', true],
   ['new-folder/file.ts', 'support/clock.ts', false],
 ])('%s may import %s: %s', (importer, imported, isAllowed) => {
   expect(zoneViolation(`daemon/${importer}`, `daemon/${imported}`) === undefined).toBe(isAllowed);

@@ -31,5 +31,5 @@ it('knows the reasons as the daemon words them', () => {
     .map((path) => readFileSync(new URL(path, folder), 'utf8'))
     .join('\n');
   const pieces = Object.values(en['link-reason']).flatMap((text) => text.split(/''|\{\w+\}|; /));
-  expect(pieces.filter((piece) => !source.includes(piece))).toEqual([]);
+  expect(pieces.filter((piece) => !source.includes(piece.trim()))).toEqual([]);
 });

@@ -192,7 +192,7 @@ describe('requests', () => {
       return [links?.links.at(-1)?.state, summary?.conditions.map(({ code }) => code)];
     };
     expect(await shown('connected')).toEqual(['refused', ['refused-there']]);
-    expect(await shown('silent')).toEqual(['silent', []]);
+    expect(await shown('silent')).toEqual(['silent', ['export-unread']]);
   });
 
   it.each(['refused', 'paused'])(

@@ -116,7 +116,8 @@ describe('a site in the member list that is not heard', () => {
     const { backend, clock } = start({ expected });
     clock.advance(30_000);
     expect((await why(backend, 'payments2')).code).toBe('not-heard');
-    expect((await why(start({}).backend, 'payments2')).code).toBe('near-name');
+    const allRead = start({ peers: [{ isWhole: true }] });
+    expect((await why(allRead.backend, 'payments2')).code).toBe('near-name');
   });
 
   it('has that time from its admission', () => {

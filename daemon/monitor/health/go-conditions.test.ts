@@ -55,6 +55,6 @@ it.each([
 it('warns of names that a Go syncer confuses', () => {
   expect(found([fine], ['beijing-2'])).toContain('go-similar-name');
   const tags = { 'syncer-cluster-name': 'beijing', 'syncer-rpc-port': '1' };
-  const members = [{ ...poolMember('old', 'beijing'), tags }];
+  const members = [poolMember('old', 'beijing', { tags })];
   expect(found([fine], [], { members })).toContain('go-same-name');
 });
