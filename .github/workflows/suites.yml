@@ -61,3 +61,6 @@ jobs:
       - run: .ci/run suites --full "$SUITE"
         env:
           SUITE: ${{ matrix.suite }}
+      # New seeds find new faults, so a release does not wait for this.
+      - if: matrix.suite == 'pool' && github.event_name == 'schedule'
+        run: npm run test:pool -- --minutes 120 --jobs 4 --released
