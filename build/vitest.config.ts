@@ -40,7 +40,6 @@ const usingSqlite = [
 ];
 const alone = [
   'test/gossip/flood.test.ts',
-  'test/interop/kinds/delay.test.ts',
   'test/interop/soak/overload.test.ts',
   'test/interop/soak/soak.test.ts',
   // At night it runs whole suites, with drivers that give a call 2 s. Beside long property tests, that is too little.

@@ -8,19 +8,30 @@ import { arrivalsAt } from '../../support/checker/arrivals.ts';
 import { readHistory } from '../../support/checker/history.ts';
 import { daemonState } from '../../support/daemon-state.ts';
 import { poll } from '../../support/poll.ts';
-import { goal, type BenchContext, type Goal } from '../bench.ts';
+import { chosenParts, goal, type BenchContext, type Goal } from '../bench.ts';
+import { apartMs, changes, delayError } from './delay-error.ts';
 import { farSite } from './far-site.ts';
+import { delayFrom, kinds } from './kinds.ts';
 
-const changes = 32;
-/** Pause between two changes. It does not divide the reader's rounds evenly, so they meet at every phase. */
-const apartMs = 287;
 /** More than the slow registry takes in seconds. */
 const crowd = 600;
 
 const ascending = (one: number, other: number): number => one - other;
 
-/** Runs the benchmark. Takes about a minute, and needs faketime. */
-export async function runAccuracyBench({ say, signal }: BenchContext): Promise<object> {
+/** Runs the benchmark. Each part takes about a minute. */
+export async function runAccuracyBench(context: BenchContext): Promise<object> {
+  const goals: Goal[] = [];
+  for (const part of chosenParts(context, ['lab', ...Object.keys(kinds)])) {
+    context.signal.throwIfAborted();
+    context.say(part);
+    const start = kinds[part];
+    goals.push(...(await (start === undefined ? betweenLabs(context) : delayFrom(start))));
+  }
+  return { registry: 'lab', goals };
+}
+
+/** Needs faketime. */
+async function betweenLabs({ say, signal }: BenchContext): Promise<readonly Goal[]> {
   await using stack = new AsyncDisposableStack();
   const sites = await startSites('lab', 2, () => ({ env: { SYNCER_RULES_ABSENCE: 'grace 8s' } }));
   stack.defer(() => sites.close());
@@ -37,7 +48,7 @@ export async function runAccuracyBench({ say, signal }: BenchContext): Promise<o
     say(name);
     goals.push(...(await measure()));
   }
-  return { registry: 'lab', goals };
+  return goals;
 }
 
 /** The delay must be the time that consumers wait, not the time that the syncers take. */
@@ -60,16 +71,10 @@ async function delay(sites: Sites, origin: Site, here: Site): Promise<readonly G
     .filter(([id]) => isSampled(id) && seen.has(id))
     .map(([id, atMs]) => (seen.get(id) ?? 0) - atMs)
     .sort(ascending);
-  const compare = (name: string, observedMs = 0, shownMs = 0, errorMs = 0): Goal =>
-    goal(
-      `accuracy: error of the ${name} delay, ms`,
-      { atMost: Math.max(20, observedMs / 10, errorMs) + 10 },
-      Math.abs(shownMs - observedMs),
-    );
   return [
     goal('accuracy: samples of the delay', { atLeast: changes }, lag.samples),
-    compare('median', delays[delays.length >> 1], lag.p50Ms, lag.p50ErrorMs),
-    compare('worst', delays.at(-1), lag.worstMs, lag.worstErrorMs),
+    delayError('median delay', delays[delays.length >> 1], lag.p50Ms, lag.p50ErrorMs),
+    delayError('worst delay', delays.at(-1), lag.worstMs, lag.worstErrorMs),
   ];
 }
 

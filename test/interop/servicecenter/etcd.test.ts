@@ -19,11 +19,11 @@ async function begin() {
   return { center, native: serviceCenterNative(center.address) };
 }
 
-/** Starts a driver that reads only every 20 s, unless etcd reports a change. */
-function follow(address: string, etcd: string) {
+/** Starts a driver that reads only every `pollMinMs`, unless etcd reports a change. */
+function follow(address: string, etcd: string, pollMinMs = 20_000) {
   const observed = observe(
     runInProcess(servicecenter)(
-      { addresses: [address], pollMinMs: 20_000, ownersWaitMs: 2_000, etcd: [etcd] },
+      { addresses: [address], pollMinMs, ownersWaitMs: 2_000, etcd: [etcd] },
       { clock: systemClock, random: systemRandom, logger: silentLogger },
     ),
   );
@@ -34,15 +34,16 @@ function follow(address: string, etcd: string) {
 it('reads at once when etcd reports a change', { timeout: 60_000 }, async ({ skip }) => {
   if (missing !== undefined) skip(missing);
   const { center, native } = await begin();
-  const observed = follow(center.address, center.etcd?.clientUrl ?? '');
+  // No regular reading happens within this test.
+  const hourMs = 3_600_000;
+  const observed = follow(center.address, center.etcd?.clientUrl ?? '', hourMs);
   await observed.until(() => (observed.driver.facts().findings.etcd === 'open' ? true : undefined));
-  const startMs = performance.now();
   const service = await native.registerService(sampleService());
   const ref = await native.registerInstance(service, sampleInstance());
   await observed.until(() => observed.instance(ref));
   await native.removeInstance(ref);
   await observed.until(() => (observed.instance(ref) === undefined ? true : undefined));
-  expect(performance.now() - startMs).toBeLessThan(10_000);
+  expect(observed.driver.facts().intervalMs).toBeGreaterThanOrEqual(hourMs);
 });
 
 it(

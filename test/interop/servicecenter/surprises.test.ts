@@ -17,7 +17,7 @@ import {
   value,
 } from '../../contract/native-application.ts';
 import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
-import { serviceCenterBinary } from '../../support/servicecenter.ts';
+import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
 import { realFixture } from './fixture.ts';
 
 const never = new AbortController().signal;
@@ -150,19 +150,18 @@ describe("a real ServiceCenter's surprises", () => {
   });
 
   it('uses the second address while the first is frozen', async () => {
-    const [frozen, fixture] = await Promise.all([fixtureWith(), fixtureWith()]);
+    const [frozen, fixture] = await Promise.all([startServiceCenter(), fixtureWith()]);
+    onTestFinished(() => frozen.close());
     const driver = observe(driverOf([frozen.address, fixture.address]));
     onTestFinished(() => driver.stop());
     await driver.until(() => (driver.changes.length > 0 ? true : undefined));
-    const pause = frozen.pause(15_000);
+    frozen.freeze();
+    onTestFinished(() => frozen.thaw());
     const service = sampleService();
-    const startMs = performance.now();
     let made = await driver.driver.ensureService(service, 'south', never);
     while (!made.ok) made = await driver.driver.ensureService(service, 'south', never);
     await driver.until(() => driver.service({ ...service, ...value(made) }));
-    expect(performance.now() - startMs).toBeLessThan(10_000);
     expect(driver.driver.facts().address).toBe(fixture.address);
-    await pause;
   });
 
   it('reports a removal at once after a restart that kept the data', async () => {
