@@ -1,6 +1,6 @@
 about: A rule that is changed during a move holds for both registries, and after it.
 expected:
-  failures: [undone:rules, leak:export-rule, leak:import-rule, stuck:missing, false-green:status]
+  failures: [leak:export-rule, undone:rules, leak:import-rule, stuck:missing, false-green:status]
   after: ['(export-rule|import-rule|config-back) .*during a move']
 isClosed: false
 sites:
@@ -9,4 +9,5 @@ sites:
 steps:
   - { do: start-move, at: oslo }
   - { do: export-rule, at: oslo, value: exclude }
+  - { do: move-applications, at: oslo, value: all }
   - { do: finish-move, at: oslo }
