@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { generate } from './generate.ts';
 import { operations, recovery } from './operations/index.ts';
+import { savedHistories } from './saved.ts';
 import { possibleSteps } from './shrink.ts';
 
 it('makes the same history of the same seed', () => {
@@ -23,4 +24,9 @@ it('prefers the pairs that are wanted', () => {
   const pair = 'cancel-move behind a proxy';
   expect(generate(1, { steps: 10 }).pairs).not.toContain(pair);
   expect(generate(1, { steps: 10, wanted: new Set([pair]) }).pairs).toContain(pair);
+});
+
+it('has no saved history with a step that a replay would skip', () => {
+  const saved = savedHistories();
+  expect(saved.map(possibleSteps)).toEqual(saved);
 });
