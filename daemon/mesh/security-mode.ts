@@ -173,7 +173,7 @@ function waitingSetup(
     newPool(self, { isClosed: true, neighbours: [] }, clock.nowMs()),
     clock,
   );
-  const values = waitingFacts(markers);
+  const values = waitingFacts(markers, config.mode === 'cluster');
   logger.error(
     {},
     `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,

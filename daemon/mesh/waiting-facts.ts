@@ -1,4 +1,11 @@
 /** Returns the values for the texts of `pool-waiting`. Without markers, the reason is the setting `pool.closed`. */
-export function waitingFacts(markers: readonly string[]): Readonly<Record<string, string>> {
-  return { why: markers.length > 0 ? 'lost' : 'setting', files: markers.join(', ') };
+export function waitingFacts(
+  markers: readonly string[],
+  isReplica: boolean,
+): Readonly<Record<string, string>> {
+  return {
+    why: markers.length > 0 ? 'lost' : 'setting',
+    files: markers.join(', '),
+    mode: isReplica ? 'cluster' : 'single',
+  };
 }

@@ -75,6 +75,7 @@ const table: readonly Advice[] = [
     applies: ({ pool, site }) => !isEdge(site) && pool.model.sites.filter(isMember).every(isEdge),
     follow: foundAnew,
   },
+  { remedy: /“syncer cluster forget NODE” for this one/, follow: replaceReplica },
   { remedy: /“syncer join CODE” here/, follow: joinAgain },
 ];
 
@@ -112,6 +113,20 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
     }
     for (const machine of other.machines) machine.hasLostKey = false;
   }
+}
+
+async function replaceReplica({ pool, site, machine, syncer }: Case): Promise<void> {
+  const others = site.machines.filter(({ hasLostKey }) => !hasLostKey);
+  const states = others.map((other) => pool.machine(other).syncer.read('getState', {}));
+  const nodes = (await Promise.all(states)).map((state) => state?.identity?.node);
+  const there = pool.machine(others[0]!).syncer;
+  changeIdentity(site);
+  for (const { node } of (await there.run('cluster status')).json?.replicas ?? []) {
+    if (!nodes.includes(node)) await there.run(`cluster forget ${node}`);
+  }
+  const { isOk, json } = await there.run('cluster invite');
+  if (isOk && (await syncer.run(`join ${json.codes[0]}`)).isOk)
+    site.machines.find(({ name }) => name === machine.name)!.hasLostKey = false;
 }
 
 async function joinAgain({

@@ -49,7 +49,10 @@ export const replicas: Operations = {
   'replace-etcd': {
     requests: ['removeReplica'],
     choices: ({ site }) => when(hasReplicas(site) && isHealthy(site)),
-    run: ({ syncer, machine }) => outcomeOf(syncer.run(`cluster replace ${machine.name}`)),
+    async run({ syncer }) {
+      const node = (await syncer.read('getState', {}))?.identity?.node;
+      return node === undefined ? 'refused' : outcomeOf(syncer.run(`cluster replace ${node}`));
+    },
     apply: outage,
   },
 };

@@ -7,12 +7,12 @@ import { fail, ok, skipped, type Check } from '../check.ts';
 
 export const site: Check = {
   id: 'site',
-  async run({ running, closedMarkers }) {
+  async run({ running, closedMarkers, etcd }) {
     if (closedMarkers !== undefined) {
       return fail(
         'health.text.pool-waiting',
         'health.remedy.pool-waiting',
-        waitingFacts(closedMarkers),
+        waitingFacts(closedMarkers, etcd !== undefined),
       );
     }
     if (running === undefined) return skipped('doctor.text.needs-daemon');
