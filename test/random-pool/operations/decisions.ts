@@ -1,6 +1,13 @@
 // An operator pauses, withdraws, decides on removals, and manages tokens.
 
-import { allSites, decide, isRunning, type Decisions, type Site } from '../model/model.ts';
+import {
+  allSites,
+  decide,
+  hasReplicas,
+  isRunning,
+  type Decisions,
+  type Site,
+} from '../model/model.ts';
 import {
   command,
   others,
@@ -68,8 +75,11 @@ export const decisions: Operations = {
   'stop-waiting': { requests: ['stopWaiting'], run: command('stop-waiting') },
   'create-token': {
     requests: ['createToken'],
-    choices: ({ site }) =>
-      values(['ci', 'grafana'].filter((name) => !possibly(site, 'tokens').includes(name))),
+    // In an open pool, each replica has its own tokens, which the model does not describe.
+    choices: ({ model, site }) =>
+      hasReplicas(site) && !model.isClosed
+        ? []
+        : values(['ci', 'grafana'].filter((name) => !possibly(site, 'tokens').includes(name))),
     run: ({ syncer, value }) => outcomeOf(syncer.run(`token create --role viewer --name ${value}`)),
     apply: ({ site, value }, isCertain) => decide(site, isCertain, adding('tokens', value)),
   },
