@@ -80,13 +80,14 @@ row('pool membership', {
     },
   ],
   'network split': [
-    'a new site is refused until its admission is known',
+    'a new site proves its admission, unless its inviter is expelled',
     async () => {
       const [a, b] = await closedPool('a', 'b');
       const c = await new Machine('c').join(a.invite());
-      expect(await b.admits(c)).toBe(false);
-      await b.exchangeWith(a);
+      expect(b.pool.roster.has('c')).toBe(false);
       expect(await b.admits(c)).toBe(true);
+      b.pool.expel('a', false);
+      expect(await b.admits(await new Machine('d').join(a.invite()))).toBe(false);
     },
   ],
   'wrong clock': [
