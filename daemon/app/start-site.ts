@@ -112,6 +112,7 @@ export async function openStores(context: StartContext, site: Site) {
     store: sqlite,
     sharedOrders: { flush: () => coordinator.flushOverrides() },
     markers,
+    isReplica: context.config.mode === 'cluster',
     restored: site.restored,
     clock,
     files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],

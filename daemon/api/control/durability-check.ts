@@ -21,6 +21,7 @@ export interface StorageOptions {
   readonly sharedOrders: { flush(): Promise<void> } | undefined;
   readonly files: readonly FileOwner[];
   readonly markers: StorageState['markers'];
+  readonly isReplica?: boolean;
   readonly restored?: (() => StorageState['restored']) | undefined;
   readonly clock: Clock;
 }
@@ -30,7 +31,7 @@ const retryIntervalMs = 3_000;
 
 /** Call it before sync starts, which makes an incident of a loss that is recorded here. */
 export function watchStorage(parts: StorageOptions): Storage & { stop(): void } {
-  const { store, sharedOrders, files, markers, clock } = parts;
+  const { store, sharedOrders, files, markers, isReplica, clock } = parts;
   const lost = recordLoss(store, clock.nowMs());
   const unsaved = (): string | undefined =>
     files.find((file) => file.writeError !== undefined)?.writeError;
@@ -40,7 +41,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
   const timer = every(clock, retryIntervalMs, retryWrites);
 
   return {
-    state: () => ({ unsaved: unsaved(), lost, restored: parts.restored?.(), markers }),
+    state: () => ({ unsaved: unsaved(), lost, restored: parts.restored?.(), markers, isReplica }),
     async confirmOverrides() {
       await store.flush().catch((error: unknown) => {
         if (!(error instanceof SyncerError)) throw error;

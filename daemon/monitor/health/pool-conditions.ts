@@ -16,7 +16,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
     return [
       condition('pool-waiting', {
         subject: '',
-        values: waitingFacts(input.storage?.markers ?? [], input.lead !== undefined),
+        values: waitingFacts(input.storage?.markers ?? [], input.storage?.isReplica === true),
       }),
     ];
   }

@@ -20,6 +20,8 @@ export interface StorageState {
   readonly restored?: RestoreReport | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[] | undefined;
+  /** A replica recovers from the loss of its data in another way. */
+  readonly isReplica?: boolean | undefined;
 }
 
 /** How long the status tells of lost state. A restart ends that earlier, and the activity keeps it. */
