@@ -174,3 +174,13 @@ it('begins again with what is in force, not with what was when it was first open
   await visit('wizard?step=pool&open=ports');
   await eventually(() => listens.inputValue()).toBe('0.0.0.0:7946');
 });
+
+it('lets a site that reaches no member leave its pool for another one', async ({ open }) => {
+  const { page } = await open('cut-off', 'clusters');
+  await page.getByLabel('Invitation code').fill(code);
+  await page.getByRole('switch', { name: 'Leave the present pool' }).click();
+  expect(await axeFindings(page)).toEqual([]);
+  const request = page.waitForRequest('**/api/joinPool');
+  await button(page, 'Join').click();
+  expect((await request).postDataJSON()).toMatchObject({ leavePool: true });
+});

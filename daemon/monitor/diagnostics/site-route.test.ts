@@ -13,6 +13,7 @@ import { runChecks } from './run-checks.ts';
 
 interface Pool {
   readonly dialsOut?: boolean;
+  readonly refusesRelay?: boolean;
   readonly through?: readonly string[];
   readonly isStopped?: boolean;
   readonly sites: Readonly<Record<string, Partial<SiteRoute>>>;
@@ -20,7 +21,7 @@ interface Pool {
 
 /** Returns `status text remedy` by check. Nothing listens at the sites' addresses, so a probe would show. */
 async function run(
-  { dialsOut = true, through = [], isStopped = false, sites }: Pool,
+  { dialsOut = true, refusesRelay, through = [], isStopped = false, sites }: Pool,
   ids = ['peers', 'relays'],
 ) {
   const usual = { dialsOut: false, isLinked: true, relays: [], isDirect: false, isOlder: false };
@@ -43,7 +44,7 @@ async function run(
     members: [],
     through,
     sync: syncStatus({ peers }),
-    routes: { dialsOut, sites: routes },
+    routes: { dialsOut, refusesRelay, sites: routes },
   };
   const everywhere = { host: '0.0.0.0', port: 1 };
   const context = {
@@ -84,6 +85,16 @@ it('finds no fault in ports that cannot be reached', async () => {
 
 it.each<[string, RegExp, Pool]>([
   ['relays', /^ok .*Only hub can relay/, { sites: { hub: {}, lab: edge } }],
+  [
+    'relays',
+    /^warn Relaying is turned off at beijing/,
+    { dialsOut: false, refusesRelay: true, sites: { lab: edge, shop: edge } },
+  ],
+  [
+    'relays',
+    /^ok /,
+    { dialsOut: false, refusesRelay: true, sites: { hub: {}, lab: edge, shop: edge } },
+  ],
   ['relays', /no UDP.$/, { sites: { hub: { syncers: 3 }, lab: edge } }],
   [
     'relays',

@@ -34,10 +34,14 @@ export async function delayFrom(start: () => Promise<KindOfSite>): Promise<reado
   const site = stack.adopt(await start(), (one) => one.close());
   const { address, flags, kind } = site;
   const reader = await startDaemon({ cluster: 'center', registries: [center.url] });
-  stack.defer(async () => void (await reader.stop()));
+  stack.defer(async () => {
+    await reader.stop();
+  });
   const join = [reader.gossip];
   const origin = await startDaemon({ cluster: kind, registries: [address], flags, join });
-  stack.defer(async () => void (await origin.stop()));
+  stack.defer(async () => {
+    await origin.stop();
+  });
 
   await register(site, firstPort);
   await poll(async () => (await arrivals(center.url, kind)).get(firstPort), limitMs);

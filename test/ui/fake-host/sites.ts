@@ -116,6 +116,8 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
       return [newSite];
     case 'move-ready':
       return [{ ...newSite, instances: 12 }];
+    case 'cut-off':
+      return [silent(shanghai, 86_400)];
     case 'sites-1':
       return [shanghai];
     case 'sites-5':
