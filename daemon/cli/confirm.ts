@@ -19,7 +19,12 @@ export async function isConfirmed(
   if (!canAsk(session)) return false;
   const prompt = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    const answer = await prompt.question(question, { signal: io.interrupt });
+    // A question stays open for good if the input ends.
+    const closed = new Promise<string>((resolve) => prompt.once('close', () => resolve('')));
+    const answer = await Promise.race([
+      prompt.question(question, { signal: io.interrupt }),
+      closed,
+    ]);
     return ['yes', 'y', '是'].includes(answer.trim().toLowerCase());
   } catch {
     // An interrupt counts as a no.

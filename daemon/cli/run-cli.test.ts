@@ -20,6 +20,17 @@ import { cliFixture, type Run } from './run-cli.fixture.ts';
 
 const { directory, backend, run } = cliFixture();
 
+it('keeps the process alive for as long as a command runs', async () => {
+  const [started, cleared] = [
+    vi.spyOn(globalThis, 'setInterval'),
+    vi.spyOn(globalThis, 'clearInterval'),
+  ];
+  onTestFinished(() => [started, cleared].forEach((spy) => spy.mockRestore()));
+  await run(['--version']);
+  const timers = started.mock.results.map(({ value }) => value as NodeJS.Timeout);
+  expect(cleared).toHaveBeenCalledWith(timers.find((timer) => timer.hasRef()) ?? 'none');
+});
+
 it('changes the file that the running daemon reads', async () => {
   const file = join(directory, 'own.yaml');
   await writeFile(file, 'node: bj-1\n');

@@ -24,6 +24,8 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
   const json = argv.includes('--json');
   const translate = await loadTranslator(locale);
   const t: Translate = json ? translate : (key, parameters) => harmless(translate(key, parameters));
+  // A command may wait for nothing but a timer of the clock or a driver's thread, which do not keep the process alive.
+  const keepAlive = setInterval(() => undefined, 86_400_000);
   try {
     return await runProgram(commands, argv, { io, t, locale, version: productVersion() });
   } catch (thrown) {
@@ -38,6 +40,8 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
       t,
     );
     return error.exitCode;
+  } finally {
+    clearInterval(keepAlive);
   }
 }
 

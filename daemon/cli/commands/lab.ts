@@ -65,7 +65,6 @@ function loadFrom(
 
 function untilInterrupted(interrupt: AbortSignal): Promise<void> {
   if (interrupt.aborted) return Promise.resolve();
-  // A timer of the clock would not keep the process alive; the registries' listeners do.
   return new Promise((resolve) =>
     interrupt.addEventListener('abort', () => resolve(), { once: true }),
   );

@@ -110,7 +110,6 @@ async function watch(
   while (left.services.length > 0 && !io.interrupt.aborted) {
     if (io.clock.monotonicMs() - progressMs > timeoutMs) break;
     if (!json && io.isTerminal) io.out(`\r\x1b[K${t('cli.say.closing-left', figures(left))}`);
-    // The clock's timers would not keep the process alive.
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     const now = await leftNow();
     if (now.copies < left.copies || now.services.length < left.services.length) {

@@ -73,7 +73,6 @@ async function waitUntil(
     } catch {
       // It is restarting.
     }
-    // The clock's timers would not keep the process alive.
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
   return undefined;

@@ -159,7 +159,6 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
     if (missing === 0) break;
     if (showsProgress && missing < Infinity)
       io.out(`\r\x1b[K${t('cli.say.move-copying', { count: missing })}`);
-    // The clock's timers would not keep the process alive.
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
   if (showsProgress) io.out('\r\x1b[K');
