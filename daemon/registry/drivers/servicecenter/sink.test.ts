@@ -19,13 +19,23 @@ const copy: Instance = {
 };
 
 /** Changes the host of the copy, while the registry ignores so many registrations of it. */
-async function replace(ignored: number, tries = 1, ofRemoval = ok()) {
+async function replace(ignored: number, tries = 1, ofRemoval = ok(), removesStandIn = false) {
+  let removal: Promise<unknown> | undefined;
   const stored = new Map([['copy', copy]]);
   let [left, fewest] = [ignored, 1];
   const { driver } = driverWith(({ method, path, body }) => {
     const id = /\/instances\/([^/?]+)/.exec(path)?.[1] ?? '';
     if (method === 'GET') {
       return stored.has(id) ? ok({ instance: stored.get(id) }) : refused(400, codes.instanceGone);
+    }
+    if (method === 'DELETE' && id === 'copy' && removesStandIn) {
+      const ref = {
+        domain: 'default',
+        project: 'default',
+        serviceId: 's',
+        instanceId: 'next-copy',
+      };
+      removal = driver.removeInstance(ref, 'south', new AbortController().signal);
     }
     if (method === 'DELETE') stored.delete(id);
     else {
@@ -40,6 +50,7 @@ async function replace(ignored: number, tries = 1, ofRemoval = ok()) {
   const put = () => driver.putInstance(sampleService(), moved, new AbortController().signal);
   let result = await put();
   for (let count = 1; count < tries; count += 1) result = await put();
+  await removal;
   return { result, fewest, hosts: [...stored].map(([id, { hostName }]) => `${id} ${hostName}`) };
 }
 
@@ -68,6 +79,14 @@ it('also makes sure of a later registration, while the old lease may be cached',
   expect(await replace(4, 2)).toMatchObject({
     result: { ok: true },
     hosts: ['next-copy moved', 'copy moved'],
+  });
+});
+
+it('keeps the stand-in until the copy is back, although the engine wants to remove that duplicate', async () => {
+  expect(await replace(2, 1, ok(), true)).toMatchObject({
+    result: { ok: true },
+    fewest: 1,
+    hosts: ['copy moved'],
   });
 });
 

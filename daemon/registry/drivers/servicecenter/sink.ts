@@ -206,18 +206,32 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     return status.kind === 'ok' ? done : failedBy(status, `change ${copy.instanceId}`);
   };
 
+  /** The running replacements, by the id of their stand-in. */
+  const replacements = new Map<string, Promise<WriteResult<void>>>();
+
   /**
    * Removes our own copy and registers it again, because no call can change endpoints, health check
    * and similar fields (§5). Meanwhile, consumers find a stand-in. If the process ends before the
    * stand-in is removed, the engine removes it later, because its id is not that of a copy.
    */
-  const replace = async (
+  const replace = (
     key: ServiceKey,
     copy: Instance,
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
     // The prefix is necessary, because the registry finds instances by the beginning of their id.
     const standIn = { ...copy, instanceId: `next-${copy.instanceId}`.slice(0, 64) };
+    const running = swap(key, copy, standIn, signal);
+    replacements.set(standIn.instanceId, running);
+    return running.finally(() => replacements.delete(standIn.instanceId));
+  };
+
+  const swap = async (
+    key: ServiceKey,
+    copy: Instance,
+    standIn: Instance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
     const covered = await register(key, standIn, signal);
     if (!covered.ok) return covered;
     // The writer only knows of the put as a whole, but a read may see each of its steps.
@@ -322,7 +336,8 @@ export function createSink(options: SinkOptions): Sink<Instance> {
       return isChanged ? change(key, copy, difference, signal) : 'unchanged';
     },
 
-    delete: (_instance, ref, signal) => unregister(ref, signal),
+    // The engine takes a stand-in for a duplicate. A running replacement removes it once the copy is back.
+    delete: (_instance, ref, signal) => replacements.get(ref.instanceId) ?? unregister(ref, signal),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
