@@ -82,7 +82,13 @@ function againstImpact(model: Model, { site, found }: View): readonly Contradict
   const hubs = model.sites.filter((one) => isMember(one) && !isEdge(one));
   return model.sites.flatMap((other) => {
     if (other === site || other.movingTo !== undefined) return [];
-    const losesAll = removesSoon(site) && isMember(site) && hubs.length === 1 && hubs[0] === other;
+    // Version 0.2.0 does not count what is reached only through a site.
+    const losesAll =
+      !site.isReleased &&
+      removesSoon(site) &&
+      isMember(site) &&
+      hubs.length === 1 &&
+      hubs[0] === other;
     const left = up.filter((one) =>
       losesAll ? siteOf(model, one.site) === site : one.registry !== other.name,
     );
