@@ -70,7 +70,9 @@ export const it = itWithBrowser.extend<{ open: Open }>({
           timezoneId: zoneAtNoon(),
         }),
       );
-      await context.request.get(host.link(viewer ? 'viewer' : 'administrator'));
+      // Otherwise `route.fetch` may reuse this connection just as the server closes it for being idle.
+      const headers = { connection: 'close' };
+      await context.request.get(host.link(viewer ? 'viewer' : 'administrator'), { headers });
       if (!viewer) await giveDesktop(context, createFakeDesktop({ wizardDone: true, ...desktop }));
       context.setDefaultTimeout(patienceMs);
       const page = await context.newPage();
