@@ -9,26 +9,30 @@ function setUp(env: NodeJS.ProcessEnv) {
   return { proxy, settings: () => setProxy.mock.calls.flat() };
 }
 
+const failingOnce = <Result>(request: () => Promise<Result>) =>
+  vi.fn(request).mockRejectedValueOnce(new Error('refused'));
+
+it("keeps the system's settings if they work, and gives its proxy no login", async () => {
+  const { proxy, settings } = setUp(variables);
+  expect(await proxy.run(async () => proxy.loginFor({ isProxy: true }))).toEqual([]);
+  expect(settings()).toEqual([]);
+});
+
+it('has no second attempt without a variable', async () => {
+  await expect(setUp({}).proxy.run(failingOnce(async () => 'answer'))).rejects.toThrow('refused');
+});
+
 it.each([
-  [{}, []],
-  [variables, [{ proxyRules: 'http://proxy.test:3128' }]],
-  [{ ...variables, NO_PROXY: '.test' }, [{ mode: 'direct' }]],
-  [{ HTTPS_PROXY: 'socks5://proxy.test' }, [{ mode: 'system' }]],
-])('with %j, sets %j', async (env, expected) => {
+  [variables, { proxyRules: 'http://proxy.test:3128' }],
+  [{ ...variables, NO_PROXY: '.test' }, { mode: 'direct' }],
+])('with %j, tries again with %j', async (env, expected) => {
   const { proxy, settings } = setUp(env);
-  expect(await proxy.run(async () => 'answer')).toBe('answer');
-  expect(settings()).toEqual(expected);
+  expect(await proxy.run(failingOnce(async () => 'answer'))).toBe('answer');
+  expect(settings()).toEqual([expected, { mode: 'system' }]);
 });
 
 it('gives the login once, and only to the proxy', async () => {
   const { proxy } = setUp(variables);
   const challenged = async () => [false, true, true].map((isProxy) => proxy.loginFor({ isProxy }));
-  expect(await proxy.run(challenged)).toEqual([[], ['edge', 'p@ss:1'], []]);
-});
-
-it("falls back on the system's settings, without the login", async () => {
-  const { proxy, settings } = setUp(variables);
-  const request = vi.fn(async () => proxy.loginFor({ isProxy: true }));
-  expect(await proxy.run(request.mockRejectedValueOnce(new Error('refused')))).toEqual([]);
-  expect(settings().at(-1)).toEqual({ mode: 'system' });
+  expect(await proxy.run(failingOnce(challenged))).toEqual([[], ['edge', 'p@ss:1'], []]);
 });

@@ -5,7 +5,7 @@ import { readProxy, type HttpProxy } from '../../proto/proxy/url.ts';
 import { environmentProxy, valueOf, variableFor } from '../../proto/proxy/variables.ts';
 
 export interface UpdateProxy {
-  /** Runs a request as the variables say, and if that fails, with the settings of the system. */
+  /** Runs a request with the settings of the system, and if that fails, as the variables say. */
   run<Result>(request: () => Promise<Result>): Promise<Result>;
   /** Returns the user and the password for a challenge, or nothing, which cancels it. */
   loginFor(challenge: Pick<AuthInfo, 'isProxy'>): readonly string[];
@@ -20,19 +20,20 @@ export function updateProxy(
   let login: string | undefined;
   return {
     async run(request) {
-      if (valueOf(variable, env) === '') return request();
       try {
-        const url = environmentProxy(feedUrl, env);
-        const proxy = url === undefined ? undefined : readProxy(url, variable);
-        await session.setProxy(proxy === undefined ? { mode: 'direct' } : rulesOf(proxy));
-        login = proxy?.login;
         return await request();
       } catch (error) {
+        if (valueOf(variable, env) === '') throw error;
+      }
+      const url = environmentProxy(feedUrl, env);
+      const proxy = url === undefined ? undefined : readProxy(url, variable);
+      await session.setProxy(proxy === undefined ? { mode: 'direct' } : rulesOf(proxy));
+      login = proxy?.login;
+      try {
+        return await request();
+      } finally {
         login = undefined;
         await session.setProxy({ mode: 'system' });
-        return request().catch(() => {
-          throw error;
-        });
       }
     },
     loginFor({ isProxy }) {

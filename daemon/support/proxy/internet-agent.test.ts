@@ -21,11 +21,7 @@ async function listen(listener: Server): Promise<number> {
 /** Not the port of a closed server, which the system may give to the next server. */
 const closedPort = 1;
 
-async function get(
-  port: number,
-  host = '127.0.0.1',
-  route: Route = 'proxy-first',
-): Promise<string> {
+async function get(port: number, host = '127.0.0.1', route: Route = 'variable'): Promise<string> {
   const dispatcher = internetAgent({ route, pipelining: 0 });
   return (await request(`http://${host}:${port}/`, { dispatcher })).body.text();
 }
@@ -73,8 +69,7 @@ it('reports the direct failure for an address that the system exempts', async ()
 });
 
 it.each<[Route, number, number]>([
-  ['proxy-first', 200, 1],
-  ['proxy-first', 503, 1],
+  ['variable', 200, 1],
   ['direct-first', 200, 0],
 ])('arrives with %s if the proxy of a variable answers %i', async (route, status, asked) => {
   const { port } = server.address() as AddressInfo;
@@ -88,6 +83,8 @@ it('never leaves a route that is the only one', async () => {
   const { port } = server.address() as AddressInfo;
   const route = { proxy: 'http://gone.test', setting: 'proxy-url' };
   await expect(get(port, 'near.test', route)).rejects.toThrow('ENOTFOUND gone.test');
+  vi.stubEnv('http_proxy', route.proxy);
+  await expect(get(port, 'near.test')).rejects.toThrow('ENOTFOUND gone.test');
   await expect(get(port, 'far.test', 'direct')).rejects.toThrow('ENOTFOUND far.test');
 });
 

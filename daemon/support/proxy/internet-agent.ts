@@ -12,18 +12,18 @@ import { connectThrough, withRemedy, type TlsOptions } from './http-proxy.ts';
 import { race, type AllFailed, type Attempt } from './race.ts';
 
 /**
- * - `proxy-first`: a variable's proxy, and then directly. The system's proxies still come last.
+ * - `variable`: only the proxy that a variable names for the server, like curl. Without one, like `direct-first`.
  * - `direct-first`: directly, and then the proxies, like a link between sites.
  * - `direct`, or a proxy with the name of its setting: only that.
  */
 export type Route =
-  | 'proxy-first'
+  | 'variable'
   | 'direct-first'
   | 'direct'
   | { readonly proxy: string; readonly setting: string };
 
 export interface InternetOptions extends Pick<Pool.Options, 'connections' | 'pipelining'> {
-  /** `proxy-first` by default. */
+  /** `variable` by default. */
   readonly route?: Route;
   /** For the server, on every route. Without `ca`, the system's CAs count. */
   readonly tls?: TlsOptions;
@@ -46,7 +46,7 @@ export function internetAgent(options: InternetOptions): Dispatcher {
 
 function poolFor(server: URL, options: InternetOptions): Dispatcher {
   const {
-    route = 'proxy-first',
+    route = 'variable',
     tls = {},
     proxyTls,
     connectTimeoutMs = defaultConnectTimeoutMs,
@@ -54,9 +54,9 @@ function poolFor(server: URL, options: InternetOptions): Dispatcher {
   } = options;
   const isTls = server.protocol === 'https:';
   if (isTls && tls.ca === undefined && tls.rejectUnauthorized !== false) trustSystemCas();
-  const env = route === 'proxy-first' ? webVariables(process.env) : process.env;
-  const preferred = preferredProxy(server, route, env);
-  const socks = URL.parse(preferred ?? '');
+  const env = route === 'variable' ? webVariables(process.env) : process.env;
+  const required = requiredProxy(server, route, env);
+  const socks = URL.parse(required ?? '');
   if (socks !== null && /^socks5?:$/.test(socks.protocol)) return socksAgent(socks, tls);
 
   const address = `${server.hostname}:${server.port || (isTls ? '443' : '80')}`;
@@ -80,8 +80,7 @@ function poolFor(server: URL, options: InternetOptions): Dispatcher {
       return race(proxies.map(through), { ...pace, signal });
     };
     if (route === 'direct') return [direct];
-    if (typeof route === 'object') return [proxied];
-    return preferred === undefined ? [direct, proxied] : [proxied, direct];
+    return required === undefined ? [direct, proxied] : [proxied];
   };
 
   const connect: buildConnector.connector = (target, done) => {
@@ -97,10 +96,10 @@ function poolFor(server: URL, options: InternetOptions): Dispatcher {
   return new Pool(server, { ...limits, connect });
 }
 
-/** Returns the proxy that is asked before any direct attempt. */
-function preferredProxy(server: URL, route: Route, env: NodeJS.ProcessEnv): string | undefined {
+/** Returns the proxy that no connection to this server may bypass. */
+function requiredProxy(server: URL, route: Route, env: NodeJS.ProcessEnv): string | undefined {
   if (typeof route === 'object') return route.proxy;
-  return route === 'proxy-first' ? environmentProxy(server.href, env) : undefined;
+  return route === 'variable' ? environmentProxy(server.href, env) : undefined;
 }
 
 function socksAgent({ protocol, host, username, password }: URL, tls: TlsOptions): Dispatcher {
