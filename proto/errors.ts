@@ -312,6 +312,8 @@ export const errorTable = {
   'move.stray-setting': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'move.not-ready': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.not-known': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'move.rules-differ': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'move.nothing-to-grant': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'move.unreached': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.only-new': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.similar-name': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },

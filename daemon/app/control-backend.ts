@@ -84,7 +84,7 @@ export function controlBackend(
         hadAdvertised,
         sync: sites.status(),
         routes: sites.routes(),
-        through: pinnedRelays(config),
+        through: directory.resolve(pinnedRelays(config)),
         members: directory.members(),
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,

@@ -59,6 +59,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const moveFacts = createMoveFacts({
     engine,
     consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
+    otherContent: parts.sameRegistry.driver.builtIn?.otherContent,
     clock,
   });
   const transport = createTransport(config, security, {
@@ -78,7 +79,8 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     source: engine.exportSource,
     sinkFor,
     mirrored: mirrored?.of,
-    through: site.isMirror ? [] : config.peers.through,
+    through: () => (site.isMirror ? [] : directory.resolve(config.peers.through)),
+    successors: directory.successors,
     lookup: lookupSource(engine, cluster),
     moveFacts: (request) => moveFacts(request, 'peer'),
     gossipAddress: gossipAddress.promise,

@@ -12,6 +12,7 @@ import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
+import { storedSuccessions } from '../mesh/directory/address-book.ts';
 import { Directory } from '../mesh/directory/directory.ts';
 import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
@@ -63,16 +64,22 @@ export async function openSite(context: StartContext) {
   rememberName(dataDir, cluster);
   const { addresses } = config.registry;
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
-  const isMirror = config.peers.through.includes(cluster);
+  const { succeeds = [] } = config.move;
+  const isMirror = [cluster, ...succeeds].some((name) => config.peers.through.includes(name));
   const node = claimStore.nodeName;
   const directory = new Directory({
     site: cluster,
     node,
     closedPool: security.pool,
     named: config.peers.static,
+    successions: storedSuccessions(dataDir),
     clock,
     logger: loggerOf('membership'),
   });
+  directory.successors.report(cluster, succeeds);
+  context.rules?.onChange(() =>
+    directory.successors.report(cluster, context.rules?.config.move.succeeds ?? []),
+  );
   return {
     cluster,
     node,
@@ -185,5 +192,8 @@ export function createSync(
     random,
     logger: loggerOf('sync'),
   });
+  const { successors } = directory;
+  engine.setSuccessions(successors.all);
+  successors.onChange(() => engine.setSuccessions(successors.all));
   return { engine, registryKind: driver.kind, sameRegistry };
 }

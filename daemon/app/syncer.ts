@@ -10,6 +10,7 @@ import { hostPort } from '../support/address.ts';
 import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { exportedTools } from '../sync/views/tool-subjects.ts';
+import { shareWithFirst } from './move/shared-decisions.ts';
 import { startApi } from './start-api.ts';
 import type { ExitReason, StartContext, SyncerDependencies } from './start-context.ts';
 import {
@@ -84,6 +85,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     engine.setMove(moveOf(config.move));
     await sync.engine.start();
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
+    await shareWithFirst(context, stores.coordinator);
 
     const withReplication = await startReplication(context, { site, ...stores, ...sync });
     const withGossip = await startGossip(context, withReplication);

@@ -3,6 +3,7 @@
 
 import * as z from 'zod';
 import { defaultLevel, levels } from '../../proto/compatibility.ts';
+import { maxPredecessors } from '../model/succession.ts';
 import { webhookFormats } from '../model/webhook-format.ts';
 import { driverNames } from '../registry/driver-names.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
@@ -205,6 +206,7 @@ export const configSchema = z.strictObject({
     to: poolName.exactOptional().register(keyFacts, {}),
     since: instant.exactOptional().register(keyFacts, {}),
     retired: poolName.exactOptional().register(keyFacts, {}),
+    succeeds: z.array(poolName).max(maxPredecessors).exactOptional().register(keyFacts, {}),
   }),
   objectives: z.record(z.string(), objective).prefault({}).register(keyFacts, {}),
   canary: z.strictObject({

@@ -11,9 +11,11 @@ import { serveOverrides } from './single-syncer-overrides.ts';
 
 export function createStandalone(store: Store): Coordinator {
   forgetEtcd(store);
+  const overrides = localOverrides(store);
   return {
     store,
-    overrides: localOverrides(store),
+    overrides,
+    localOverrides: overrides,
     openHeldList: () => openHeldList(store),
     openHistory: () => openLocalHistory(store),
     createRole: (deps) => new StandaloneRole(deps),

@@ -7,6 +7,7 @@ import type { Membership } from '../mesh/membership/membership.ts';
 import type { SyncerTags } from '../mesh/directory/tags.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
+import type { LocalOverrides } from '../store/overrides.ts';
 import type { HeldRemoval } from '../store/ports.ts';
 import type { HistoryStore } from '../store/site-history.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
@@ -20,6 +21,8 @@ export interface Coordinator extends EngineCoordinator {
   readonly preferredHost: string | undefined;
   /** Whether it rejoins the pool after a restart even though it had left. */
   readonly alwaysRejoins: boolean;
+  /** Only of a single syncer: its `overrides`, for the other daemon of a move. */
+  readonly localOverrides?: LocalOverrides;
   /** Resolves when every other replica can read the overrides that were set here. */
   flushOverrides(): Promise<void>;
   /**

@@ -92,5 +92,7 @@ export function followSingleSyncerOverrides(
 
 /** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */
 function isAdopted(key: string): boolean {
-  return isOverride(key) && !key.startsWith(overrideKeys.retired);
+  // The names of moved services do not fit into gossip. The replica that has them writes them to etcd.
+  const { retired, formerNames, hasMoved } = overrideKeys;
+  return isOverride(key) && ![retired, formerNames, hasMoved].some((one) => key.startsWith(one));
 }

@@ -40,6 +40,8 @@ export interface Provider {
   /** The same ports under other names of its machine. Several machines may have these. */
   readonly aliases: readonly string[];
   readonly isUp: boolean;
+  /** Unlike one that is starting or out of service, it may have died. */
+  readonly isDown: boolean;
   /** The name of a Dubbo application, which its services do not carry. Empty for others. */
   readonly application: string;
 }
@@ -54,6 +56,30 @@ export interface SiteService {
   readonly instances: number;
   /** Export rules keep this service of our own site from some or all other sites. */
   readonly isRestricted?: boolean;
+  /** Whether export rules certainly let another site know of it. */
+  isVisibleTo?(site: string): boolean;
+  /** What consumers here ask for; `undefined` if they cannot find it. */
+  consumerName?(): string | undefined;
+  /** Of our own site: the services of the old registry that it may be, and whose callers do not find it. */
+  readonly alternatives?: readonly string[];
+  /** Of our own site: it has moved into another app or group than it had. */
+  readonly hasOtherApp?: boolean;
   /** Decodes the instances, which takes time. */
   providers(): Iterable<Provider>;
+}
+
+/** The copies here of one service of another site. */
+export interface CopiedService {
+  readonly site: string;
+  /** Its id at that site. */
+  readonly serviceId: string;
+  readonly here: Service;
+  readonly copies: number;
+}
+
+/** Export rules that offer services to the predecessor of a site by name, and do not mention the site itself. */
+export interface AwaitedGrant {
+  readonly site: string;
+  readonly predecessor: string;
+  readonly rules: number;
 }

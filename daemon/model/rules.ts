@@ -2,6 +2,7 @@
 // silent. Plain data: `config/` reads it, `sync/` applies it.
 
 import { defaultLevel, type Level } from '../../proto/compatibility.ts';
+import type { MoveContext } from './succession.ts';
 
 /** A glob (`orders-*`, `*`) for one field. `?` is one character, `*` any number. Case matters. */
 export type Pattern = string;
@@ -98,6 +99,8 @@ export interface Rules {
   readonly unreachable?: UnreachablePolicy;
   /** Decides what the rules mean. */
   readonly compatibility: Level;
+  /** Added by the engine. */
+  readonly moves?: MoveContext | undefined;
 }
 
 export const defaultRules: Rules = {

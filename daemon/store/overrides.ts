@@ -1,6 +1,7 @@
-// Overrides that apply until further notice: paused links and closed sites. Every replica of a cluster must know them,
-// because each may become the next leader.
+// Overrides that apply until further notice: paused links, closed sites, and the names of services that have moved. Every
+// replica of a cluster must know them, because each may become the next leader.
 
+import { Emitter } from '../../proto/system/emitter.ts';
 import type { StateStore } from './ports.ts';
 
 export const overrideKeys = {
@@ -9,6 +10,9 @@ export const overrideKeys = {
   retired: 'retired/',
   withdrawn: 'withdrawn',
   waitEnded: 'wait-ended',
+  /** Followed by the site that the services move to. */
+  formerNames: 'former-names/',
+  hasMoved: 'has-moved',
 } as const;
 
 export function isOverride(key: string): boolean {
@@ -26,11 +30,31 @@ export interface OverrideStore extends Pick<StateStore, 'putState' | 'deleteStat
   onChange(listener: OverrideListener): () => void;
 }
 
-/** Returns the overrides of a single syncer, in its own store. */
-export function localOverrides(store: Pick<StateStore, 'putState' | 'deleteState'>): OverrideStore {
+/** The overrides of a single syncer. During a move, it shares some with the other daemon. */
+export interface LocalOverrides extends OverrideStore {
+  /** Calls `listener` with the overrides that are set here. */
+  onWrite(listener: OverrideListener): () => void;
+  /** Takes an override of the other daemon. */
+  readonly adopt: OverrideListener;
+}
+
+export function localOverrides(
+  store: Pick<StateStore, 'putState' | 'deleteState'>,
+): LocalOverrides {
+  const [writes, changes] = [
+    new Emitter<Parameters<OverrideListener>>(),
+    new Emitter<Parameters<OverrideListener>>(),
+  ];
+  const set = (emitter: typeof writes, key: string, value?: string): void => {
+    if (value === undefined) store.deleteState(key);
+    else store.putState(key, value);
+    emitter.emit(key, value);
+  };
   return {
-    putState: (key, value) => store.putState(key, value),
-    deleteState: (key) => store.deleteState(key),
-    onChange: () => () => undefined,
+    putState: (key, value) => set(writes, key, value),
+    deleteState: (key) => set(writes, key),
+    adopt: (key, value) => set(changes, key, value),
+    onWrite: writes.on,
+    onChange: changes.on,
   };
 }

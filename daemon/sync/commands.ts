@@ -11,6 +11,7 @@ import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { Canary } from './measure/canary.ts';
+import type { MoveMemory } from './move-memory.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
 import { RecoveryWait, type RecoveryWaitDependencies } from './recovery-wait.ts';
@@ -29,6 +30,7 @@ interface CommandDependencies extends RecoveryWaitDependencies {
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly exporter: Exporter;
+  readonly moveMemory: MoveMemory;
   readonly log: ExportLog;
   readonly decisions: DecisionLog;
   readonly canary: Canary;
@@ -87,6 +89,12 @@ export function createCommands(deps: CommandDependencies): {
       state.moves.own = move;
       deps.log.updateHealth({ move });
       if (state.moves.refresh()) dirty.markAll();
+      deps.moveMemory.refresh();
+      changed();
+    },
+    setSuccessions(successions) {
+      deps.moveMemory.setSuccessions(successions);
+      stopPaused();
       changed();
     },
 
@@ -164,6 +172,7 @@ export function createCommands(deps: CommandDependencies): {
           undefined,
         );
       }
+      deps.moveMemory.overrideChanged(key, value);
       recoveryWait.overrideChanged(key, value);
       changed();
     },

@@ -118,6 +118,7 @@ function createLifecycle(
     state.peers.saveLastHeard();
     hooks.endDuePauses();
     parts.keepRecords();
+    parts.moveMemory.save();
     parts.noteUnexported();
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);
     objectives.tick(state.leads ? observed : undefined);
@@ -147,6 +148,7 @@ function createLifecycle(
       parts.exporter.markersStoredAt(markers.revisionOf(saved));
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
+      parts.moveMemory.load(saved);
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));
       const mappings = await store.loadMappings();
       parts.role.start({ saved, mappings, hasLog }, () => events.roleChanged());

@@ -25,6 +25,7 @@ import { refOf } from './local/local-view.ts';
 import type { Canary } from './measure/canary.ts';
 import type { ConsumerViews } from './measure/consumer-views.ts';
 import type { DetectionLag } from './measure/detection-lag.ts';
+import type { MoveMemory } from './move-memory.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
 import { reportImports } from './peers/reported-imports.ts';
@@ -43,6 +44,7 @@ interface EventDependencies {
   readonly logger: Logger;
   readonly log: ExportLog;
   readonly exporter: Exporter;
+  readonly moveMemory: MoveMemory;
   readonly role: Role;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
@@ -79,6 +81,7 @@ export class Events implements RegistryObserver {
     for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
+    this.#deps.moveMemory.noteNatives(affected);
     exporter.changed(this.#dated(change));
     if (!state.viewed) this.#firstView();
     for (const keyText of affected) {
@@ -166,6 +169,7 @@ export class Events implements RegistryObserver {
   peerServiceChanged(peer: PeerState, service: PeerService): void {
     const { state, dirty } = this.#deps;
     for (const keyText of state.desired.refresh(peer, service)) dirty.mark(keyText);
+    this.#deps.moveMemory.notePeer(peer, service);
     if (service.record !== undefined) return;
     // Under earlier rules, copies may have gone to other services.
     dirty.markCopiesOf(peer.cluster);
@@ -177,6 +181,8 @@ export class Events implements RegistryObserver {
     decisions.peer(peer);
     log.updateHealth({ links: reportImports(state.peers.all) });
     if (state.moves.refresh()) dirty.markAll();
+    if (state.moves.active.some(({ from }) => from === peer.cluster))
+      this.#deps.moveMemory.refresh();
     dirty.markPeer(peer.cluster);
     this.#deps.changed();
   }
@@ -193,6 +199,7 @@ export class Events implements RegistryObserver {
   #firstView(): void {
     const { state, driver, reconciler } = this.#deps;
     state.viewed = true;
+    this.#deps.moveMemory.refresh();
     // There may be copies of peers that have not connected yet: their absence policies start counting.
     for (const cluster of state.view.clusters()) {
       if (cluster !== state.cluster) state.peers.get(cluster);

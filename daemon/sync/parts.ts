@@ -28,6 +28,7 @@ import { DetectionLag } from './measure/detection-lag.ts';
 import { Objectives } from './measure/objectives.ts';
 import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
+import { MoveMemory } from './move-memory.ts';
 import { roomFor } from './peers/capacity.ts';
 import { PeerRegistry } from './peers/peer-registry.ts';
 import type { PeerObserver } from './peers/peer-state.ts';
@@ -197,7 +198,8 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
     log.updateHealth({ unexported: log.unexported.listFor(undefined) });
     parts.changed();
   };
-  const exporting = { ...parts, log, exporter, followerLog, noteUnexported };
+  const moveMemory = new MoveMemory({ ...parts, log, exporter });
+  const exporting = { ...parts, log, exporter, followerLog, noteUnexported, moveMemory };
   return { ...exporting, role: coordinator.createRole(exporting) };
 }
 

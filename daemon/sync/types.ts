@@ -2,12 +2,13 @@
 // queries and commands of people. engine.ts implements it, and api/control shows it.
 
 import type { Incident } from '../model/incident.ts';
-import type { Move, SiteService } from '../model/move.ts';
+import type { CopiedService, Move, SiteService } from '../model/move.ts';
 import type { Person } from '../model/person.ts';
 import type { ExportRecord, ExportSource, ImportSink } from '../model/records.ts';
 import type { RuleInventory } from '../model/rule-inventory.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Presence } from '../model/service-presence.ts';
+import type { Successions } from '../model/succession.ts';
 import type { ToolCopy } from '../registry/other-writers.ts';
 import type { Steps } from '../support/steps.ts';
 import type { Difference, Explanation } from './types/differences.ts';
@@ -45,6 +46,7 @@ export interface Queries {
   knownServices(): Iterable<KnownService>;
   /** What applications have registered at this site, or what another site exports to it. */
   siteServices(cluster: string): Iterable<SiteService>;
+  copiedServices(): readonly CopiedService[];
   /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
   knowsMove(): boolean;
   /** What other sync tools have written into the registry. */
@@ -88,6 +90,8 @@ export interface Commands {
   setRules(rules: Rules, limits: GuardLimits): void;
   /** Sets the move that this site has recorded, and tells the other sites. */
   setMove(move: Move | undefined): void;
+  /** Lets rules and pauses that name a site hold for its successors. Includes the predecessors of this site. */
+  setSuccessions(successions: Successions): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
    * renewed.

@@ -108,6 +108,7 @@ export const healthTable = {
   'certificate-early': 'error',
   'notify-failing': 'warning',
   'second-daemon-down': 'error',
+  'successor-not-granted': 'warning',
   'second-daemon-trouble': 'warning',
   'config-mistake': 'warning',
   'config-waits': 'warning',

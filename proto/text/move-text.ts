@@ -58,7 +58,7 @@ export function moveVerdict(
 
 /** Returns what speaks against switching off, and what to do about it. */
 export function obstacleText(
-  { code, site, count }: MoveObstacle,
+  { code, site, count, names }: MoveObstacle,
   report: MoveReport,
   t: Translate,
 ): string {
@@ -71,7 +71,27 @@ export function obstacleText(
     gone,
     fewer,
     recorded,
+    from: report.from?.site?.name ?? '',
+    kind: report.to?.site?.kind ?? '',
+    names: listOf(names, t),
   });
+}
+
+/** Another site may tell only that there is something. */
+function listOf(names: readonly string[], t: Translate): string {
+  return names.join(t('ui.app.list-separator')) || '…';
+}
+
+/** Returns the obstacles by which callers miss services now, and not only after the old registry is switched off. */
+export function callerObstacles({ obstacles }: MoveReport): readonly MoveObstacle[] {
+  return obstacles.filter(({ code }) =>
+    ['lacking', 'unreached', 'renamed', 'own-group'].includes(code),
+  );
+}
+
+/** Returns what a caller that has moved asks for, unless that is simply the name of the service. */
+export function newNameText({ name, newNames }: MoveService, t: Translate): string {
+  return newNames.every((each) => each === name) ? '' : listOf(newNames, t);
 }
 
 /** Returns the state of the copies, of the providers and of the consumers. */
@@ -87,7 +107,18 @@ function copiesCheck(report: MoveReport, t: Translate): MoveCheck {
     const site = report[(atNew ?? 0) > 0 ? 'to' : 'from']?.site?.name ?? '';
     return { state: 'warn', title, detail: t('move.copies.missing-detail', { site }) };
   }
-  if (atOld === undefined || atNew === undefined) {
+  const unfound = callerObstacles(report);
+  if (unfound.length > 0) {
+    const detail = t('move.copies.unfound-detail', {
+      names: listOf(unfound.flatMap((each) => each.names).slice(0, 5), t),
+    });
+    return { state: 'warn', title: t('move.copies.unfound'), detail };
+  }
+  if (
+    atOld === undefined ||
+    atNew === undefined ||
+    report.obstacles.some(({ code }) => code === 'uncompared')
+  ) {
     const site = report[atOld === undefined ? 'from' : 'to']?.site?.name ?? '';
     const detail = t('move.copies.unknown-detail', { site });
     return { state: 'unknown', title: t('move.copies.unknown'), detail };
@@ -113,6 +144,8 @@ function providersCheck(report: MoveReport, t: Translate): MoveCheck {
     'hidden-unknown',
     'maybe-hidden',
     'blind-spots',
+    'other-instances',
+    'other-unreadable',
     'no-facts',
   ];
   const isSure = report.obstacles.some(({ code }) => code === 'only-old');
@@ -189,6 +222,8 @@ export function nextStepText(
     count,
     address: onlyOldAddresses[0] ?? service.name,
     names: names.join(t('ui.app.list-separator')),
+    stepNames: service.stepNames.slice(0, 3).join(t('move.or')),
+    dead: service.deadAddresses[0] ?? service.name,
     more: (callers?.total ?? 0) - names.length,
   });
 }
@@ -213,6 +248,9 @@ export function movedSummary({ counts, from }: MoveReport): MoveService {
     atNew: movedInstances,
     onlyOld: 0,
     onlyOldAddresses: [],
+    deadAddresses: [],
+    newNames: [],
+    stepNames: [],
     notUpAtNew: 0,
     asks,
     asksBasis,

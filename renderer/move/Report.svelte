@@ -1,7 +1,7 @@
 <!-- The report of a move, below its verdict. -->
 <script lang="ts">
   import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { obstacleText, sideName } from '../../proto/text/move-text.ts';
+  import { callerObstacles, obstacleText, sideName } from '../../proto/text/move-text.ts';
   import Button from '../components/Button.svelte';
   import Sign from '../components/Sign.svelte';
   import { access } from '../lib/access.svelte.ts';
@@ -56,7 +56,11 @@
 {#if further.length > 0}
   <ul aria-label={t('ui.move.obstacles')}>
     {#each further as obstacle, index (index)}
-      <li class="second"><Sign tone="unknown" />{obstacleText(obstacle, report, t)}</li>
+      <li class="second">
+        <Sign
+          tone={callerObstacles(report).includes(obstacle) ? 'warn' : 'unknown'}
+        />{obstacleText(obstacle, report, t)}
+      </li>
     {/each}
   </ul>
 {/if}

@@ -2,7 +2,8 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { MoveReport, MoveService } from '../../proto/gen/syncer/control/v1/move.ts';
-  import { asksText, nextStepText } from '../../proto/text/move-text.ts';
+  import { asksText, newNameText, nextStepText, sideName } from '../../proto/text/move-text.ts';
+  import { harmless } from '../../proto/text/harmless.ts';
   import Sign from '../components/Sign.svelte';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -21,6 +22,8 @@
   const maxDots = 6;
   const asks = $derived(asksText(service, report, t));
   const next = $derived(nextStepText(service, report, t));
+  const newName = $derived(harmless(newNameText(service, t)));
+  const breaksCallers = $derived(service.stepNames.length > 0);
 </script>
 
 {#snippet instances(count: number)}
@@ -34,8 +37,19 @@
   </span>
 {/snippet}
 
+{#snippet step()}
+  {#if breaksCallers}<span class="row tight"><Sign tone="bad" />{next}</span>{:else}{next}{/if}
+{/snippet}
+
 <tr>
-  <th scope="row">{@render children()}</th>
+  <th scope="row">
+    {@render children()}
+    {#if newName !== ''}
+      <span class="name small quiet">
+        {t('move.new-name', { new: sideName(report, 'to', t), names: newName })}
+      </span>
+    {/if}
+  </th>
   <td><StateChip state={service.state} /></td>
   <td class="old wide">{@render instances(service.atOld)}</td>
   <td class="new wide">{@render instances(service.atNew)}</td>
@@ -46,9 +60,11 @@
       </span>
       <span class="small quiet roomy">{asks.basis}</span>
     </span>
-    {#if service.nextStep !== 'none'}<span class="narrow small second">{next}</span>{/if}
+    {#if service.nextStep !== 'none'}<span class="narrow small second">{@render step()}</span>{/if}
   </td>
-  <td class={['words roomy', service.nextStep === 'none' ? 'quiet' : 'second']}>{next}</td>
+  <td class={['words roomy', service.nextStep === 'none' ? 'quiet' : 'second']}>
+    {@render step()}
+  </td>
 </tr>
 
 <style>
@@ -79,6 +95,7 @@
     align-items: center;
     gap: 0 6px;
   }
+  .name,
   .narrow {
     display: block;
   }

@@ -33,7 +33,7 @@ async function chain(through = ['relay']) {
   fill(origin.source, 1_000);
   const relay = stack.use(await startRelay('relay'));
   const a = stack.use(await startSite(origin, { push: 'never' }));
-  const b = stack.use(await startSite(leaf, { push: 'never', through }));
+  const b = stack.use(await startSite(leaf, { push: 'never', through: () => through }));
   relay.replication.connect(peer(a));
   b.replication.connect(peer(relay));
   b.replication.connect({ ...peer(a), addresses: nowhere });

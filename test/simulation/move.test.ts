@@ -18,7 +18,13 @@ async function site(kind = 'model') {
     await clock.advanceAsync(1_000);
   });
   let revision = 100;
-  const health = (move?: Move) => ({ state: 'healthy', reason: '', move }) as const;
+  const health = (move?: Move) =>
+    ({
+      state: 'healthy',
+      reason: '',
+      move,
+      registryNames: { kind: 'eureka', ignoresCase: true },
+    }) as const;
   return {
     engine,
     clock,
@@ -33,7 +39,7 @@ async function site(kind = 'model') {
       sink.link('connected', '');
       sink.snapshotBegin(position);
       const records = [
-        record('s/s', encodeService({ ...service, ...key }), 1),
+        record(`s/${key.serviceId ?? 's'}`, encodeService({ ...service, ...key }), 1),
         instanceRecord(1, instance),
       ];
       sink.upsert(records, clock.nowMs());
@@ -132,6 +138,36 @@ describe('at a site of the move', () => {
     expect([found(), noise()]).toEqual([['a'], quiet]);
   });
 
+  it('copies a name in capitals in both spellings', async () => {
+    const { engine, offer } = await site();
+    engine.setMove({ from: 'b', to: 'a' });
+    await offer(
+      'b',
+      { serviceId: 'ORDERS', properties: { 'eureka-vip': 'ORDERS' } },
+      { serviceId: 'ORDERS' },
+    );
+    expect(
+      engine
+        .services()
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(['ORDERS', 'orders']);
+  });
+
+  it.each([
+    [false, 'default'],
+    [true, 'shop'],
+  ])(
+    'exports a service under its former app, unless it was here before: %s',
+    async (wasHere, app) => {
+      const { engine, offer, register } = await site();
+      if (wasHere) await register();
+      await offer('b', {}, { app: 'default' }, { from: 'b', to: 'a' });
+      if (!wasHere) await register();
+      expect([...engine.lookup('orders', undefined)]).toMatchObject([{ service: { app } }]);
+    },
+  );
+
   it('keeps a copy that consumers find under another name', async () => {
     const { offer, register, found } = await site();
     await register();
@@ -152,6 +188,17 @@ describe('at a third site', () => {
     expect([found(), noise()]).toEqual([['c'], quiet]);
     await offer('c', { status: 'DOWN' });
     expect([found(), noise()]).toEqual([['b'], quiet]);
+  });
+
+  it('pauses a successor with its predecessor', async () => {
+    const { engine, clock, offer, found } = await site();
+    engine.pause('b');
+    engine.setSuccessions(new Map([['c', { predecessors: ['b'], isProven: false }]]));
+    await offer('c');
+    expect(found()).toEqual([]);
+    engine.resume('c');
+    await clock.advanceAsync(3_000);
+    expect(found()).toEqual(['c']);
   });
 
   it('prefers the copy that has a version, and the one whose site confirms it', async () => {

@@ -59,7 +59,11 @@ export function instanceRecord(index: number, more: Partial<Instance> = {}): Exp
     version: '',
     ...more,
   };
-  return record(`i/s/${instance.instanceId}`, encodeInstance(instance), index + 2);
+  return record(
+    `i/${instance.serviceId}/${instance.instanceId}`,
+    encodeInstance(instance),
+    index + 2,
+  );
 }
 
 /** With an `election`, the engine is a replica whose store nobody shares. */

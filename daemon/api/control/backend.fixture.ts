@@ -175,7 +175,7 @@ export function fixtureBackend(
     },
     moveFacts: (site) =>
       site === 'beijing'
-        ? Promise.resolve(MoveFacts.create({ answering: true, callers: 'told' }))
+        ? Promise.resolve(MoveFacts.create({ answering: true, callers: 'told', content: {} }))
         : Promise.reject(new Error('an earlier version')),
     importStatuses: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
     history: {
@@ -257,10 +257,12 @@ function engineOf(
     peer: never,
     setRules: never,
     setMove: never,
+    setSuccessions: never,
     siteServices: (cluster) => [
       registered('orders', '10.0.0.1:80', ...(cluster === 'beijing' ? [] : ['10.0.0.2:80'])),
       ...(cluster === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),
     ],
+    copiedServices: () => [],
     extendLeases: never,
     close: never,
     reopen: never,

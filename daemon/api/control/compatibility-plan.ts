@@ -18,7 +18,8 @@ import { serviceTitle } from '../../model/service.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { Steps } from '../../support/steps.ts';
-import { choiceFor, compileRules, verdictOn, type RuleVerdict } from '../../sync/rules/rules.ts';
+import { choiceFor, compileRules, verdictOn } from '../../sync/rules/rules.ts';
+import type { RuleVerdict } from '../../sync/rules/verdict.ts';
 import { reviewRules } from '../../sync/views/rule-review.ts';
 import { exportedTools, toolSubjects } from '../../sync/views/tool-subjects.ts';
 

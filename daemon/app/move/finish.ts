@@ -11,12 +11,15 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/move.ts';
 import type { ReadReport } from '../../api/control/move/ports.ts';
 import { folderName } from '../../config/node-name.ts';
+import { ruleValuesOf } from '../../config/rule-values.ts';
+import { readRulesRecord } from '../../config/rules-record.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { finishPlan, stepOf } from './plan.ts';
 import type { RunningMove } from './record.ts';
 import type { MoveRun } from './run.ts';
+import { missingRestrictions } from './shared-rules.ts';
 import { isAway, ownRegistryReason, withdrawHere } from './withdraw.ts';
 
 /** The other sites keep the copies of the new site for this long, whatever their absence policy. */
@@ -52,6 +55,7 @@ export async function finishMove(
     copiesHere: isAway(ownRegistryReason(run)) ? undefined : engine.status().foreignInstances,
     isOldOff: site.cluster === from && ownRegistryReason(run) === 'unreachable',
     copiesAtNew: atNew.find(({ cluster }) => cluster === from)?.copies ?? 0,
+    lostRules: lostRules(run),
     thirdSites,
     unreached: thirdSites.filter((name) => !isHeard(name)),
   });
@@ -81,6 +85,7 @@ export async function retireOldSite(run: MoveRun, move: RunningMove): Promise<vo
   const [from, to] = [move.from.name, move.to.name];
   if (move.backup !== undefined) return;
   run.remember({ ...move, phase: 'finishing' });
+  if (move.hasSecond) run.appointSuccessor(to);
   if (parts.site.cluster === from) await withdrawHere(run);
   if (!move.hasSecond) {
     // retirement.ts does the rest, at every syncer.
@@ -96,6 +101,14 @@ export async function retireOldSite(run: MoveRun, move: RunningMove): Promise<vo
   await run.stopSecond();
   logger.info({ from, to }, `restarting as ${to}`);
   context.clock.after(answerMs, () => context.requestExit('restart'));
+}
+
+/** Returns the restrictions that would end with the old site. Those in its file count, even if they are not in force yet. */
+function lostRules({ context, second }: MoveRun): readonly string[] {
+  const atNew = second && readRulesRecord(second.directory)?.values;
+  return atNew === undefined
+    ? []
+    : missingRestrictions(ruleValuesOf(context.configAccess.view().values), atNew);
 }
 
 function backupOf({ context }: MoveRun, site: string): string {

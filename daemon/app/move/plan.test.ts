@@ -14,7 +14,7 @@ describe('the plan of finishing', () => {
     sites: string[] = [],
   ): FinishFacts['report'] => ({
     verdict,
-    obstacles: sites.map((site) => ({ code: 'registry-away', site, count: 0 })),
+    obstacles: sites.map((site) => ({ code: 'registry-away', site, count: 0, names: [] })),
     counts: MoveCounts.fromPartial({}),
     from: MoveSide.fromPartial({ state: old }),
     to: MoveSide.fromPartial({ state: sites.includes('new') ? 'registry-away' : 'current' }),

@@ -34,6 +34,8 @@ export interface FinishFacts {
   readonly isOldOff: boolean;
   /** The copies from the old site in the new registry. */
   readonly copiesAtNew: number;
+  /** The rules of the old site that withhold something, and that its successor lacks. */
+  readonly lostRules?: readonly string[];
   /** The other connected sites, and those of them that the new site does not hear. */
   readonly thirdSites: readonly string[];
   readonly unreached: readonly string[];
@@ -71,7 +73,13 @@ export function finishPlan(facts: FinishFacts): Plan {
 }
 
 function refusalOf(facts: FinishFacts, lost: number): SyncerError | undefined {
-  const { from, to, report, unreached } = facts;
+  const { from, to, report, unreached, lostRules = [] } = facts;
+  if (lostRules.length > 0) {
+    return new SyncerError('move.rules-differ', { to, rules: lostRules.slice(0, 5).join('; ') });
+  }
+  if (lost === 0 && report.to?.state === 'current' && unreached.length > 0) {
+    return new SyncerError('move.unreached', { to, sites: unreached.join(', ') });
+  }
   if (lost > 0 || report.verdict === 'no') return new SyncerError('move.not-ready', { from });
   // Nobody can ask a registry that is off, so doubts about it no longer count. One whose syncer is silent, or that has
   // lost its data, may well be in use.
@@ -79,9 +87,9 @@ function refusalOf(facts: FinishFacts, lost: number): SyncerError | undefined {
     facts.isOldOff &&
     report.to?.state === 'current' &&
     report.obstacles.every(({ site }) => site !== to);
-  if (report.verdict !== 'yes' && !isOff) return new SyncerError('move.not-known', { from });
-  if (unreached.length === 0) return undefined;
-  return new SyncerError('move.unreached', { to, sites: unreached.join(', ') });
+  return report.verdict === 'yes' || isOff
+    ? undefined
+    : new SyncerError('move.not-known', { from });
 }
 
 export interface CancelFacts {

@@ -12,6 +12,7 @@ const peer = (cluster: string, link: Peer['link'], move?: Move): Peer => ({
   move,
   isWhole: true,
   copies: 1,
+  paused: false,
 });
 
 it.each<[string, Peer[], string[]]>([
@@ -19,6 +20,11 @@ it.each<[string, Peer[], string[]]>([
     'the new site says so',
     [peer('old', 'silent', running), peer('new', 'connected', finished)],
     ['old'],
+  ],
+  [
+    'it is paused',
+    [{ ...peer('old', 'silent', running), paused: true }, peer('new', 'connected', finished)],
+    [],
   ],
   ['it never named the move', [peer('old', 'silent'), peer('new', 'connected', finished)], []],
   [

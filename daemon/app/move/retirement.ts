@@ -7,7 +7,10 @@ export interface RetirementFacts {
   readonly cluster: string;
   /** The setting of this site. */
   readonly move?: Move | undefined;
-  readonly peers: readonly Pick<PeerStatus, 'cluster' | 'link' | 'move' | 'isWhole' | 'copies'>[];
+  readonly peers: readonly Pick<
+    PeerStatus,
+    'cluster' | 'link' | 'move' | 'isWhole' | 'copies' | 'paused'
+  >[];
 }
 
 export interface Retirement {
@@ -37,7 +40,12 @@ export function retirementOf({ cluster: own, move, peers }: RetirementFacts): Re
     return counts && isGone(theirs) && hasAgreed(theirs) ? [theirs] : [];
   });
   const ended = move !== undefined && isGone(move) ? [move, ...told] : told;
-  const close = [...new Set(ended.flatMap(({ retired }) => retired ?? []))];
+  const close = [...new Set(ended.flatMap(({ retired }) => retired ?? []))]
+    // The copies that replace theirs are not written during a pause.
+    .filter(
+      (site) =>
+        peerOf(site)?.paused !== true || peerOf(site)?.copies === 0 || site === move?.retired,
+    );
   return { close, leaves: move?.retired === own, move: move && updated(move) };
 
   function updated(setting: Move): Move | undefined {

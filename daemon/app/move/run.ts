@@ -1,7 +1,7 @@
 // What the steps of a move share: the record, the second daemon, the setting, and waiting.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import { errorOf } from '../../api/control/config-view.ts';
+import { hasPool, readPool } from '../../mesh/trust/pool-file.ts';
 import type { Move } from '../../model/move.ts';
 import type { Person } from '../../model/person.ts';
 import type { Reason } from '../../model/reason.ts';
@@ -11,8 +11,16 @@ import type { Logger } from '../../support/logger.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import type { ControlParts } from '../control-parts.ts';
 import type { StartContext } from '../start-context.ts';
-import { readMoveRecord, updateMoveRecord, type MoveRecord, type RunningMove } from './record.ts';
+import {
+  readMoveRecord,
+  secondDirectory,
+  updateMoveRecord,
+  type MoveRecord,
+  type RunningMove,
+} from './record.ts';
 import { SecondDaemon } from './second-daemon.ts';
+import { applyEdits, predecessorsOfNewSite } from './second-settings.ts';
+import { shareWithSecond } from './shared-decisions.ts';
 
 const pollIntervalMs = 200;
 const answerTimeoutMs = 45_000;
@@ -69,18 +77,17 @@ export class MoveRun {
     return this.parts.engine.status().move;
   }
 
-  /** Replaces all keys `move.*`. Rejects with the problem of the configuration. */
+  /** Replaces the keys `move.*`, except the predecessors. Rejects with the problem of the configuration. */
   async changeSetting(move: Move | undefined): Promise<void> {
-    const { configAccess } = this.context;
+    const { config, configAccess } = this.context;
     const since = move?.sinceMs === undefined ? undefined : new Date(move.sinceMs).toISOString();
     const values = { from: move?.from, to: move?.to, since, retired: move?.retired };
     const edits = Object.entries(values).map(([name, value]) => ({ key: `move.${name}`, value }));
-    const group = move === undefined ? [{ key: 'move', value: undefined }] : [];
-    const { problems } = await configAccess.apply(configAccess.view().version, [
+    const isEmpty = move === undefined && config.move.succeeds === undefined;
+    await applyEdits(configAccess, [
       ...edits,
-      ...group,
+      ...(isEmpty ? [{ key: 'move', value: undefined }] : []),
     ]);
-    if (problems[0] !== undefined) throw errorOf(problems[0]);
   }
 
   /** The move of this daemon, or else one that another site has recorded. Throws `move.none`. */
@@ -118,8 +125,25 @@ export class MoveRun {
 
   startSecond(site: string): SecondDaemon {
     this.#stopping.signal.throwIfAborted();
-    this.#second = new SecondDaemon(this.context, site, this.localAddress('gossip'));
+    const { context, parts } = this;
+    this.appointSuccessor(site);
+    this.#second = new SecondDaemon(context, site, this.localAddress('gossip'), (child) =>
+      shareWithSecond(context, parts.coordinator, child),
+    );
     return this.#second;
+  }
+
+  /** Can be repeated, as is needed if the pool is closed during the move. */
+  appointSuccessor(site: string): void {
+    const { config } = this.context;
+    const { directory, security } = this.parts.site;
+    const second = secondDirectory(config.dataDir);
+    try {
+      if (hasPool(second)) security.pool?.appointSuccessor(readPool(second).key);
+    } catch (error) {
+      this.logger.warn({ err: error }, `${site} could not sign that it succeeds this site`);
+    }
+    directory.successors.report(site, predecessorsOfNewSite(config));
   }
 
   async stopSecond(): Promise<void> {

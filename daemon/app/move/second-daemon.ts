@@ -37,7 +37,12 @@ export class SecondDaemon {
   #trouble: Condition | undefined;
 
   /** `joinAddress` is that of the first daemon. It may differ after each start, so it is no setting. */
-  constructor(context: StartContext, site: string, joinAddress: string) {
+  constructor(
+    context: StartContext,
+    site: string,
+    joinAddress: string,
+    onSpawn: (child: ChildProcess) => void,
+  ) {
     const { config, clock, random } = context;
     this.site = site;
     this.directory = secondDirectory(config.dataDir);
@@ -47,7 +52,11 @@ export class SecondDaemon {
     this.#timer = every(clock, pollIntervalMs, () => void this.state());
     this.#ended = supervise({
       interrupt: this.#interrupt.signal,
-      spawn: () => this.#spawn(joinAddress),
+      spawn: () => {
+        const child = this.#spawn(joinAddress);
+        onSpawn(child);
+        return child;
+      },
       stop(child) {
         child.stdin?.end();
         const timer = clock.after(stopTimeoutMs, () => child.kill('SIGKILL'));
@@ -112,13 +121,13 @@ export class SecondDaemon {
     ];
     const child = spawn(node, [entry, 'daemon', ...flags], {
       env: { ...withoutSettings(process.env), [followParentVariable]: '1' },
-      stdio: ['pipe', 'ignore', 'pipe'],
+      stdio: ['pipe', 'ignore', 'pipe', 'ipc'],
       // Otherwise Ctrl-C would reach it twice, and the second time ends a daemon at once.
       detached: process.platform !== 'win32',
       windowsHide: true,
     });
     // The pipe breaks if the process dies first.
-    child.stdin.on('error', () => undefined).write(`${sealingKey() ?? ''}\n`);
+    child.stdin?.on('error', () => undefined).write(`${sealingKey() ?? ''}\n`);
     return child;
   }
 

@@ -26,7 +26,12 @@ import { isOwnAddress } from '../../support/host-addresses.ts';
 import { goBack } from './cancel.ts';
 import { identifyRegistry, isSameRegistry, readRegistry } from './check-registry.ts';
 import { step } from './plan.ts';
-import { secondDirectory, secondSettingsFile, type RunningMove } from './record.ts';
+import {
+  secondDirectory,
+  secondSettingsFile,
+  updateMoveRecord,
+  type RunningMove,
+} from './record.ts';
 import type { MoveRun } from './run.ts';
 import { secondEdits, secondSettings } from './second-settings.ts';
 import { removeSecondDirectory } from './switch-site.ts';
@@ -94,6 +99,7 @@ async function setUp(
   const { standing, expelledBy } = run.parts.poolAdmin.view();
   if (standing === 'waiting' || expelledBy !== '') throw new SyncerError('move.no-pool');
   const to = nameOf(run, request.to, sites);
+  const sharedRules = run.context.rules?.values;
   const { text, config: second } = await settingsFor(run, request, to);
   await requireOtherRegistry(run, second);
 
@@ -119,6 +125,7 @@ async function setUp(
   try {
     await run.changeSetting({ from, to, sinceMs });
     await prepareDirectory(run, second, text);
+    updateMoveRecord(directory, { sharedRules });
     await pair(run, to);
     run.remember({ ...move, phase: 'running' });
   } catch (error) {

@@ -17,7 +17,7 @@ import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import { readConfigText } from '../../config/machine.ts';
-import { differingKeys } from '../../config/rule-values.ts';
+import { differingKeys, isOfRules, ruleValuesOf } from '../../config/rule-values.ts';
 import { readRulesRecord } from '../../config/rules-record.ts';
 import { declarationOf, type DataFileName } from '../../store/data-dir/table.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
@@ -53,7 +53,7 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
     }
     // Its record of rules describes another settings file. The rules come along with `newSiteEdits`.
     moveSiteFiles(second, dataDir, 'rules-in-force.json');
-    const text = file.edited(readConfigText(file.path), newSiteEdits(dataDir, current));
+    const text = file.edited(readConfigText(file.path), newSiteEdits(file.path, dataDir, current));
     // As the previous version too: going back to the settings of the old site would mix the two.
     file.write(text, text);
     const finished = { from, to, backup, finishedMs: Date.now() };
@@ -92,26 +92,36 @@ function moveSiteFiles(from: string, to: string, except?: DataFileName): void {
   }
 }
 
-function newSiteEdits(dataDir: string, { from, to }: RunningMove): readonly ConfigEdit[] {
-  const file = secondSettingsFile(dataDir);
-  const { values } = readYaml(readConfigText(file), file);
-  const keys = configKeys.filter((key) => isSiteKey(key.path));
-  const written = keys.map(({ path: key }) => ({ key, value: values.get(key)?.value }));
+function newSiteEdits(
+  ownFile: string,
+  dataDir: string,
+  { from, to }: RunningMove,
+): readonly ConfigEdit[] {
+  const written = siteValuesIn(secondSettingsFile(dataDir));
+  const differing = differingKeys(ruleValuesOf(siteValuesIn(ownFile)), ruleValuesOf(written));
   // An edit of its rules that still waits for a person must not apply by this way.
   const record = readRulesRecord(secondDirectory(dataDir));
   const waiting =
     record === undefined
       ? []
       : differingKeys(record.values, record.pending?.values ?? record.values);
-  const isOfMove = ({ key }: ConfigEdit): boolean => key.startsWith('move.');
+  // Equal rules stay as the operator has written them.
+  const isTaken = ({ key }: ConfigEdit): boolean =>
+    key.startsWith('move.') ? key === 'move.succeeds' : !isOfRules(key) || differing.includes(key);
   return [
     // The whole group, because a file of the Go syncer has other keys in it.
     { key: 'registry', value: undefined },
-    ...written.filter((edit) => !isOfMove(edit)),
+    ...written.filter(isTaken),
     ...waiting.map((key) => ({ key, value: record?.values[key] })),
     { key: 'clusterName', value: to.name },
     { key: 'move.from', value: from.name },
     { key: 'move.to', value: to.name },
     { key: 'move.retired', value: from.name },
   ];
+}
+
+function siteValuesIn(file: string): readonly ConfigEdit[] {
+  const { values } = readYaml(readConfigText(file), file);
+  const keys = configKeys.filter((key) => isSiteKey(key.path));
+  return keys.map(({ path: key }) => ({ key, value: values.get(key)?.value }));
 }

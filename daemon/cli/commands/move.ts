@@ -12,6 +12,7 @@ import {
   moveStates,
   moveStateText,
   moveVerdict,
+  newNameText,
   nextStepText,
   obstacleText,
   sideName,
@@ -140,6 +141,11 @@ function printServices(session: Session, report: MoveReport): void {
     { title: t('cli.column.service'), cell: ({ name }) => name },
     { title: t('cli.column.app'), wide: !hasNamesakes, cell: ({ app }) => app },
     { title: t('cli.column.environment'), wide: true, cell: ({ environment }) => environment },
+    {
+      title: t('cli.column.move-new-name'),
+      wide: services.every((row) => newNameText(row, t) === ''),
+      cell: (row) => newNameText(row, t),
+    },
     {
       title: t('cli.column.state'),
       cell: ({ state }) => ({ text: moveStateText(state, t), tone: stateTones[state] ?? 'plain' }),

@@ -1,4 +1,4 @@
-// The commands that start, finish and cancel a move.
+// The commands that start, finish and cancel a move, and that let another site's move go on.
 
 import type { CommandSpec, OptionSpec } from '../command.ts';
 import { runEnd } from './end.ts';
@@ -33,6 +33,16 @@ export const moveStepCommands: readonly CommandSpec[] = [
     // Loaded here, so that the other commands start without the drivers.
     run: async (session, words, options) =>
       (await import('./start.ts')).runStart(session, words, options),
+  },
+  {
+    name: 'grant',
+    arguments: '<site>',
+    about: 'cli.about.move-grant',
+    examples: ['syncer move grant guangzhou-2 --dry-run', 'syncer move grant guangzhou-2'],
+    options: [dryRun],
+    exits: ['notFound', 'config'],
+    run: async (session, words, options) =>
+      (await import('./grant.ts')).runGrant(session, words, options),
   },
   {
     name: 'finish',

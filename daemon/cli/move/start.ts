@@ -4,12 +4,14 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type {
+  MoveReport,
   MoveSide,
   MoveStep,
   RecordedMove,
   SecondDaemon,
   StartMoveRequest,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
+import { obstacleText } from '../../../proto/text/move-text.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry } from '../../app/move/check-registry.ts';
 import type { OptionValues } from '../command.ts';
@@ -116,15 +118,20 @@ async function watch(
   const { t, json } = session;
   const { move, secondDaemon, steps, isDry } = begun;
   if (!json) printPlan(session, steps);
-  const missing =
-    isDry || !client || !move ? undefined : await waitForCopies(session, client, move);
-  const isComplete = missing === 0;
+  const report = isDry || !client || !move ? undefined : await waitForCopies(session, client, move);
+  const isComplete = report !== undefined && missingIn(report) === 0;
+  const notes =
+    report?.obstacles.flatMap((obstacle) =>
+      obstacle.code.startsWith('other-') ? obstacleText(obstacle, report, t) : [],
+    ) ?? [];
+  if (!json) for (const note of notes) session.paragraph(note, '  ', '! ');
   if (json) {
     session.printJson({
       started: !isDry,
       complete: isComplete,
       move,
       secondDaemon,
+      notes,
       steps: planJson(session, steps),
     });
   } else if (isDry) session.line(t('cli.say.move-dry'));
@@ -138,14 +145,15 @@ async function watch(
   return isDry || isComplete ? exitCodes.ok : exitCodes.failure;
 }
 
-/** Returns how many copies are missing in the end; infinite if that is not known. */
+/** Returns the last report. */
 async function waitForCopies(session: Session, client: ControlClient, { from, to }: RecordedMove) {
   const { io, json, t } = session;
   const showsProgress = !json && io.isTerminal;
+  let report: MoveReport | undefined;
   let least = Infinity;
   let progressMs = io.clock.monotonicMs();
   while (!io.interrupt.aborted && io.clock.monotonicMs() - progressMs < progressTimeoutMs) {
-    const report = await client.call('getMove', {
+    report = await client.call('getMove', {
       from,
       to,
       text: '',
@@ -154,7 +162,7 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
       offset: 0,
       limit: 1,
     });
-    const missing = missingAt(report.from) + missingAt(report.to);
+    const missing = missingIn(report);
     if (missing < least) [least, progressMs] = [missing, io.clock.monotonicMs()];
     if (missing === 0) break;
     if (showsProgress && missing < Infinity)
@@ -162,7 +170,12 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
   if (showsProgress) io.out('\r\x1b[K');
-  return least;
+  return report;
+}
+
+/** Infinite if that is not known. */
+function missingIn({ from, to }: MoveReport): number {
+  return missingAt(from) + missingAt(to);
 }
 
 function missingAt(side: MoveSide | undefined): number {

@@ -127,8 +127,8 @@ export class ActiveRules {
     };
   }
 
-  onChange(listener: () => void): void {
-    this.#changes.on(listener);
+  onChange(listener: () => void): () => void {
+    return this.#changes.on(listener);
   }
 
   shareWith(sharing: RuleSharing): void {

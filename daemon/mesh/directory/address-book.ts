@@ -1,7 +1,8 @@
 // Stores where the directory has last seen the other sites: in `pool.json`, for finding a closed pool after a start, and
-// in `sites.json`, for `syncer doctor`.
+// in `sites.json`, for `syncer doctor`. Their predecessors are in there too, because rules need them while a site is away.
 
 import { isDeepStrictEqual } from 'node:util';
+import type { Successions } from '../../model/succession.ts';
 import { readJson, writeJson } from '../../store/data-dir/json.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
@@ -31,19 +32,29 @@ export function storedAddresses(dataDir: string): SiteAddresses {
   return new Map(readJson(dataDir, 'sites.json')?.sites);
 }
 
+export function storedSuccessions(dataDir: string): Successions {
+  return new Map(readJson(dataDir, 'sites.json')?.successions);
+}
+
 export class AddressBook {
   readonly #options: AddressBookOptions;
   readonly #stops: readonly (() => void)[];
   #stored: SiteAddresses;
+  #storedSuccessions: Successions;
   #timer: Timer | undefined;
 
   constructor(options: AddressBookOptions) {
     const { directory, dataDir, clock } = options;
     this.#options = options;
     this.#stored = storedAddresses(dataDir);
+    this.#storedSuccessions = storedSuccessions(dataDir);
     const storeSoon = (): void =>
       void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
-    this.#stops = [directory.onEvent(storeSoon), directory.onAdmissions(storeSoon)];
+    this.#stops = [
+      directory.onEvent(storeSoon),
+      directory.onAdmissions(storeSoon),
+      directory.successors.onChange(storeSoon),
+    ];
     this.#storeNeighbours();
     storeSoon();
   }
@@ -85,14 +96,19 @@ export class AddressBook {
   }
 
   #store(): void {
-    const { dataDir, logger } = this.#options;
+    const { directory, dataDir, logger } = this.#options;
     this.#timer = undefined;
     this.#storeNeighbours();
     const now = this.current();
-    if (isDeepStrictEqual(now, this.#stored)) return;
+    const successions = new Map(directory.successors.all);
+    if (isDeepStrictEqual([now, successions], [this.#stored, this.#storedSuccessions])) return;
     this.#stored = now;
+    this.#storedSuccessions = successions;
     try {
-      writeJson(dataDir, 'sites.json', { sites: [...now].map(([name, all]) => [name, [...all]]) });
+      writeJson(dataDir, 'sites.json', {
+        sites: [...now].map(([name, all]) => [name, [...all]]),
+        ...(successions.size > 0 && { successions: [...successions] }),
+      });
     } catch (error) {
       logger.debug({ error: String(error) }, 'the addresses of the other sites were not stored');
     }

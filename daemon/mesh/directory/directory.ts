@@ -3,6 +3,7 @@
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
+import type { Successions } from '../../model/succession.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -13,6 +14,7 @@ import { asPoolMember, eventOf, mergeMember, withInfo } from './members.ts';
 import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
+import { Successors } from './successors.ts';
 import type {
   Admission,
   ImportPath,
@@ -32,6 +34,8 @@ export interface DirectoryOptions {
     readonly cluster: string;
     readonly address: { readonly host: string };
   }[];
+  /** As of the last run. */
+  readonly successions?: Successions;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -42,6 +46,7 @@ const wrongClocks = { ttlMs: 90_000, max: 1_000 };
 export class Directory {
   readonly site: string;
   readonly node: string;
+  readonly successors: Successors;
   readonly #options: DirectoryOptions;
   readonly #startedMs: number;
   /** Of the sites that were admitted while this syncer ran. */
@@ -64,6 +69,7 @@ export class Directory {
     const { site, node, closedPool, clock } = options;
     this.site = site;
     this.node = node;
+    this.successors = new Successors(site, closedPool, options.successions);
     this.#options = options;
     this.#startedMs = clock.nowMs();
     this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
@@ -146,6 +152,18 @@ export class Directory {
     const { roster, site, expulsion } = this.#options.closedPool ?? {};
     if (roster?.isClosed !== true || expulsion !== undefined) return [];
     return roster.siteNames.filter((name) => name !== site);
+  }
+
+  /** Returns what the names in a setting stand for now: the site or its successors, whichever is alive, or else all. */
+  resolve(names: readonly string[]): readonly string[] {
+    const resolved = names.flatMap((name) => {
+      const all = [name, ...this.successors.successorsOf(name)];
+      if (all.length === 1) return all;
+      const syncers = this.syncers().filter(({ status }) => status === 'alive');
+      const alive = all.filter((site) => syncers.some(({ info }) => info.cluster === site));
+      return alive.length > 0 ? alive : all;
+    });
+    return [...new Set(resolved)];
   }
 
   /** Whether gossip may have a syncer of a version without links. */

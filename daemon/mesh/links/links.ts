@@ -58,7 +58,6 @@ export class Links {
   readonly #options: LinksOptions;
   readonly #network: Network;
   readonly #dialer: LinkDialer;
-  readonly #pinned: readonly string[];
   readonly #stopSharing: () => void;
   readonly #introduced: () => readonly Endpoint[];
   readonly #stopFollowing: () => void;
@@ -70,16 +69,15 @@ export class Links {
   #isStopped = false;
 
   constructor(options: LinksOptions) {
-    const { closedPool, gossip, transport, through, clock, random, logger } = options;
+    const { closedPool, gossip, transport, clock, random, logger } = options;
     this.#options = options;
-    this.#pinned = through.includes(closedPool.site) ? [] : through;
     const id = randomBytes(9).toString('base64url');
     const network = (this.#network = new Network({
       self: signMember(
         this.#describe(Member.create({ id, dialsOut: closedPool.dialsOut })),
         closedPool,
       ),
-      pinned: this.#pinned,
+      pinned: () => this.#pinned,
       serve: (stream, open) => serveTunnel(transport, stream, open),
       clock,
       logger,
@@ -292,6 +290,12 @@ export class Links {
       stored: neighbours.map(({ site, rpc: address }) => ({ site, address })),
       alive: [...alive, ...this.#introduced()],
     });
+  }
+
+  get #pinned(): readonly string[] {
+    const { through, directory, closedPool } = this.#options;
+    const sites = through.flatMap((site) => [site, ...directory.successors.successorsOf(site)]);
+    return sites.includes(closedPool.site) ? [] : sites;
   }
 
   /** Any member may answer, because a site that is moved or set up anew hands its address on. */

@@ -40,7 +40,7 @@ export type MemberRoute = Route<MemberLink>;
 export interface NetworkOptions {
   readonly self: Member;
   /** The sites that we prefer as relays. */
-  readonly pinned: readonly string[];
+  readonly pinned: () => readonly string[];
   /** Connects a tunnel that ends here with a service. Returns false if there is no such service. */
   serve(stream: TunnelStream, open: Open): boolean;
   readonly clock: Clock;

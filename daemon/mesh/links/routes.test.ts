@@ -12,7 +12,7 @@ interface End extends Neighbour {
 function createMesh(relays: readonly boolean[], pinned: readonly string[] = []) {
   const tables = relays.map((isMirror, at) => {
     const self = Member.create({ id: `${at}`, site: `${at}`, relays: isMirror });
-    return new RouteTable<End>(self, { pinned, onChange: () => undefined });
+    return new RouteTable<End>(self, { pinned: () => pinned, onChange: () => undefined });
   });
   /** By `from to`. */
   const ends = new Map<string, End>();

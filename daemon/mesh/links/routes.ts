@@ -22,7 +22,7 @@ export interface Route<Link = Neighbour> {
 
 export interface RouteTableOptions<Link> {
   /** The sites whose links are preferred. */
-  readonly pinned: readonly string[];
+  readonly pinned: () => readonly string[];
   /** Called with the best route to each member that has changed; without `now` if none is left. */
   onChange(changes: readonly RouteChange<Link>[]): void;
 }
@@ -126,7 +126,7 @@ export class RouteTable<Link extends Neighbour> {
   }
 
   #costOf({ link, relays }: Route<Link>): number {
-    const isWanted = relays.length === 0 || this.#options.pinned.includes(link.peer.site);
+    const isWanted = relays.length === 0 || this.#options.pinned().includes(link.peer.site);
     return (link.isOpen ? 0 : 100) + (isWanted ? 0 : 10) + relays.length;
   }
 

@@ -7,7 +7,13 @@ import type { Caller } from '../transport/types.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
-import type { ExporterFrame, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
+import type {
+  ExporterFrame,
+  ImporterFrame,
+  ImporterHello,
+  PredecessorDirectory,
+  StreamEnd,
+} from './frames.ts';
 import { refuseImpostor } from './grpc-service.ts';
 import { carrierOf, HeartbeatPolicy, type Carrier } from './heartbeat-policy.ts';
 import type { ReplicationLimits } from './limits.ts';
@@ -26,6 +32,7 @@ export interface ExportStreamsOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
   /** False while another syncer may own our cluster name. Default: true. */
   readonly mayExport?: (() => boolean) | undefined;
   /** How many streams share the heartbeats of this syncer. */

@@ -4,10 +4,17 @@
 
 import type { ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import type { ExporterContent, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
-import type { ExporterFrame, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
+import type {
+  ExporterContent,
+  ExporterFrame,
+  ImporterFrame,
+  ImporterHello,
+  PredecessorDirectory,
+  Relayed,
+  StreamEnd,
+} from './frames.ts';
 import type { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { ownVersions } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
@@ -35,6 +42,7 @@ export interface ExporterSessionOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
   readonly figures: StreamFigures;
   readonly port: ExporterPort;
   readonly policy: HeartbeatPolicy;
@@ -190,6 +198,7 @@ export class ExporterSession {
       return;
     }
     this.#helloTimer?.cancel();
+    this.#options.successors?.greeted(hello);
     source = source.offerFor?.(hello.cluster) ?? source;
     this.#options = { ...this.#options, source };
     // A window smaller than a frame would block the stream.
@@ -261,6 +270,7 @@ export class ExporterSession {
       versionMax: this.#versions.max,
       position: { epoch: source.epoch, revision: source.revision },
       relays: this.#options.mirrored !== undefined,
+      predecessors: this.#options.successors?.predecessorsOf(source.cluster),
     };
   }
 

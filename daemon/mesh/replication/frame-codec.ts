@@ -13,6 +13,7 @@ import type {
   Follower as FollowerMessage,
   Heartbeat as HeartbeatMessage,
   ImportReport as ReportMessage,
+  Predecessors,
   Relayed as RelayedMessage,
   SiteLink as SiteLinkMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
@@ -25,6 +26,7 @@ import type {
   StreamState,
   ReportedImport,
 } from '../../model/records.ts';
+import { maxPredecessors } from '../../model/succession.ts';
 import { FrameError } from './frame-error.ts';
 import type {
   ExporterContent,
@@ -81,6 +83,7 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
             : { epoch: name('epoch', hello.epoch), revision: hello.revision },
         windowBytes: hello.windowBytes,
         wantedCluster: name('wanted_cluster', hello.wantedCluster),
+        ...predecessorsOf(hello.predecessors),
       };
     }
     case 'acknowledge':
@@ -180,7 +183,10 @@ function exporterUnion(frame: Plain): ExporterUnion['frame'] {
   switch (frame.type) {
     case 'hello': {
       const { position, ...hello } = frame;
-      return { $case: 'hello', hello: { ...hello, ...position } };
+      return {
+        $case: 'hello',
+        hello: { ...hello, ...position, ...predecessorsMessage(frame.predecessors) },
+      };
     }
     case 'snapshot-begin':
       return {
@@ -235,6 +241,7 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
         versionMax: hello.versionMax,
         position: { epoch: optionalName('epoch', hello.epoch), revision: hello.revision },
         relays: hello.relays,
+        ...predecessorsOf(hello.predecessors),
       };
     }
     case 'snapshotBegin': {
@@ -272,6 +279,15 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
   }
 }
 
+function predecessorsMessage(names: readonly string[] | undefined) {
+  return { predecessors: names && { names: [...names] } };
+}
+
+function predecessorsOf(message: Predecessors | undefined) {
+  const names = message?.names.slice(0, maxPredecessors);
+  return names && { predecessors: names.map((site) => name('predecessors', site)) };
+}
+
 function heartbeatContent(beat: HeartbeatMessage): HeartbeatContent {
   return {
     type: 'heartbeat',
@@ -303,7 +319,12 @@ function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
       const { position, ...hello } = frame;
       return {
         $case: 'hello',
-        hello: { ...hello, epoch: position?.epoch ?? '', revision: position?.revision ?? 0 },
+        hello: {
+          ...hello,
+          epoch: position?.epoch ?? '',
+          revision: position?.revision ?? 0,
+          ...predecessorsMessage(frame.predecessors),
+        },
       };
     }
     case 'acknowledge':

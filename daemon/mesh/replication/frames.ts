@@ -25,6 +25,15 @@ export interface ImporterHello {
   readonly position: Position | undefined;
   readonly windowBytes: number;
   readonly wantedCluster: string;
+  /** Missing from earlier versions. */
+  readonly predecessors?: readonly string[] | undefined;
+}
+
+/** Where the predecessors in a Hello come from and go to. */
+export interface PredecessorDirectory {
+  predecessorsOf(cluster: string): readonly string[];
+  /** Called before any record is exchanged. */
+  greeted(hello: Pick<ImporterHello, 'cluster' | 'predecessors'>): void;
 }
 
 /** The answer to a heartbeat. On a quiet stream it may answer nothing: then `senderTimeMs` is 0. */
@@ -104,6 +113,8 @@ export interface ExporterHello {
   readonly position: Position;
   /** Whether other sites can be followed through this one. */
   readonly relays: boolean;
+  /** Missing from earlier versions. */
+  readonly predecessors?: readonly string[] | undefined;
 }
 
 export interface RecordsContent {

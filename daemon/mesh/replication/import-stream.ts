@@ -4,8 +4,14 @@
 import type { ImportSink, StreamState } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { ExporterFrame, Follower, ImporterFrame, StreamEnd } from './frames.ts';
 import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
+import type {
+  ExporterFrame,
+  Follower,
+  ImporterFrame,
+  PredecessorDirectory,
+  StreamEnd,
+} from './frames.ts';
 import { carrierOf, HeartbeatPolicy, type Carrier } from './heartbeat-policy.ts';
 import { ImporterSession } from './importer-session.ts';
 import type { ImporterPort } from './importer-session.ts';
@@ -25,6 +31,7 @@ export interface ImportStreamOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
   readonly logger: Logger;
   /** The mirror that is tried first, if any. */
   readonly mirror?: string | undefined;

@@ -6,8 +6,17 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import type { ImportSink, PeerHeartbeat } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';
-import type { Echo, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
-import type { Follower, ImporterFrame, Relayed, StreamEnd } from './frames.ts';
+import type {
+  Echo,
+  ExporterFrame,
+  ExporterHello,
+  Follower,
+  HeartbeatContent,
+  ImporterFrame,
+  PredecessorDirectory,
+  Relayed,
+  StreamEnd,
+} from './frames.ts';
 import type { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { IncomingExport } from './incoming-export.ts';
 import { canaryQuietMs, ownVersions } from './limits.ts';
@@ -37,6 +46,7 @@ export interface ImporterSessionOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
   readonly figures: StreamFigures;
   readonly port: ImporterPort;
   readonly policy: HeartbeatPolicy;
@@ -237,6 +247,7 @@ export class ImporterSession {
     this.#watch?.cancel();
     if (this.#quiet === undefined) this.#watchSilence();
     else this.#awaitQuietBeat(this.#quiet);
+    this.#options.successors?.greeted(hello);
     this.#options.onConnected?.(hello);
   }
 
@@ -345,6 +356,7 @@ export class ImporterSession {
       position: sink.position,
       windowBytes: limits.windowBytes,
       wantedCluster: sink.cluster,
+      predecessors: this.#options.successors?.predecessorsOf(cluster),
     });
   }
 

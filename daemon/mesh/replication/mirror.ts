@@ -4,7 +4,7 @@ import type { ExportSource } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
-import type { Follower, ImporterFrame, StreamEnd } from './frames.ts';
+import type { Follower, ImporterFrame, PredecessorDirectory, StreamEnd } from './frames.ts';
 import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { newFigures } from './stream-figures.ts';
@@ -29,6 +29,7 @@ export interface MirrorOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
   /** Returns the export of a site, or why we do not pass it on. */
   followed(cluster: string): Followed | StreamEnd;
 }

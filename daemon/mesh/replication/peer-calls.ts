@@ -34,7 +34,7 @@ export interface Peer {
 export interface PeerCallsOptions {
   /** Our own. */
   readonly cluster: string;
-  readonly through: readonly string[];
+  readonly through: () => readonly string[];
   readonly peers: ReadonlyMap<string, Peer>;
   readonly exports: ExportStreams;
   readonly transport: Transport;
@@ -62,7 +62,7 @@ export function createPeerCalls(options: PeerCallsOptions) {
     signal: AbortSignal,
   ): Promise<StreamEnd | undefined> => {
     const ends: StreamEnd[] = [];
-    for (const name of through) {
+    for (const name of through()) {
       const end = await peers
         .get(name)
         ?.stream.follow((port) =>
@@ -75,8 +75,10 @@ export function createPeerCalls(options: PeerCallsOptions) {
   };
 
   /** Returns the site of `through` that a peer is followed through first, if any. */
-  const mirrorOf = (peer: ReplicationPeer): string | undefined =>
-    peer.cluster === cluster || through.includes(peer.cluster) ? undefined : through[0];
+  const mirrorOf = (peer: ReplicationPeer): string | undefined => {
+    const mirrors = through();
+    return peer.cluster === cluster || mirrors.includes(peer.cluster) ? undefined : mirrors[0];
+  };
 
   const pull = async (current: Peer, address: string, signal: AbortSignal): Promise<StreamEnd> => {
     const { stream, peer } = current;

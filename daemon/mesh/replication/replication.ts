@@ -15,7 +15,7 @@ import type { Transport } from '../transport/transport.ts';
 import type { Caller } from '../transport/types.ts';
 import { Dialer } from './dialer.ts';
 import { ExportStreams } from './export-streams.ts';
-import type { ExporterFrame, StreamEnd } from './frames.ts';
+import type { ExporterFrame, PredecessorDirectory, StreamEnd } from './frames.ts';
 import { refuseImpostor } from './grpc-service.ts';
 import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { ImportStream, openImport } from './import-stream.ts';
@@ -54,7 +54,7 @@ export interface ReplicationOptions {
   /** Returns the export of a peer as we pass it on. Missing if other sites cannot be followed through us. */
   readonly mirrored?: ((cluster: string) => ExportSource | undefined) | undefined;
   /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
-  readonly through?: readonly string[];
+  readonly through?: () => readonly string[];
   readonly lookup: LookupSource;
   readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
   /** Reported to syncers that join through our RPC port. */
@@ -75,6 +75,7 @@ export interface ReplicationOptions {
   readonly logger: Logger;
   readonly limits?: Partial<ReplicationLimits>;
   readonly versions?: VersionRange;
+  readonly successors?: PredecessorDirectory | undefined;
 }
 
 export interface Replication {
@@ -120,8 +121,9 @@ export function createReplication(options: ReplicationOptions): Replication {
   const onChange = changes.emit;
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
-  const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
-  const { transport, mirrored, mayExport, through = [] } = options;
+  const { transport, mirrored, mayExport, successors, through = () => [] } = options;
+  const own = { node, registry, registryKind, successors };
+  const common = { ...own, clock, limits, streams, onChange, ...versions };
   const mirror = mirrored && new Mirror({ ...common, followed: (name) => followed(name) });
   const hurry = (name: string): void => {
     const known = peers.get(name);

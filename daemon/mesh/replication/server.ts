@@ -22,7 +22,7 @@ import {
   encodeImporterFrame,
 } from './frame-codec.ts';
 import type { ExporterPort } from './exporter-session.ts';
-import { channelOptions, replicationService } from './grpc-service.ts';
+import { channelOptions, refuseImpostor, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
@@ -65,7 +65,10 @@ export function serveReplication(transport: Transport, options: ReplicationServe
   };
   const getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts> = (call, callback) => {
     if (options.moveFacts === undefined) callback({ code: status.UNIMPLEMENTED });
-    options.moveFacts?.(call.request).then(
+    const { request } = call;
+    const isGenuine =
+      refuseImpostor(transport.callerAt(call.getPeer()), request.site) === undefined;
+    options.moveFacts?.(isGenuine ? request : { ...request, site: '' }).then(
       (facts) => callback(null, facts),
       (error: unknown) => callback({ code: status.UNAVAILABLE, details: errorMessage(error) }),
     );

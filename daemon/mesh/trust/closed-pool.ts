@@ -22,7 +22,14 @@ import { newestOf, rotated } from './pool-keys.ts';
 import type { Roster } from './roster.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
-import { signStatement, type Admission, type Expulsion, type Statement } from './statement.ts';
+import {
+  admission,
+  signStatement,
+  successionText,
+  type Admission,
+  type Expulsion,
+  type Statement,
+} from './statement.ts';
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
@@ -231,6 +238,17 @@ export class ClosedPool {
   close(): void {
     this.#keys = rotated(this.#keys);
     this.#sign(signStatement<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
+  }
+
+  /** States that the member with this key takes the place of our site, unless that is known already. */
+  appointSuccessor(key: SiteKey): void {
+    const admitted = this.roster.admissionOf(key.id);
+    if (admitted === undefined || this.roster.siteOf(key.id) === undefined) return;
+    const { site, node, consent } = admitted;
+    if (this.roster.successions().has(site)) return;
+    const succession = key.sign(successionText(this.root));
+    const atMs = this.#clock.nowMs();
+    this.#sign(admission(this.#key, { site, node, root: key.root, consent, succession, atMs }));
   }
 
   /** Takes the addresses at which the other members reach this one. */

@@ -2,13 +2,19 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
-import { consentText, signStatement, type SignedText, type Statement } from './statement.ts';
+import {
+  consentText,
+  signStatement,
+  successionText,
+  type SignedText,
+  type Statement,
+} from './statement.ts';
 
 const keys = Array.from({ length: 6 }, makeSiteKey);
 const [a, b, c, d, e] = keys as [SiteKey, SiteKey, SiteKey, SiteKey, SiteKey];
 let nowMs = 0;
 
-function admit(by: SiteKey, who: SiteKey, site: string): Statement {
+function admit(by: SiteKey, who: SiteKey, site: string, succession?: string): Statement {
   const root = who.root.toString('base64');
   const consent = who.sign(consentText(site));
   return signStatement<'admit'>(by, {
@@ -18,6 +24,7 @@ function admit(by: SiteKey, who: SiteKey, site: string): Statement {
     node: site,
     root,
     consent,
+    succession,
   });
 }
 
@@ -38,6 +45,19 @@ const founding = [admit(a, a, 'a'), admit(a, b, 'b'), admit(b, c, 'c')];
 it('admits roots that members have admitted, back to the founder', () => {
   expect(names(founding)).toEqual(['a', 'b', 'c']);
   expect(names([admit(a, a, 'a'), admit(d, c, 'c'), admit(e, e, 'e')])).toEqual(['a']);
+});
+
+it('knows a successor by the signatures of both sites, also after the expulsion of the old one', () => {
+  const appoint = (by: SiteKey, who: SiteKey, site: string) =>
+    admit(by, who, site, who.sign(successionText(by.id)));
+  const known = (statements: Statement[]) =>
+    Object.fromEntries(new Roster(a.id, texts(statements)).successions());
+  const moved = [...founding, appoint(b, c, 'c'), appoint(c, d, 'd')];
+  expect(known(founding)).toEqual({});
+  expect(known([...moved, expel(a, b, moved), expel(a, c, moved)])).toEqual({ d: ['c', 'b'] });
+  expect(() => admit(a, c, 'c', c.sign(successionText(b.id)))).toThrow('no statement');
+  // The signer only calls itself `a`.
+  expect(known([...founding, admit(b, e, 'a'), appoint(e, b, 'b')])).toEqual({});
 });
 
 it('an expulsion wins, and later statements of the expelled root do not count', () => {

@@ -97,6 +97,28 @@ export class Roster {
     });
   }
 
+  /** Returns the predecessors of each site that has any, the nearest first. */
+  successions(): ReadonlyMap<string, readonly string[]> {
+    const signers = new Map(
+      this.#admissions().flatMap(({ admits, succession, by }) =>
+        admits === undefined || succession === undefined ? [] : [[admits.id, by] as const],
+      ),
+    );
+    const successions = new Map<string, readonly string[]>();
+    for (const [root, site] of this.#sites) {
+      const names: string[] = [];
+      for (let by = signers.get(root); by !== undefined; by = signers.get(by)) {
+        const name = this.admissionOf(by)?.site ?? site;
+        // A predecessor is usually expelled, and counts until another root has its name.
+        const isOfOther = this.has(name) && this.siteOf(by) !== name;
+        if (isOfOther || [site, ...names].includes(name)) break;
+        names.push(name);
+      }
+      if (names.length > 0) successions.set(site, names);
+    }
+    return successions;
+  }
+
   /** Returns the ids of all known statements of a root. */
   signedBy(root: RootId): readonly string[] {
     return [...this.#heard.values()].flatMap(({ by, id }) => (by === root ? [id] : []));

@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
+import { hasSigned, readRoot, type Root, type RootId, type SiteKey } from './site-key.ts';
 
 const rootId = z.string().regex(/^[0-9a-f]{32}$/);
 /** Of a site or a syncer. */
@@ -22,6 +22,11 @@ const payloadSchema = z.discriminatedUnion('kind', [
     consent: z.string().max(200),
     /** The hash of the invitation, from which an inviter that was restored from a backup learns that it is used. */
     invitation: z.string().max(64).optional(),
+    /**
+     * The root's signature under `successionText`: its site takes the place of the signer's. It is a part of an admission,
+     * because earlier versions pass on no other kinds of statements.
+     */
+    succession: z.string().max(200).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date
@@ -75,6 +80,11 @@ export function consentText(site: string): string {
   return `speaks for ${site}`;
 }
 
+/** What a root signs to succeed the site of another one. */
+export function successionText(predecessor: RootId): string {
+  return `succeeds ${predecessor}`;
+}
+
 /** Returns the statement, signed with `key`. */
 export function signStatement<Kind extends Payload['kind']>(
   key: SiteKey,
@@ -107,7 +117,11 @@ export function readStatement(signed: SignedText): Statement | undefined {
     const id = hash('sha256', text, 'hex').slice(0, 32);
     const admits = words.kind === 'admit' ? readRoot(Buffer.from(words.root, 'base64')) : undefined;
     if (words.kind === 'admit') {
-      const isWanted = admits && hasSigned(admits, consentText(words.site), words.consent);
+      const { site, consent, by, succession } = words;
+      const isWanted =
+        admits &&
+        hasSigned(admits, consentText(site), consent) &&
+        (succession === undefined || hasSigned(admits, successionText(by), succession));
       if (isWanted !== true) return undefined;
     }
     return { ...words, id, signed: { text, signature }, admits };

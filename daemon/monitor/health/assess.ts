@@ -12,7 +12,7 @@ import { shellWord } from '../../../proto/text/typed-text.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
-import { secondDaemonConditions } from './move-conditions.ts';
+import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
 import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
@@ -77,6 +77,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),
+    ...grantConditions(input.sync.awaitedGrants),
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ].sort(worstFirst);

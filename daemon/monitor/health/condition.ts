@@ -139,6 +139,7 @@ const clauseCodes = [
   'notify-failing',
   'second-daemon-down',
   'second-daemon-trouble',
+  'successor-not-granted',
   'certificate-ending',
   'certificate-ended',
   'certificate-early',

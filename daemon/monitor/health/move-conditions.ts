@@ -1,7 +1,8 @@
-// The condition of the second daemon of a move. It has no page and no notifications, so the first daemon reports for it.
+// The conditions of a move. Its second daemon has no page and no notifications, so the first daemon reports for it.
 
 import type { Condition as ToldCondition } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
+import type { AwaitedGrant } from '../../model/move.ts';
 import { condition, type Condition } from './condition.ts';
 
 export interface SecondDaemonHealth {
@@ -23,4 +24,10 @@ export function secondDaemonConditions(health: SecondDaemonHealth | undefined): 
   if (trouble?.text === undefined) return [];
   const values = { detail: trouble.text, directory };
   return [condition('second-daemon-trouble', { subject, sinceMs: trouble.sinceMs, values })];
+}
+
+export function grantConditions(grants: readonly AwaitedGrant[] = []): Condition[] {
+  return grants.map(({ site: subject, predecessor, rules: count }) =>
+    condition('successor-not-granted', { subject, values: { predecessor, count } }),
+  );
 }

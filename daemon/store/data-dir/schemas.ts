@@ -33,7 +33,11 @@ export const schemas = {
       /** Who dials out, if either does. Trying the addresses then says nothing about the site. */
       dialsOut: z.enum(['there', 'here']).optional(),
     });
-    return z.object({ sites: z.array(z.tuple([z.string(), z.array(address).readonly()])) });
+    const succession = z.object({ predecessors: strings(), isProven: z.boolean() });
+    return z.object({
+      sites: z.array(z.tuple([z.string(), z.array(address).readonly()])),
+      successions: z.array(z.tuple([z.string(), succession])).optional(),
+    });
   }),
 
   'rules-in-force.json': rulesFileSchema,
@@ -214,6 +218,8 @@ export const schemas = {
       finished: z
         .object({ from: site, to: site, finishedMs: z.number(), backup: z.string() })
         .optional(),
+      /** At the second daemon: the rules of the first one, as they were last applied. */
+      sharedRules: z.record(z.string(), z.unknown()).optional(),
       /** Hashes of the flags and variables that describe a retired site (app/move/retired-flags.ts). */
       ignored: z.array(z.string()).default([]),
     });

@@ -17,7 +17,8 @@ import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
-import { choiceFor, type CompiledRules, type RuleVerdict } from '../rules/rules.ts';
+import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 import { everybody, type ExportLog } from './export-log.ts';
 
 export class Exporter {

@@ -11,7 +11,9 @@ import type {
   Position,
   RemovalRecord,
 } from '../../model/records.ts';
+import type { Successions } from '../../model/succession.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
+import { withoutSuccessors } from '../rules/audience.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
 import { Unexported } from './unexported.ts';
@@ -22,6 +24,8 @@ const entriesAtOnce = 2_000;
 /** An export log that gives each cluster its part. */
 export class OfferingLog extends ExportLog {
   readonly unexported = new Unexported();
+  /** A follower may know of a successor before the leader does, whose rules have written the records. */
+  successions: Successions | undefined;
   readonly #offers = new Map<string, Offer>();
 
   offerFor(cluster: string): ExportSource {
@@ -163,11 +167,11 @@ class Offer implements ExportSource {
 
   /** Whether the peer may learn of this removal: it may have the record from an earlier process of ours. */
   #maySeeRemoval({ offeredTo }: RemovalRecord): boolean {
-    return offeredTo !== undefined && isOfferedTo(this.#peer, offeredTo);
+    return offeredTo !== undefined && this.#isOffered({ offeredTo });
   }
 
-  #isOffered({ offeredTo }: ExportRecord): boolean {
-    return isOfferedTo(this.#peer, offeredTo);
+  #isOffered({ offeredTo }: Pick<ExportRecord, 'offeredTo'>): boolean {
+    return isOfferedTo(this.#peer, withoutSuccessors(offeredTo, this.#full.successions));
   }
 }
 

@@ -1,5 +1,6 @@
 // Which peers a person has paused, since when and until when. Kept across restarts.
 
+import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { Clock } from '../../support/clock.ts';
 
@@ -14,6 +15,8 @@ export interface Pause {
 }
 
 export class Pauses {
+  /** The pause of a site also holds for its successors. */
+  successions: Successions = new Map();
   readonly #overrides: OverrideStore;
   readonly #clock: Clock;
   /** By cluster; `undefined` stands for all peers. */
@@ -42,12 +45,15 @@ export class Pauses {
 
   /** Returns the pause that applies to a peer. */
   of(cluster: string): Pause | undefined {
-    return this.#pauses.get(cluster) ?? this.all;
+    if (this.#pauses.size === 0) return undefined;
+    return this.#pauses.get(this.#namesOf(cluster).find((name) => this.#pauses.has(name)));
   }
 
   /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */
   endedMs(cluster: string): number {
-    return Math.max(this.#endedMs.get(cluster) ?? 0, this.#endedMs.get(undefined) ?? 0);
+    return Math.max(
+      ...[undefined, ...this.#namesOf(cluster)].map((name) => this.#endedMs.get(name) ?? 0),
+    );
   }
 
   /** Pauses one peer, or all. If it is already paused, only the end changes. */
@@ -62,7 +68,7 @@ export class Pauses {
 
   /** Resumes one peer, or all of them, however they were paused. */
   resume(cluster: string | undefined): void {
-    for (const each of cluster === undefined ? [...this.#pauses.keys()] : [cluster]) {
+    for (const each of cluster === undefined ? [...this.#pauses.keys()] : this.#namesOf(cluster)) {
       this.#end(each);
     }
   }
@@ -76,6 +82,10 @@ export class Pauses {
     );
     for (const cluster of due) this.#end(cluster);
     return due;
+  }
+
+  #namesOf(cluster: string): readonly string[] {
+    return [cluster, ...(this.successions.get(cluster)?.predecessors ?? [])];
   }
 
   #set(cluster: string | undefined, pause: Pause): void {

@@ -5,7 +5,7 @@ import type { PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import type { Contribution } from './desired.ts';
-import type { Spellings } from './spellings.ts';
+import { ownSpelling, type Spellings } from './spellings.ts';
 
 export class Contributions {
   readonly rules: CompiledRules;
@@ -26,7 +26,10 @@ export class Contributions {
     const before = this.#bySource.get(source);
     const exported = source.record?.service;
     const affected = before === undefined ? [] : this.keysAround(before);
-    if (before?.exported === exported) return affected;
+    // Only where applications have moved to, because they bring their spelling along.
+    const needsSpelling = this.#spellings && this.rules.source.moves?.formerNames;
+    const spelling = before?.spelling ?? (needsSpelling && ownSpelling(source));
+    if (before?.exported === exported && before?.spelling === spelling) return affected;
     if (exported === undefined) {
       this.#bySource.delete(source);
       if (before !== undefined) this.#detach(before, true);
@@ -39,7 +42,7 @@ export class Contributions {
       for (const instance of source.instances.values()) instance.derived = undefined;
     }
     const keyText = serviceKeyText(service);
-    const contribution = { peer, source, verdict, exported, service, keyText };
+    const contribution = { peer, source, verdict, exported, service, keyText, spelling };
     this.#attach(contribution);
     if (before !== undefined) this.#detach(before, false);
     return [...new Set([...affected, ...this.keysAround(contribution)])];

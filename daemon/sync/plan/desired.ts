@@ -5,7 +5,7 @@ import type { Reason } from '../../model/reason.ts';
 import { serviceKeyText, serviceTitle, type Instance, type Service } from '../../model/service.ts';
 import type { PeerInstance, PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
-import type { RuleVerdict } from '../rules/rules.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 
 /** A peer's service, and the local service that its instances go to. */
 export interface Contribution {
@@ -17,6 +17,8 @@ export interface Contribution {
   /** The service under its local name. */
   readonly service: Service;
   readonly keyText: string;
+  /** How the application spells its name, if its registry does not (`ownSpelling`). */
+  readonly spelling?: string | undefined;
   /** Set if this repeats another contribution under a second spelling of its name (spellings.ts). */
   readonly aliasOf?: Contribution;
 }

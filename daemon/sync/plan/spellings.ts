@@ -1,10 +1,13 @@
 // Eureka and Consul ignore case, so their consumers get `OrderService` and `orderservice` together. At a registry that
 // tells the two apart, each gets an alias under the other spelling: a second copy of each of its instances.
 
+import { RecordError } from '../../model/record-codec.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
+import { virtualAddressKey } from '../../registry/codec/virtual-addresses.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LocalView } from '../local/local-view.ts';
+import { originalOf, type PeerService } from '../peers/peer-records.ts';
 import type { Contribution } from './desired.ts';
 
 /**
@@ -83,6 +86,8 @@ export class Spellings {
     return present.flatMap((own) => {
       const others = spellings.filter((other) => isOtherSpelling(own, other));
       const names = new Set(others.map(({ service }) => service.name));
+      if (own.spelling?.toLowerCase() === own.service.name && !this.#options.lowersCase)
+        names.add(own.spelling);
       if (this.#keepsLowerCase(own)) names.add(own.service.name.toLowerCase());
       return Array.from(names, (name) => this.#alias(own, name));
     });
@@ -103,8 +108,8 @@ export class Spellings {
 
   #isMixed({ members, left }: Group): boolean {
     const names = new Set(left?.keys());
-    for (const { service } of members) {
-      names.add(service.name);
+    for (const { service, spelling = service.name } of members) {
+      names.add(service.name).add(spelling);
       if (this.#options.lowersCase) names.add(service.name.toLowerCase());
     }
     return names.size > 1;
@@ -128,6 +133,23 @@ export class Spellings {
 /** Returns the part of a key that all versions and spellings of a service have in common. */
 export function inAllSpellings(keyText: string): string {
   return withoutVersion(keyText).toLowerCase();
+}
+
+/** Returns the name of an application that is written in capitals, which a site with Eureka exports in lower case. */
+export function ownSpelling({ record, instances }: PeerService): string | undefined {
+  const [first] = instances.values();
+  if (record === undefined || first === undefined) return undefined;
+  const { name, serviceId } = record.service;
+  const capitals = name.toUpperCase();
+  if (name === capitals || !serviceId.startsWith(encodeURIComponent(capitals))) return undefined;
+  try {
+    return originalOf(first).properties[virtualAddressKey]?.split(',', 1)[0] === capitals
+      ? capitals
+      : undefined;
+  } catch (error) {
+    if (error instanceof RecordError) return undefined;
+    throw error;
+  }
 }
 
 function ignoresCase({ peer }: Contribution): boolean {

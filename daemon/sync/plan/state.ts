@@ -4,6 +4,7 @@
 
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
+import type { MoveContext } from '../../model/succession.ts';
 import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired-state.ts';
@@ -21,7 +22,10 @@ interface SyncStateOptions {
   readonly peers: PeerRegistry;
   readonly rules: Rules;
   readonly limits: GuardLimits;
-  readonly driver: Pick<RegistryDriver, 'normalise' | 'kind' | 'ignoresCase' | 'builtIn'>;
+  readonly driver: Pick<
+    RegistryDriver,
+    'normalise' | 'kind' | 'ignoresCase' | 'builtIn' | 'consumerView'
+  >;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
 }
@@ -43,6 +47,7 @@ export class SyncState {
   readonly #options: SyncStateOptions;
   #limits: GuardLimits;
   #desired: DesiredState;
+  #moveContext: MoveContext | undefined;
   #minLeaseSeconds = 0;
   #condition: RegistryCondition = { state: 'unknown', reason: 'starting', detail: 'not read yet' };
   #conditionSinceMs: number;
@@ -79,7 +84,16 @@ export class SyncState {
   }
   setRules(rules: Rules, limits: GuardLimits): void {
     this.#limits = limits;
-    this.#desired = this.#desiredUnder(compileRules(rules));
+    this.#desired = this.#desiredUnder(this.compile(rules));
+  }
+  setMoveContext(context: MoveContext): void {
+    this.#moveContext = context;
+    this.peers.pauses.successions = context.successions;
+    this.setRules(this.rules.source, this.#limits);
+  }
+  /** Compiles rules with the meaning that they have at this site. */
+  compile(rules: Rules): CompiledRules {
+    return compileRules({ ...rules, ...(this.#moveContext && { moves: this.#moveContext }) });
   }
 
   /** What should be here under the present rules. */

@@ -1,5 +1,6 @@
 // Recognises an application that has registered at two registries. Its two instances are called twins. Pure.
 
+import { isIPv6, SocketAddress } from 'node:net';
 import type { Provider } from '../../model/move.ts';
 import type { Instance } from '../../model/service.ts';
 import { bracketed, isLoopback, plainAddress, readAddress } from '../../support/address.ts';
@@ -13,7 +14,7 @@ const eurekaAddressKey = 'eureka-address';
  */
 export function providerOf(instance: Instance, rewritten: readonly string[] = []): Provider {
   const { endpoints, hostName, properties, status } = instance;
-  const dials = endpoints.map(readAddress).filter(({ host }) => host !== '');
+  const dials = endpoints.map(dialOf).filter(({ host }) => host !== '');
   const [ip = ''] = properties[eurekaAddressKey]?.split(' ') ?? [];
   // Every machine has the loopback addresses, so they only name an instance that listens on one.
   const isLocal = dials.some(({ host }) => isLoopback(host));
@@ -21,18 +22,35 @@ export function providerOf(instance: Instance, rewritten: readonly string[] = []
   const addresses = new Set(dials.map(addressText));
   const aliases = new Set([
     ...dials.flatMap(({ port }) => names.map((host) => addressText({ host, port }))),
-    ...rewritten.map((endpoint) => addressText(readAddress(endpoint))),
+    ...rewritten.map((endpoint) => addressText(dialOf(endpoint))),
   ]);
   return {
     addresses: [...addresses],
     aliases: [...aliases].filter((alias) => !addresses.has(alias)),
     isUp: status === 'UP',
+    isDown: status === 'DOWN',
     application: properties.application ?? '',
   };
 }
 
-function addressText({ host, port }: { readonly host: string; readonly port: string }): string {
-  const name = host.toLowerCase().replace(/\.$/, '');
+/** One registry has a URL that leaves out the usual port, and the other one a field for it. */
+function dialOf(endpoint: string): { readonly host: string; readonly port: string } {
+  const { scheme, host, port, rest } = readAddress(endpoint);
+  if (port !== '' || !/^(?:https?|rest):/i.test(scheme)) return { host, port };
+  return { host, port: /^https/i.test(scheme) || rest.includes('sslEnabled=true') ? '443' : '80' };
+}
+
+export function addressText({
+  host,
+  port,
+}: {
+  readonly host: string;
+  readonly port: string;
+}): string {
+  // Java writes all zeros of an IPv6 address, and its zone.
+  const name = isIPv6(host)
+    ? new SocketAddress({ address: host.replace(/%.*/, ''), family: 'ipv6' }).address
+    : host.toLowerCase().replace(/\.$/, '');
   const plain = name === 'localhost' ? '127.0.0.1' : bracketed(plainAddress(name));
   return port === '' ? plain : `${plain}:${port}`;
 }

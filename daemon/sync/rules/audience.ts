@@ -1,6 +1,7 @@
 // The sites that a service is offered to. Records carry them as one list of patterns (`offeredTo`). Pure.
 
 import type { Rule } from '../../model/rules.ts';
+import type { Successions } from '../../model/succession.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Marks a site of `except` in that list. No name of a site begins with a space. */
@@ -26,6 +27,38 @@ export function admits(offeredTo: Rule['to'], cluster: string): boolean {
   if (offeredTo === undefined) return true;
   if (offeredTo.includes(notPrefix + cluster)) return false;
   return offeredTo.some((pattern) => compilePattern(pattern)(cluster) !== undefined);
+}
+
+/** Returns the list without the successors of sites that it does not admit, unless it has their exact names. */
+export function withoutSuccessors(
+  offeredTo: Rule['to'],
+  successions: Successions | undefined,
+): Rule['to'] {
+  if (offeredTo === undefined || successions === undefined || successions.size === 0)
+    return offeredTo;
+  const refused = [...successions].flatMap(([site, { predecessors }]) => {
+    const deciding = [site, ...predecessors].find(
+      (name) => offeredTo.includes(name) || !admits(offeredTo, name),
+    );
+    return deciding === undefined || deciding === site || admits(offeredTo, deciding)
+      ? []
+      : notPrefix + site;
+  });
+  return refused.length === 0 ? offeredTo : [...offeredTo, ...refused];
+}
+
+/** Returns the predecessor to which a rule offers its services, if it does not mention this successor. */
+export function awaitsGrant(
+  rule: Rule,
+  site: string,
+  predecessors: readonly string[],
+): string | undefined {
+  const { to, except = [] } = rule;
+  if (admits(to, site)) return undefined;
+  const deciding = [site, ...predecessors].find(
+    (name) => except.includes(name) || admits(to, name),
+  );
+  return deciding === undefined || except.includes(deciding) ? undefined : deciding;
 }
 
 /** Whether the list `inner` is sure to admit no site that `outer` does not. */

@@ -8,58 +8,22 @@ import {
   type NameField,
   type Placeholder,
 } from '../../model/name-template.ts';
-import type {
-  AbsencePolicy,
-  EndpointRewrite,
-  Rule,
-  Rules,
-  ServiceMatch,
-  UnreachablePolicy,
-} from '../../model/rules.ts';
+import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import type { Successions } from '../../model/succession.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
-import { admits, offeredToOf } from './audience.ts';
+import { admits, offeredToOf, withoutSuccessors } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
+import { FormerIndex } from './former-names.ts';
+import { exportingMoved, importingMoved } from './moved-services.ts';
 import { compilePattern } from './patterns.ts';
-
-/** Renames a service; `cluster` is its origin, empty for our own. */
-export type ServiceNamer = (service: Service, cluster: string) => Service;
-
-/** What the rules decide about one service. */
-export interface RuleVerdict {
-  readonly included: boolean;
-  /** Name of the rule that decided, or its path in the configuration; empty if none matched. */
-  readonly ruleName: string;
-  /** `undefined` if the service keeps its name. */
-  readonly rename: ServiceNamer | undefined;
-  readonly endpoints: readonly EndpointRewrite[];
-  readonly absence: AbsencePolicy;
-  readonly unreachable: UnreachablePolicy;
-  /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */
-  readonly reserve: number | undefined;
-  /** Sharing its name here with another service is intended. */
-  readonly merge: boolean;
-  /** The clusters that it is offered to (audience.ts); `undefined` if it is offered to all. */
-  readonly offeredTo: readonly string[] | undefined;
-  /** The position of the rule that decided in its list; `undefined` if none matched. */
-  readonly position: number | undefined;
-  /** All rules that apply: those on single instances, then the one that decided. */
-  readonly sources: readonly Rule[];
-  /** Set if rules on single instances apply. Then `included` only means that some instances may cross. */
-  readonly choose: ((instance: Instance, service: Tagged) => PlacedChoice) | undefined;
-}
-
-/** The verdict on one instance. */
-export type Choice = Pick<RuleVerdict, 'included' | 'ruleName'>;
-type PlacedChoice = Choice & Pick<RuleVerdict, 'position'>;
-
-/** The parts of a service that rules look at. */
-export type Tagged = ServiceKey & Partial<Pick<Service, 'tags' | 'properties'>>;
+import type { PlacedChoice, RuleVerdict, ServiceNamer, Tagged } from './verdict.ts';
 
 export interface CompiledRules {
   /** What they were compiled from. */
   readonly source: Rules;
+  readonly former: FormerIndex;
   /** Returns what happens to a native service on its way out. */
   exportVerdict(service: Tagged): RuleVerdict;
   /** Returns what happens to a service of `cluster` on its way in; `service` has the names that the peer uses. */
@@ -95,12 +59,15 @@ export function compileRules(rules: Rules): CompiledRules {
     sources: [],
     choose: undefined,
   };
-  const exported = verdicts(exporting, otherwise);
-  const imported = verdicts(importing, otherwise);
+  const byExportRules = verdicts(exporting, otherwise);
+  const exported = (service: Tagged, registered?: Tagged) => byExportRules(service, '', registered);
+  const imported = importingMoved(verdicts(importing, otherwise), exported, rules.moves);
+  const former = new FormerIndex(rules.moves?.formerNames);
   const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
   return {
     source: rules,
-    exportVerdict: (service) => exported(service, ''),
+    former,
+    exportVerdict: exportingMoved(exported, former, rules.moves),
     importVerdict: imported,
     policiesOf: (service, cluster) => [
       imported(service, cluster).absence,
@@ -135,6 +102,7 @@ export function isOfferedTo(cluster: string, patterns: readonly string[] | undef
 }
 
 interface CompiledRule {
+  readonly service: ServiceMatch['service'];
   readonly matches: (service: Tagged, cluster: string) => boolean;
   /** Whether the rule may have given a service of `cluster` this name. */
   readonly mayName: CompiledRule['matches'];
@@ -145,17 +113,20 @@ interface CompiledRule {
 
 /**
  * The first matching rule on whole services decides; matching rules on single instances before it choose among them.
+ * A service that has moved is also matched as it is `registered` now, but only by rules with that exact name.
  */
 function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
   /** One object per combination, because verdicts are compared by identity. */
   const combined = new Map<string, RuleVerdict>();
-  return (service: Tagged, cluster: string): RuleVerdict => {
+  return (service: Tagged, cluster: string, registered?: Tagged): RuleVerdict => {
     const choosing: CompiledRule[] = [];
     /** Positions instead of names, because two rules may have the same name. */
     const positions: number[] = [];
     let verdict = otherwise;
     for (const [position, rule] of rules.entries()) {
-      if (!rule.matches(service, cluster)) continue;
+      const isNamed = registered !== undefined && rule.service === registered.name;
+      if (!rule.matches(service, cluster) && !(isNamed && rule.matches(registered, cluster)))
+        continue;
       positions.push(position);
       if (rule.fits === undefined) {
         ({ verdict } = rule);
@@ -188,25 +159,48 @@ function compileRule(
   rules: Rules,
 ): CompiledRule {
   const level = rules.compatibility;
+  const successions = rules.moves?.successions;
+  const inherited = side === 'import' ? inheritedNames(rule, successions) : undefined;
+  const bySite = <Given, Result>(judge: (service: Given, cluster: string) => Result) =>
+    inherited === undefined
+      ? judge
+      : (service: Given, cluster: string) => judge(service, inherited.get(cluster) ?? cluster);
+  const rename = compileRename(rule, level);
   return {
-    matches: compileMatch(rule.match, level, rule.action),
-    mayName: compileNewNames(rule, level),
+    service: rule.match.service,
+    matches: bySite(compileMatch(rule.match, level, rule.action)),
+    mayName: bySite(compileNewNames(rule, level)),
     fits: compileChoice(rule, level),
     verdict: {
       included: rule.action === 'include',
       ruleName: rule.name ?? `rules.${side}[${index}]`,
-      rename: compileRename(rule, level),
+      rename: rename && bySite(rename),
       endpoints: rule.endpoints ?? [],
       absence: rule.absence ?? rules.absence,
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
       reserve: rule.reserve,
       merge: rule.merge === true,
-      offeredTo: offeredToOf(rule),
+      offeredTo: withoutSuccessors(offeredToOf(rule), successions),
       position: index,
       sources: [rule],
       choose: undefined,
     },
   };
+}
+
+/** Returns the name by which an import rule knows each successor: the oldest that it matches, so that `{cluster}` stays. */
+function inheritedNames(
+  { match, action }: Rule,
+  successions: Successions | undefined,
+): ReadonlyMap<string, string> | undefined {
+  if (successions === undefined || successions.size === 0) return undefined;
+  const fits = compilePattern(match.cluster ?? '*');
+  const names = new Map<string, string>();
+  for (const [site, { predecessors, isProven }] of successions) {
+    const name = predecessors.findLast((predecessor) => fits(predecessor) !== undefined);
+    if (name !== undefined && (isProven || action === 'exclude')) names.set(site, name);
+  }
+  return names;
 }
 
 /** The parts of a service's identity, by their names in rules. */

@@ -3,7 +3,7 @@
 import type { UnexportedList, UnexportedService } from '../../model/consumer-view.ts';
 import type { DifferenceFigures, LagFigures } from '../../model/import-report.ts';
 import type { Merge } from '../../model/merge.ts';
-import type { Move } from '../../model/move.ts';
+import type { AwaitedGrant, Move } from '../../model/move.ts';
 import type { ObjectiveStatus } from '../../model/objective.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { StreamState, ReportedImport } from '../../model/records.ts';
@@ -151,6 +151,7 @@ export interface SyncStatus {
   };
   readonly peers: readonly PeerStatus[];
   readonly conflicts: number;
+  readonly awaitedGrants?: readonly AwaitedGrant[];
   /** The move in the settings of this site, even if it is over. */
   readonly move?: Move | undefined;
   /** The moves that are under way, as recorded here or at other sites. */

@@ -6,7 +6,7 @@ import type { DesiredState } from '../plan/desired-state.ts';
 import { planOf, type ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import { compileRules, type CompiledRules } from '../rules/rules.ts';
+import type { CompiledRules } from '../rules/rules.ts';
 import type { PlanView } from '../types.ts';
 import { planView } from './plan-view.ts';
 import { offersUnder, withdrawn } from './rule-effects.ts';
@@ -23,7 +23,7 @@ export function* previewPlan(
   rules: Rules | undefined,
 ): Steps<PlanView> {
   const { view, peers } = state;
-  const other = rules === undefined ? undefined : compileRules(rules);
+  const other = rules === undefined ? undefined : state.compile(rules);
   const desired = other === undefined ? state.desired : yield* desiredUnder(state, other);
   const services = [...view.services()];
   const keys = new Set([...desired.keys(), ...services.map(({ keyText }) => keyText)]);

@@ -15,7 +15,8 @@ import type { Contribution } from '../plan/desired.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
-import { choiceFor, type Choice } from '../rules/rules.ts';
+import { choiceFor } from '../rules/rules.ts';
+import type { Choice } from '../rules/verdict.ts';
 import type { InstanceRow, KnownService } from '../types.ts';
 import { presentFacts, withDecisions, type SubjectFacts, type FactSource } from './facts.ts';
 

@@ -33,7 +33,7 @@ import { gatherExplainFacts } from './provenance.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
-import { siteServices } from './site-services.ts';
+import { copiedServices, siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
 import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
 import { countUnreadable } from './unplanned.ts';
@@ -84,6 +84,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     servicesDown: () => countServicesDown(state),
     knownServices: () => knownServices(state),
     siteServices: (cluster) => siteServices(state, cluster),
+    copiedServices: () => copiedServices(state),
     knowsMove: () => state.moves.isAnyKnown,
     toolCopies: () => state.driver.builtIn?.toolCopies.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),

@@ -2,9 +2,10 @@
 
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import type { Steps } from '../../support/steps.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 import type { Offer, PlanView } from '../types.ts';
 import type { LocalService } from '../local/local-view.ts';
-import { choiceFor, isOfferedTo, type CompiledRules, type RuleVerdict } from '../rules/rules.ts';
+import { choiceFor, isOfferedTo, type CompiledRules } from '../rules/rules.ts';
 
 /** Returns the native services that some cluster gets now, and would no longer get under the rules `after`. */
 export function* withdrawn(

@@ -15,7 +15,7 @@ import { planOf, type ServicePlan } from '../plan/plan.ts';
 import { inAllSpellings } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
-import { compileRules, nameUnder } from '../rules/rules.ts';
+import { nameUnder } from '../rules/rules.ts';
 
 export function ruleInventory(state: SyncState): RuleInventory {
   const subjects: RuleSubject[] = [];
@@ -58,7 +58,7 @@ function* compareCopies(
   changed: readonly RuleSubject[],
   unheard: ReadonlySet<string>,
 ): Iterable<CopyComparison | undefined> {
-  const [present, other] = [state.rules, compileRules(rules)];
+  const [present, other] = [state.rules, state.compile(rules)];
   const affected = new Set<string>();
   for (const { service, cluster } of changed) {
     for (const each of [present, other]) {
@@ -70,7 +70,7 @@ function* compareCopies(
   // An absence policy also decides about copies whose originals are unknown.
   if (
     unheard.size > 0 &&
-    !isDeepStrictEqual({ ...rules, export: [] }, { ...present.source, export: [] })
+    !isDeepStrictEqual({ ...other.source, export: [] }, { ...present.source, export: [] })
   ) {
     for (const { keyText, copies } of locals) {
       const isUnheard = [...copies.values()].some(({ stamp }) => unheard.has(stamp.originCluster));

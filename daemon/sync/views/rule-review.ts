@@ -21,13 +21,8 @@ import {
 import type { Steps } from '../../support/steps.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
-import {
-  choiceFor,
-  compileRules,
-  isOfferedTo,
-  verdictOn,
-  type RuleVerdict,
-} from '../rules/rules.ts';
+import { choiceFor, compileRules, isOfferedTo, verdictOn } from '../rules/rules.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 import { ruleUses, ruleWarnings } from './rule-uses.ts';
 
 /** The longest list in an effect. */
@@ -45,7 +40,8 @@ interface Judged {
 }
 
 export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<RuleEffects> {
-  const [present, other] = [compileRules(inventory.rules), compileRules(rules)];
+  const present = compileRules(inventory.rules);
+  const other = compileRules({ ...rules, moves: inventory.rules.moves });
   const contentOf = memoised(({ sources, absence, unreachable }: RuleVerdict) =>
     JSON.stringify([
       sources.map(({ name: _name, to: _to, except: _except, ...rest }) => rest),

@@ -21,8 +21,8 @@ import {
   partOf,
   verdictOn,
   type CompiledRules,
-  type RuleVerdict,
 } from '../rules/rules.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 
 /** Each warning searches all known names. Further unused rules still have their count of 0. */
 const maxWarnings = 200;

@@ -1,11 +1,24 @@
 // The services that applications have registered at one site, for the report of a move. Rules hide none of them.
 
-import type { Provider, SiteService } from '../../model/move.ts';
+import type { CopiedService, Provider, SiteService } from '../../model/move.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
-import type { Instance } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  serviceTitle,
+  type Instance,
+  type Service,
+  type ServiceKey,
+} from '../../model/service.ts';
+import { isAlias } from '../../model/stamp.ts';
+import { qualifiedName } from '../../registry/codec/consumer-view.ts';
+import { dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
+import { defaultKey } from '../../registry/codec/service-ids.ts';
+import { lowersCase } from '../plan/lookup-names.ts';
 import type { SyncState } from '../plan/state.ts';
 import { providerOf } from '../plan/twins.ts';
+import { nameText } from '../rules/former-names.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
+import { isOfferedTo } from '../rules/rules.ts';
 import { payloadOf } from './rows.ts';
 
 /** Yields the services of this site, or those that a peer exports. Services without instances are left out. */
@@ -13,16 +26,49 @@ export function siteServices(state: SyncState, cluster: string): Iterable<SiteSe
   return cluster === state.cluster ? ownServices(state) : peerServices(state, cluster);
 }
 
-function* ownServices({ view, rules }: SyncState): Iterable<SiteService> {
-  for (const { service, natives } of view.services()) {
-    if (natives.size === 0) continue;
+/** Returns the services that have copies here, except those of closed sites. */
+export function copiedServices({ view, peers }: SyncState): readonly CopiedService[] {
+  return [...view.services()].flatMap(({ service: here, copies }) => {
+    const stamps = [...copies.values()].flatMap(({ instance, stamp }) =>
+      isAlias(instance) || peers.all.get(stamp.originCluster)?.isClosed !== false ? [] : stamp,
+    );
+    const byOrigin = Map.groupBy(
+      stamps,
+      (stamp) => `${stamp.originCluster}\n${stamp.originService}`,
+    );
+    return [...byOrigin.values()].flatMap(({ 0: stamp, length }) =>
+      stamp === undefined
+        ? []
+        : { site: stamp.originCluster, serviceId: stamp.originService, here, copies: length },
+    );
+  });
+}
+
+function* ownServices({ view, rules, driver }: SyncState): Iterable<SiteService> {
+  const { former } = rules;
+  const own = [...view.services()].filter(({ natives }) => natives.size > 0);
+  const known = own.map(({ service }) => former.known(service));
+  const provided = new Set(known.flatMap((key) => [nameText(key), serviceKeyText(key)]));
+  for (const [index, { service, natives }] of own.entries()) {
     const { rename, endpoints, included, offeredTo } = rules.exportVerdict(service);
+    const name = known[index] ?? service;
+    const isMissing = (other: ServiceKey): boolean =>
+      !provided.has(nameText(other) === nameText(name) ? serviceKeyText(other) : nameText(other));
     yield {
       serviceId: service.serviceId,
       here: service,
       exported: rename?.(service, '') ?? service,
       instances: natives.size,
       isRestricted: !included || offeredTo !== undefined,
+      isVisibleTo: (site) => included && isOfferedTo(site, offeredTo),
+      // At a Kubernetes, the view of the driver has the namespace of the copies.
+      consumerName: () =>
+        lowersCase(driver.kind) ? undefined : consumerName(driver, service, natives.values()),
+      alternatives: former.alternativesOf(service).filter(isMissing).map(serviceTitle),
+      // Copies of Dubbo are in the default group, whatever their app.
+      hasOtherApp:
+        former.versionsOf(service).length > 0 &&
+        service.app !== (dubboServiceKey in name.properties ? defaultKey.app : name.app),
       *providers() {
         for (const native of natives.values()) yield providerUnder(endpoints, native);
       },
@@ -30,17 +76,32 @@ function* ownServices({ view, rules }: SyncState): Iterable<SiteService> {
   }
 }
 
-function* peerServices({ peers, desired }: SyncState, cluster: string): Iterable<SiteService> {
+function* peerServices(
+  { peers, desired, view, driver }: SyncState,
+  cluster: string,
+): Iterable<SiteService> {
   for (const source of peers.all.get(cluster)?.services() ?? []) {
     const contribution = desired.contributionOf(source);
     const { serviceId, instances } = source;
     if (contribution === undefined || instances.size === 0) continue;
-    const { service: here, exported, verdict } = contribution;
+    const { service: here, exported, verdict, keyText, spelling } = contribution;
     yield {
       serviceId,
       here,
       exported,
       instances: instances.size,
+      isVisibleTo: (site) => site === cluster || contribution.peer.health.limited !== true,
+      consumerName() {
+        const copies = Array.from(
+          view.byKey(keyText)?.copies.values() ?? [],
+          ({ instance }) => instance,
+        );
+        return consumerName(
+          driver,
+          spelling?.toLowerCase() === here.name ? { ...here, name: spelling } : here,
+          copies,
+        );
+      },
       *providers() {
         for (const each of instances.values()) {
           yield providerUnder(verdict.endpoints, payloadOf(each, serviceId));
@@ -48,6 +109,14 @@ function* peerServices({ peers, desired }: SyncState, cluster: string): Iterable
       },
     };
   }
+}
+
+function consumerName(
+  driver: SyncState['driver'],
+  service: Service,
+  [instance]: Iterable<Instance>,
+): string | undefined {
+  return instance && (driver.consumerView?.(instance, service).name ?? qualifiedName(service));
 }
 
 function providerUnder(rewrites: readonly EndpointRewrite[], instance: Instance): Provider {

@@ -1,6 +1,7 @@
 // The status of synchronisation, in counted and measured figures.
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
+import type { AwaitedGrant } from '../../model/move.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -19,6 +20,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { absencePhase } from '../rules/absence.ts';
+import { awaitsGrant } from '../rules/audience.ts';
 import type { PeerStatus, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
 
@@ -93,12 +95,23 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       0,
     ),
     merges: sources.merges.list(),
+    awaitedGrants: awaitedGrants(state),
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
     refusedWrites: sources.plans.refusedWrites(),
     storeTrouble: sources.store.writeError,
   };
+}
+
+function awaitedGrants({ rules: { source }, peers }: SyncState): readonly AwaitedGrant[] {
+  return [...(source.moves?.successions ?? [])].flatMap(([site, succession]) => {
+    if (!succession.isProven || peers.all.get(site)?.streamState !== 'connected') return [];
+    const named = source.export.flatMap(
+      (rule) => awaitsGrant(rule, site, succession.predecessors) ?? [],
+    );
+    return named[0] === undefined ? [] : { site, predecessor: named[0], rules: named.length };
+  });
 }
 
 function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {

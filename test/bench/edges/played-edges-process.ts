@@ -69,7 +69,7 @@ async function play({ content, secret }: Membership, index: number, host: string
 
   const network = new Network({
     self: signMember(memberOf(site, host), pool),
-    pinned: [],
+    pinned: () => [],
     serve: (stream, open) =>
       open.service === playedService ? acceptTunnel(stream) : serveTunnel(transport, stream, open),
     clock,

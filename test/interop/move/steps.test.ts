@@ -219,6 +219,67 @@ describe('a move', { timeout: 300_000 }, () => {
     },
   );
 
+  it.each(['open', 'closed'])(
+    'of a mirror keeps all decisions in a pool that is %s',
+    async (pool) => {
+      const [old, next, far, leaf] = [await lab(), await lab(), await lab(), await lab()];
+      const deregister = await old.register('secret', '10.1.0.1');
+      await far.register('granted', '10.3.0.1');
+      await far.register('withheld', '10.3.0.2');
+      await leaf.register('camera', '10.4.0.1');
+      const env = { SYNCER_PEERS_THROUGH: 'old' };
+      const first = await site('old', old.url, { env });
+      const member = async (name: string, url: string) => {
+        const joined = await site(name, url, {
+          env,
+          ...(pool === 'open' && { join: [first.gossip] }),
+        });
+        if (pool === 'closed')
+          await joined.run('join', JSON.parse(await first.run('invite', '--json')).code);
+        return joined;
+      };
+      const [third, fourth] = [await member('far', far.url), await member('leaf', leaf.url)];
+      const exporting = (...rules: object[]) => [
+        'config',
+        'set',
+        '--yes',
+        `rules.export=${JSON.stringify(rules)}`,
+      ];
+      await third.run(
+        ...exporting(
+          { match: { service: 'granted' }, action: 'include', to: ['old'] },
+          { match: { service: 'withheld' }, action: 'include', except: ['old'] },
+        ),
+      );
+      await soon(old.hosts).toEqual(['10.1.0.1', '10.3.0.1', '10.4.0.1']);
+      await first.run('pause', 'leaf');
+      await first.run('move', 'start', '--to', next.url, '--name', 'new', ...anyPorts);
+      await first.run(...exporting({ match: { service: 'secret' }, action: 'exclude' }));
+      await soon(next.hosts).toEqual([]);
+      await next.register('secret', '10.2.0.1');
+      await deregister();
+      await soon(old.hosts).toEqual(['10.2.0.1', '10.3.0.1', '10.4.0.1']);
+      await soon(() => first.run('move')).toContain('camera (leaf), granted (far)');
+      await soon(third.status).toContain('syncer move grant new');
+      await third.run('move', 'grant', 'new');
+      expect(await askSyncer(first.second, ['resume'])).toMatchObject({ code: 0 });
+      await soon(first.status).not.toContain('peer-paused');
+      await soon(async () => (await first.ask('move', '--check')).code).toBe(0);
+      await first.run('pause', 'far');
+      await first.run('move', 'finish', '--yes');
+
+      await soon(first.status).toContain('peer-paused');
+      expect(await first.run('activity', '--json')).toContain('"paused"');
+      await fourth.kill();
+      await fourth.restart();
+      await leaf.register('sensor', '10.4.0.2');
+      await far.register('rates', '10.3.0.3');
+      await soon(far.hosts).toEqual(['10.3.0.1', '10.3.0.2', '10.3.0.3', '10.4.0.1', '10.4.0.2']);
+      await soon(leaf.hosts).toEqual(['10.3.0.2', '10.3.0.3', '10.4.0.1', '10.4.0.2']);
+      await soon(next.hosts).toEqual(['10.2.0.1', '10.3.0.1', '10.4.0.1', '10.4.0.2']);
+    },
+  );
+
   it('finishes with the old registry switched off, also after a crash', async () => {
     const [old, next] = [await lab(), await lab()];
     await next.register('orders', '10.2.0.1');

@@ -1,7 +1,15 @@
 // The operator of check 6, who does what the remedy of a condition says, and nothing else. The table is matched against
 // the text of the remedy, so a command that the product does not name is never run.
 
-import { changeIdentity, hasReplicas, isEdge, isMember, registriesOf } from '../model/model.ts';
+import {
+  changeIdentity,
+  decide,
+  hasReplicas,
+  isEdge,
+  isMember,
+  registriesOf,
+  type Decisions,
+} from '../model/model.ts';
 import type { Console } from '../pool/console.ts';
 import type { Pool } from '../pool/pool.ts';
 import { admit } from '../pool/set-up.ts';
@@ -49,6 +57,7 @@ const table: readonly Advice[] = [
     follow: ({ syncer, condition: { remedy, subject } }) =>
       syncer.run(`${remedy.includes('syncer retire') ? 'retire' : 'expel'} ${subject} --yes`),
   },
+  { remedy: /“syncer move grant [\w-]+”/, follow: grant },
   { remedy: /This warning ends .* with a restart/, follow: restart },
   {
     // The operator finds that the syncer there has another address.
@@ -93,6 +102,19 @@ export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
 async function restart({ site, syncer }: Case): Promise<void> {
   site.recent.outage = true;
   await syncer.restart();
+}
+
+async function grant({ pool, site, syncer, condition: { subject } }: Case): Promise<void> {
+  const { names } = pool.model.sites.find((one) => one.names.includes(subject))!;
+  const granted = ({ exports }: Decisions) => ({
+    exports: exports.map((rule) =>
+      rule.to?.some((name) => names.includes(name)) === true && !rule.to.includes(subject)
+        ? { ...rule, to: [...rule.to, subject] }
+        : rule,
+    ),
+  });
+  site.undo = undefined;
+  decide(site, (await syncer.run(`move grant ${subject}`)).isOk, granted);
 }
 
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {

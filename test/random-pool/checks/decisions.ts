@@ -20,6 +20,7 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
   // A replica learns from the others, and commands only go to the first daemon of a move.
   const isInformed = hasReplicas(site) ? isHealthy(site) && isMember(site) : registry === site.name;
   if (state === undefined || !isInformed) return [];
+  if (site.hasReleasedMove === true && registry !== site.id) return [];
   const [rules, tokens] = await Promise.all([
     syncer.read('getRules', {}),
     syncer.read('listTokens', {}),

@@ -104,13 +104,18 @@ async function againstMove(
   pool: Pool,
   { site, registry, found }: View,
 ): Promise<readonly Contradiction[]> {
+  // Version 0.2.0 does not compare the copies of third sites.
   if (site.movingTo === undefined || registry !== site.name) return [];
   const atNew = await pool.registry(site.movingTo).find();
-  const left = pool.model.instances.find(({ endpoint, state, registry: home }) => {
+  const left = pool.model.instances.find(({ endpoint, state, status, registry: home }) => {
     const [isAtOld, isAtNew] = [found, atNew].map((all) =>
       all.some((one) => one.endpoint === endpoint),
     );
-    return state === 'running' && (home === registry || (isAtOld === true && isAtNew === false));
+    return (
+      state === 'running' &&
+      status === 'UP' &&
+      (home === registry || (!site.isReleased && isAtOld === true && isAtNew === false))
+    );
   });
   if (left === undefined) return [];
   const detail = `${left.service} at ${left.endpoint} depends on the old registry`;

@@ -1,7 +1,4 @@
 about: move --check does not say yes while the new registry lacks copies of a third site.
-expected:
-  failures: [false-green:move]
-  after: [start-move]
 isClosed: false
 sites:
   - { id: oslo, exports: [{ match: { service: pay }, action: include, to: [lima] }] }

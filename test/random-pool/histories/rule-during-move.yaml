@@ -1,15 +1,4 @@
 about: A rule that is changed during a move holds for both registries, and after it.
-expected:
-  failures:
-    [
-      leak:export-rule,
-      undone:rules,
-      leak:import-rule,
-      stuck:missing,
-      false-green:status,
-      false-green:diff,
-    ]
-  after: ['(export-rule|import-rule|config-back) .*during a move']
 isClosed: false
 sites:
   - { id: oslo }

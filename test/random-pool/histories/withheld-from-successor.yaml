@@ -1,7 +1,4 @@
 about: What is withheld from a site is withheld from the new site of its move.
-expected:
-  failures: [leak:export-rule]
-  after: [start-move]
 isClosed: false
 sites:
   - { id: oslo, exports: [{ match: { service: pay }, action: include, except: [lima] }] }

@@ -62,25 +62,32 @@ function barriersBetween(
     if (listed.includes(name)) return 'yes';
     return named.names.some((other) => listed.includes(other)) ? 'maybe' : 'no';
   };
+  /** What is decided against a site holds for its successor, unless the last release is involved. */
+  const against = (listed: readonly string[], name: string, named: Site, by: Site): Answer => {
+    const answer = names(listed, name, named);
+    return answer === 'maybe' && !by.isReleased && named.hasReleasedMove !== true ? 'yes' : answer;
+  };
+  const decided = (by: Site, at: string, answerOf: (decisions: Decisions) => Answer): Answer =>
+    by.hasReleasedMove === true && at !== by.id ? 'maybe' : agreed(by.decisions.map(answerOf));
   const withholds = ({ exports }: Decisions): Answer => {
     const rule = exports.find(({ match }) => match.service === service);
     if (rule === undefined) return 'no';
     if (origin === site) return 'maybe';
     if (rule.action === 'exclude') return 'yes';
     if (rule.to !== undefined) return opposite[names(rule.to, registry, site)];
-    // What is withheld from a site is withheld from its successor.
-    return names(rule.except ?? [], registry, site) === 'no' ? 'no' : 'yes';
+    return against(rule.except ?? [], registry, site, origin);
   };
   const refuses = ({ imports }: Decisions): Answer => {
     const rules = imports.filter(({ match }) => match.service === service);
-    return names(
+    return against(
       rules.map(({ match }) => match.cluster!),
       home,
       origin,
+      site,
     );
   };
   const pauses = ({ paused }: Decisions): Answer => {
-    if (!paused.includes(allSites)) return names(paused, home, origin);
+    if (!paused.includes(allSites)) return against(paused, home, origin, site);
     return origin === site ? 'maybe' : 'yes';
   };
   const withdraws = ({ isWithdrawn }: Decisions): Answer => {
@@ -88,9 +95,9 @@ function barriersBetween(
     return registry === site.name ? 'yes' : 'maybe';
   };
   return {
-    'export-rule': agreed(origin.decisions.map(withholds)),
-    'import-rule': agreed(site.decisions.map(refuses)),
-    pause: agreed(site.decisions.map(pauses)),
+    'export-rule': decided(origin, home, withholds),
+    'import-rule': decided(site, registry, refuses),
+    pause: decided(site, registry, pauses),
     withdrawal: agreed(site.decisions.map(withdraws)),
     membership: any([locksOut(origin, site), locksOut(site, origin)]),
   };

@@ -53,6 +53,8 @@ export interface Site {
   /** The name of a machine, as last seen. */
   leader: string;
   isReleased: boolean;
+  /** The last release has started a move, whose two daemons have rules and pauses of their own. */
+  hasReleasedMove?: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
   standing: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;

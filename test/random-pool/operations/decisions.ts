@@ -50,7 +50,13 @@ export const decisions: Operations = {
     requests: ['resume'],
     choices: ({ site }) => values(possibly(site, 'paused')),
     run: ({ syncer, value }) => outcomeOf(syncer.run(naming('resume', value))),
-    apply: ({ site, value }, isCertain) => decide(site, isCertain, removing('paused', value)),
+    apply({ model, site, value }, isCertain) {
+      const { names = [] } = model.sites.find((one) => one.names.includes(value)) ?? {};
+      decide(site, isCertain, removing('paused', value));
+      // That also ends the pauses that a successor has inherited.
+      for (const name of names.slice(0, names.indexOf(value)))
+        decide(site, false, removing('paused', name));
+    },
   },
   withdraw: {
     requests: ['closeSite'],

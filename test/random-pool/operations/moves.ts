@@ -60,6 +60,7 @@ export const moves: Operations = {
     },
     apply({ site }, hasBegun) {
       if (hasBegun) site.movingTo = nextName(site);
+      if (site.isReleased) site.hasReleasedMove = true;
       site.names.push(nextName(site));
       changeIdentity(site);
     },

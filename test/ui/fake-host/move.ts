@@ -31,7 +31,7 @@ export function moveOf(situation: Situation) {
   /** Only the new registry names its clients. */
   const moveFacts = async (site: string): Promise<MoveFacts> => ({
     ...(site === ownCluster
-      ? MoveFacts.create({ answering: true, callers: 'never' })
+      ? MoveFacts.create({ answering: true, callers: 'never', content: {} })
       : telling(ownCluster, { invoices: subscribers(site) })),
     missingCopies: 0,
     provenAgoMs: 8_000,

@@ -6,7 +6,7 @@ import * as words from '../../../../proto/text/move-text.ts';
 import { createTranslator, locales } from '../../../../proto/text/translate.ts';
 import type { Instance } from '../../../model/service.ts';
 import type { ReportSide } from './build-report.ts';
-import { originDigest } from './facts.ts';
+import { originDigest } from './content.ts';
 import { registered, reportOf, serviceOf, telling } from './report.fixture.ts';
 
 const states = ({ services }: MoveReport) => services.map(({ name, state }) => `${name} ${state}`);
@@ -121,6 +121,13 @@ describe('one instance at two registries', () => {
     ['another scheme', { endpoints: ['https://10.0.0.1:80?a=b'] }, {}, 'twice'],
     ['a host name and its address', named, {}, 'twice'],
     ['a short host name', { hostName: 'Box1' }, { endpoints: ['rest://box1:80'] }, 'twice'],
+    ['a URL without its port', { endpoints: ['http://10.0.0.1/'] }, {}, 'twice'],
+    [
+      'IPv6 in two spellings',
+      { endpoints: ['rest://[FD00:0:0:0:0:0:0:1%2]:80'] },
+      { endpoints: ['rest://[fd00::1]:80'] },
+      'twice',
+    ],
     ['another port', { endpoints: ['rest://10.0.0.1:81'] }, {}, 'moving'],
     ['the same host name on two machines', { endpoints: ['rest://10.0.0.2:80'] }, {}, 'moving'],
     ['down at the old one', { status: 'DOWN' }, {}, 'twice'],
@@ -203,7 +210,24 @@ describe('one service at two registries', () => {
 });
 
 describe('the verdict', () => {
-  const facts = (more: Partial<MoveFacts>) => MoveFacts.create({ callers: 'never', ...more });
+  const facts = (more: Parameters<typeof MoveFacts.fromPartial>[0]) =>
+    MoveFacts.create({ callers: 'never', content: {}, ...more });
+  const sites = [originDigest('beijing', '')];
+  const hearing = { facts: facts({ content: { sites } }) };
+  const ledger = (usable: number, needless = 0) => ({
+    facts: facts({
+      content: { copies: [{ origin: originDigest('beijing', 'ledger'), usable, needless }] },
+    }),
+  });
+  const naming = (told: object) => ({
+    facts: facts({
+      content: { sites },
+      services: [{ origins: [originDigest('new', 'orders')], ...told }],
+    }),
+  });
+  const holding = (kind: string) => ({
+    facts: facts({ content: { places: [{ kind, name: 'prod' }] } }),
+  });
   const down = registered('tax', { endpoints: ['rest://10.0.0.9:80'], status: 'DOWN' });
   it.each<[Partial<ReportSide>, Partial<ReportSide>, string]>([
     [{ state: 'silent' }, {}, 'unknown silent'],
@@ -215,6 +239,19 @@ describe('the verdict', () => {
     [{ facts: facts({ blindSpots: 1 }) }, {}, 'unknown blind-spots'],
     [{ services: [down] }, {}, 'no only-old'],
     [{ services: [down] }, { hidden: 1 }, 'unknown maybe-hidden'],
+    [{ kind: 'consul', services: [down] }, {}, 'yes'],
+    [{ facts: facts({ content: undefined }) }, {}, 'unknown no-facts'],
+    [ledger(2), ledger(2), 'yes'],
+    [ledger(2), ledger(1), 'no lacking'],
+    [ledger(2), ledger(1, 1), 'yes'],
+    [ledger(2), {}, 'unknown uncompared'],
+    [hearing, { facts: facts({}) }, 'no unreached'],
+    [hearing, naming({ alternatives: ['shop/orders 1.0.0'] }), 'no renamed'],
+    [{}, naming({ alternatives: ['shop/orders 1.0.0'] }), 'yes'],
+    [{}, naming({ ownGroup: 'SHOP' }), 'no own-group'],
+    [holding('instances'), {}, 'unknown other-instances'],
+    [holding('configuration'), {}, 'unknown other-configuration'],
+    [holding('unreadable'), {}, 'unknown other-unreadable'],
     [moved, {}, 'unknown may-ask'],
     [{}, { services: [] }, 'unknown empty'],
     [{ kind: 'consul', facts: undefined }, {}, 'unknown no-facts'],
@@ -246,6 +283,23 @@ describe('the verdict', () => {
         { name: 'shop', asks: 'yes', nextStep: 'look-up' },
         { name: 'orders', callers: { names: ['10.9.9.9', 'shop'] }, nextStep: 'move-callers' },
       ],
+    });
+  });
+
+  it.each([
+    [ledger(2), 'ledger (beijing)', 'ledger'],
+    [holding('instances'), 'prod', 'prod'],
+  ])('names what prevents a yes, until a person excepts it: %#', (old, shown, name) => {
+    const fresh = { ...moved, ...ledger(0) };
+    expect(reportOf(old, fresh).obstacles).toMatchObject([{ names: [shown] }]);
+    expect(reportOf(old, fresh, { except: [name] }).verdict).toBe('yes');
+  });
+
+  it('does not advise to restart a dead entry', () => {
+    const report = reportOf({ services: [down] }, { services: [registered('tax', '10.0.0.8:80')] });
+    expect(report).toMatchObject({
+      verdict: 'yes',
+      services: [{ state: 'moved', nextStep: 'remove-dead', deadAddresses: ['10.0.0.9:80'] }],
     });
   });
 

@@ -13,6 +13,7 @@ import { pageOf } from '../page-request.ts';
 import { takePage } from '../page.ts';
 import { tellsCallers } from './caller-survey.ts';
 import { clientFinder } from './clients.ts';
+import { gapsBetween, type KnownNames } from './content.ts';
 import { matchServices, type Match, type Matches, type Side } from './match-services.ts';
 import { rowOf, type ServiceRow } from './service-rows.ts';
 import { judgeMove } from './verdict.ts';
@@ -26,24 +27,32 @@ export interface ReportInput {
   readonly fresh: ReportSide;
   /** The recorded move between the two sites. */
   readonly move: Move | undefined;
+  readonly known: KnownNames;
   readonly nowMs: number;
 }
 
 const maxOtherCallers = 100;
 
 export function buildReport(
-  { old, fresh, move, nowMs }: ReportInput,
+  { old, fresh, move, known, nowMs }: ReportInput,
   request: Omit<MoveRequest, 'from' | 'to'>,
 ): MoveReport {
   const matches = matchServices(old, fresh);
   const leftOut = leftOutOf(matches, [old, fresh], request.except);
   const listed = matches.all.filter((match) => !leftOut.has(match));
-  const clientsOf = clientFinder(matches, (name) =>
-    request.except.some((each) => isSame(each, name)),
-  );
-  const evidenceOf = (side: Side) => ({ ...clientsOf(side), coverage: coverageOf(side) });
+  const isLeftOut = (name: string): boolean => request.except.some((each) => isSame(each, name));
+  const clientsOf = clientFinder(matches, isLeftOut);
+  const evidenceOf = (side: Side) => ({
+    ...clientsOf(side),
+    coverage: coverageOf(side),
+    kind: side.kind,
+  });
   const [atOld, atNew] = [evidenceOf(old), evidenceOf(fresh)];
-  const rows = listed.map((match) => rowOf(match, atOld, atNew));
+  const named = Map.groupBy(fresh.facts?.services ?? [], ({ origins: [origin = 0] }) =>
+    matches.byOrigin.get(origin),
+  );
+  const rows = listed.map((match) => rowOf(match, atOld, atNew, named.get(match) ?? []));
+  const [oldContent, newContent] = [old.facts?.content, fresh.facts?.content];
   const counts = countsOf(rows);
   const from = sideOf(
     old,
@@ -77,7 +86,10 @@ export function buildReport(
       to,
       counts,
       clients: atOld.names.size,
+      rows,
       oldFacts: old.facts,
+      places: oldContent?.places.filter(({ name }) => !isLeftOut(name)) ?? [],
+      gaps: oldContent && newContent && gapsBetween(oldContent, newContent, known, isLeftOut),
       knownAtOld: sum(old.services, ({ instances }) => instances),
     }),
     counts,
@@ -137,7 +149,7 @@ function countsOf(rows: readonly ServiceRow[]): MoveCounts {
     onlyNew: sum(rows, (row) => row.onlyNew),
     asking: count(({ asks }) => asks === 'yes'),
     probablyAsking: count(({ asks }) => asks === 'probably'),
-    maybeAsking: count(({ asks, state }) => asks === 'unknown' && state !== 'moved'),
+    maybeAsking: count(({ asks, atOld }) => asks === 'unknown' && atOld > 0),
     movedInstances: sum(rows, (row) => (row.state === 'moved' ? row.atNew : 0)),
     movedUnknown: count(({ asks, state }) => asks === 'unknown' && state === 'moved'),
     movedAsking: count(({ asks, state }) => asks === 'yes' && state === 'moved'),
@@ -145,7 +157,18 @@ function countsOf(rows: readonly ServiceRow[]): MoveCounts {
   };
 }
 
-const steps = ['point', 'restart', 'bring-up', 'look-up', 'turn-off', 'move-callers', 'none'];
+const steps = [
+  'name',
+  'group',
+  'point',
+  'restart',
+  'bring-up',
+  'look-up',
+  'turn-off',
+  'move-callers',
+  'remove-dead',
+  'none',
+];
 
 function inOrder(left: ServiceRow, right: ServiceRow): number {
   return (

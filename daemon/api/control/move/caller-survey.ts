@@ -1,10 +1,10 @@
-// Asks the registry here for the callers of all its services. That costs a request per service, so an answer is used
-// again for ten times as long as it took. A small registry is therefore asked almost every time.
+// Asks the registry here for the callers of all its services. That costs a request per service.
 
 import type { Consumer } from '../../../registry/driver.ts';
 import { dubboName } from '../../../sync/rules/dubbo-names.ts';
 import { askCallers } from '../callers.ts';
 import type { FactSources } from './fact-sources.ts';
+import { reused } from './reused.ts';
 
 interface Survey {
   /** As `MoveSide.callers`. */
@@ -15,9 +15,6 @@ interface Survey {
 
 /** Below the time that a peer waits for the answer. */
 const timeoutMs = 40_000;
-const reuseFactor = 10;
-/** An older answer is never used, however long it took. */
-const longestReuseMs = 60_000;
 
 /** Whether a registry of this kind knows who asks it. */
 export function tellsCallers(kind: string): boolean {
@@ -26,26 +23,16 @@ export function tellsCallers(kind: string): boolean {
 
 export class CallerSurvey {
   readonly #sources: FactSources;
-  #last: { readonly survey: Survey; readonly atMs: number; readonly reuseMs: number } | undefined;
-  #running: Promise<Survey> | undefined;
+  readonly read: () => Promise<Survey>;
 
   constructor(sources: FactSources) {
     this.#sources = sources;
-  }
-
-  async read(): Promise<Survey> {
-    const last = this.#last;
-    const ageMs = this.#sources.clock.monotonicMs() - (last?.atMs ?? 0);
-    if (last !== undefined && ageMs < last.reuseMs) return last.survey;
-    this.#running ??= this.#ask().finally(() => (this.#running = undefined));
-    return this.#running;
+    this.read = reused(sources.clock, () => this.#ask());
   }
 
   async #ask(): Promise<Survey> {
-    const { engine, clock } = this.#sources;
-    const { condition, registry } = engine.status();
+    const { condition, registry } = this.#sources.engine.status();
     if (condition.state !== 'answering') return { coverage: 'failed', consumers: new Map() };
-    const beganMs = clock.monotonicMs();
     const services = this.#usedServices();
     const asked = services.map(({ domain, project, serviceId }) => ({
       domain,
@@ -62,10 +49,7 @@ export class CallerSurvey {
     const mustTell = isPartial ? this.#dubboServiceIds() : present;
     const hasFailed = untold.some(({ serviceId }) => mustTell.has(serviceId));
     const coverage = hasFailed ? 'failed' : untold.length > 0 ? 'partly' : 'told';
-    const atMs = clock.monotonicMs();
-    const reuseMs = Math.min((atMs - beganMs) * reuseFactor, longestReuseMs);
-    this.#last = { survey: { coverage, consumers }, atMs, reuseMs };
-    return this.#last.survey;
+    return { coverage, consumers };
   }
 
   /** Whoever asks for a service without instances loses nothing with the registry. */

@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { SyncStatus } from '../../../sync/types.ts';
 import { peerStatus, syncStatus } from '../samples.fixture.ts';
+import { originDigest } from './content.ts';
 import type { FactSources } from './fact-sources.ts';
-import { createMoveFacts, originDigest } from './facts.ts';
+import { createMoveFacts } from './facts.ts';
 import { registered, serviceOf } from './report.fixture.ts';
 
 const names = ['orders', 'server'];
@@ -34,10 +35,15 @@ function siteOf(
               registered('server', '10.0.0.5:8761'),
             ]
           : [],
+      copiedServices: () => [],
       differences: () => [],
     },
   });
-  return { clock, ask: (asker: 'here' | 'peer' = 'here') => facts({ other: 'new' }, asker) };
+  return {
+    clock,
+    ask: (asker: 'here' | 'peer' = 'here') =>
+      facts({ other: 'new', wantsPlaces: true, site: 'new' }, asker),
+  };
 }
 
 describe('the facts of a site', () => {
@@ -87,7 +93,7 @@ describe('the facts of a site', () => {
   });
 
   it('mark the server of Eureka', async () => {
-    expect((await siteOf('eureka', undefined).ask()).services).toEqual([
+    expect((await siteOf('eureka', undefined).ask()).services).toMatchObject([
       { origins: [originDigest('old', 'server')], callers: [], isRegistry: true },
     ]);
   });

@@ -2,26 +2,23 @@
 // copies are complete. A report reads this from both sites.
 
 import { hostname } from 'node:os';
-import type {
-  MoveFacts,
-  MoveFactsRequest,
+import {
   MoveServiceFacts,
+  type MoveFacts,
+  type MoveFactsRequest,
 } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
 import { isBetween, type SiteService } from '../../../model/move.ts';
 import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
 import type { Consumer } from '../../../registry/driver.ts';
 import { isLoopback, readAddress } from '../../../support/address.ts';
-import { hash52 } from '../../../support/hash.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
 import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
 import { CallerSurvey, tellsCallers } from './caller-survey.ts';
+import { originDigest, readPlaces, thirdSiteCopies } from './content.ts';
 import type { FactSources } from './fact-sources.ts';
-
-/** Identifies a service of a site in `MoveServiceFacts.origins`. */
-export function originDigest(site: string, serviceId: string): number {
-  return hash52(`${site}\n${serviceId}`);
-}
+import { namesOf } from './new-names.ts';
+import { reused } from './reused.ts';
 
 /**
  * Returns the function that answers for this site. Another site learns who asks the registry only while this site itself
@@ -32,12 +29,17 @@ export function createMoveFacts(
 ): (request: MoveFactsRequest, asker: 'here' | 'peer') => Promise<MoveFacts> {
   const { engine, clock } = sources;
   const survey = new CallerSurvey(sources);
-  return async ({ other }, asker) => {
+  const askPlaces = reused(clock, () => readPlaces(sources));
+  return async ({ other, wantsPlaces, site }, asker) => {
     const { cluster, registry, move } = engine.status();
     const isRecorded = move !== undefined && move.retired === undefined;
     const isAllowed = asker === 'here' || (isRecorded && isBetween(move, cluster, other));
     const isTold = tellsCallers(registry.kind);
-    const answer = isTold && isAllowed ? await survey.read() : undefined;
+    const [answer, places] = await Promise.all([
+      isTold && isAllowed ? survey.read() : undefined,
+      wantsPlaces ? askPlaces() : [],
+    ]);
+    const copied = engine.copiedServices();
     const status = engine.status();
     const { unreadable = [], unreachable = [], unexported = [] } = status.blindSpots ?? {};
     const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
@@ -48,6 +50,9 @@ export function createMoveFacts(
       answer?.consumers ?? new Map(),
       asker,
     );
+    const peer = asker === 'peer' ? site : undefined;
+    const isTarget =
+      status.moves?.some(({ from, to }) => from === other && to === cluster) === true;
     return {
       answering: status.condition.state === 'answering',
       instances: status.nativeInstances,
@@ -60,8 +65,18 @@ export function createMoveFacts(
       missingCopies: missingCopies(engine, status, other),
       provenAgoMs: provenMs === undefined ? undefined : Math.max(0, clock.nowMs() - provenMs),
       callers: isCut ? 'not-asked' : (answer?.coverage ?? (isTold ? 'not-asked' : 'never')),
-      services,
+      services: [
+        ...services,
+        ...(isTarget && peer !== '' ? namesOf(engine, status, other, copied, peer) : []),
+      ],
       callerNames,
+      content: {
+        copies: thirdSiteCopies(engine, copied, other),
+        sites: status.peers.flatMap(({ cluster: name, link }) =>
+          link === 'connected' && name !== other ? originDigest(name, '') : [],
+        ),
+        places: places.map(({ kind, name }) => ({ kind, name: isAllowed ? name : '' })),
+      },
     };
   };
 }
@@ -101,7 +116,7 @@ function servicesOf(
   const byName = new Map<string, MoveServiceFacts>();
   const byKey = new Map<string, MoveServiceFacts>();
   const entry = (name: string): MoveServiceFacts => {
-    const found = byName.get(name) ?? { origins: [], callers: [], isRegistry: false };
+    const found = byName.get(name) ?? MoveServiceFacts.create();
     byName.set(name, found);
     return found;
   };

@@ -5,7 +5,7 @@ import type { SiteService } from '../../../model/move.ts';
 import { defaultKey } from '../../../registry/codec/service-ids.ts';
 import { allScopes, lookupName, namingOf, type Naming } from '../../../sync/plan/lookup-names.ts';
 import { twinsOf } from '../../../sync/plan/twins.ts';
-import { originDigest } from './facts.ts';
+import { originDigest } from './content.ts';
 
 export interface Side {
   readonly site: string;

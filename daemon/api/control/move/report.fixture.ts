@@ -7,7 +7,7 @@ import type { Instance, Service } from '../../../model/service.ts';
 import { defaultKey } from '../../../registry/codec/service-ids.ts';
 import { providerOf } from '../../../sync/plan/twins.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
-import { originDigest } from './facts.ts';
+import { originDigest } from './content.ts';
 
 export function serviceOf(name: string, more: Partial<Service> = {}): Service {
   const texts = { alias: '', description: '', level: '', status: 'UP', registerBy: '' };
@@ -55,7 +55,7 @@ export function telling(
     origins: [originDigest(origin, serviceId)],
     callers: names.map((name) => callerNames.indexOf(name)),
   }));
-  return MoveFacts.create({ answering: true, callers: 'told', callerNames, services });
+  return MoveFacts.create({ answering: true, callers: 'told', callerNames, services, content: {} });
 }
 
 /** Returns the report of a move from the Eureka of `old` to the Nacos of `new`, unless the sides say otherwise. */
@@ -65,12 +65,16 @@ export function reportOf(
   request: Partial<MoveRequest> = {},
 ) {
   const side = { services: [], own: false, state: 'current', hidden: 0, facts: undefined };
-  const facts = MoveFacts.create({ answering: true, callers: 'never' });
+  const facts = MoveFacts.create({ answering: true, callers: 'never', content: {} });
   return buildReport(
     {
       old: { ...side, site: 'old', kind: 'eureka', facts, ...old },
       fresh: { ...side, site: 'new', kind: 'nacos', ...fresh },
       move: { from: 'old', to: 'new' },
+      known: {
+        sites: ['beijing'],
+        copied: [{ site: 'beijing', serviceId: 'ledger', here: serviceOf('ledger'), copies: 2 }],
+      },
       nowMs: 0,
     },
     { text: '', states: [], except: [], offset: 0, limit: 0, ...request },

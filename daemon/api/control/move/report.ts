@@ -16,9 +16,10 @@ import type { ControlBackend } from '../ports.ts';
 import type { InTurn } from '../serve.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-survey.ts';
+import { resolveHosts, withResolvedHosts } from './host-names.ts';
 
 export type ReportSources = Pick<ControlBackend, 'importStatuses' | 'moveFacts'> & {
-  readonly engine: Pick<ControlBackend['engine'], 'siteServices'>;
+  readonly engine: Pick<ControlBackend['engine'], 'siteServices' | 'copiedServices'>;
   readonly sites: Pick<ControlBackend['sites'], 'status'>;
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
 };
@@ -42,18 +43,24 @@ export async function moveReport(
 ): Promise<MoveReport> {
   const wrong = request.states.find((state) => !moveStates.includes(state));
   if (wrong !== undefined) throw wrongArgument('state', wrong, moveStates.join(', '));
+  const { engine } = sources;
   const before = sources.sites.status();
   const { from, to } = chosenPair(before, request);
   const factsOf = async (site: string, other: string): Promise<MoveFacts | undefined> => {
-    if (site === before.cluster) return sources.moveFacts(site, { other }, surveyTimeoutMs);
+    const asked = { other, wantsPlaces: site === from, site: before.cluster };
+    if (site === before.cluster) return sources.moveFacts(site, asked, surveyTimeoutMs);
     if (peerOf(before, site)?.link !== 'connected') return undefined;
     const link = sources.importStatuses().find(({ cluster }) => cluster === site);
     const isSlow = link?.via !== 'push' && tellsCallers(link?.registryKind ?? '');
     const timeoutMs = isSlow ? surveyTimeoutMs : shortTimeoutMs;
     // An earlier version does not know the request, and some sites cannot be dialled. The report says what is unknown then.
-    return sources.moveFacts(site, { other }, timeoutMs).catch(() => undefined);
+    return sources.moveFacts(site, asked, timeoutMs).catch(() => undefined);
   };
-  const [oldFacts, newFacts] = await Promise.all([factsOf(from, to), factsOf(to, from)]);
+  const [oldFacts, newFacts] = await Promise.all([
+    factsOf(from, to),
+    factsOf(to, from),
+    resolveHosts(engine.siteServices(from), engine.siteServices(to)),
+  ]);
   return inTurn(() => {
     // A site may have fallen silent while it was asked.
     const status = sources.sites.status();
@@ -61,7 +68,7 @@ export async function moveReport(
     const sideOf = (site: string, facts: MoveFacts | undefined): ReportSide => {
       const own = site === status.cluster;
       const peer = peerOf(status, site);
-      const services = [...sources.engine.siteServices(site)];
+      const services = Array.from(engine.siteServices(site), withResolvedHosts);
       const readable = services.reduce((sum, { instances }) => sum + instances, 0);
       return {
         site,
@@ -75,7 +82,8 @@ export async function moveReport(
     };
     const move = status.moves?.find((each) => each.from === from && each.to === to);
     const sides = { old: sideOf(from, oldFacts), fresh: sideOf(to, newFacts) };
-    return buildReport({ ...sides, move, nowMs: sources.clock.nowMs() }, request);
+    const known = { sites: sites.map(({ name }) => name), copied: engine.copiedServices() };
+    return buildReport({ ...sides, known, move, nowMs: sources.clock.nowMs() }, request);
   });
 }
 

@@ -4,9 +4,14 @@ import type {
   MoveCounts,
   MoveObstacle,
   MoveReport,
+  MoveService,
   MoveSide,
 } from '../../../../proto/gen/syncer/control/v1/move.ts';
-import type { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import type {
+  MoveFacts,
+  MovePlace,
+} from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import type { Gaps } from './content.ts';
 
 export interface Findings {
   readonly from: MoveSide;
@@ -14,17 +19,22 @@ export interface Findings {
   readonly counts: MoveCounts;
   /** How many applications and addresses the old registry names as its clients. */
   readonly clients: number;
+  readonly rows: readonly MoveService[];
+  /** Of the old registry, without those that are left out. */
+  readonly places: readonly MovePlace[];
+  /** `undefined` if one of the sites has not told what it has. */
+  readonly gaps: Gaps | undefined;
   readonly oldFacts: MoveFacts | undefined;
   /** Instances of the old site that are known here, with those that the report leaves out. */
   readonly knownAtOld: number;
 }
 
+const maxNames = 20;
+
 export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obstacles'> {
-  const { from, to, counts, clients, oldFacts, knownAtOld } = findings;
-  const about = (side: MoveSide, code: string, count: number): MoveObstacle[] =>
-    count > 0 ? [{ code, site: side.site?.name ?? '', count }] : [];
-  const when = (isSo: boolean, side: MoveSide, code: string): MoveObstacle[] =>
-    isSo ? [{ code, site: side.site?.name ?? '', count: 0 }] : [];
+  const { from, to, counts, clients, oldFacts, knownAtOld, places, gaps } = findings;
+  const { copies = [], sites = [] } = oldFacts?.content ?? {};
+  const hasThirdSites = copies.length + sites.length > 0;
 
   const outdated = [from, to].flatMap((side) => when(side.state !== 'current', side, side.state));
   if (outdated.length > 0) return { verdict: 'unknown', obstacles: outdated };
@@ -35,13 +45,26 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
   const against = [
     ...(mayBeTwins ? [] : about(from, 'only-old', counts.onlyOld)),
     ...about(from, 'asked', clients),
+    ...listing(to, 'unreached', gaps?.unreached ?? []),
+    ...listing(to, 'lacking', gaps?.lacking ?? []),
+    // A former name no longer matters once all its callers have moved.
+    ...(hasThirdSites || from.instances + clients > 0 ? withStep(findings, 'name', 'renamed') : []),
+    ...withStep(findings, 'group', 'own-group'),
   ];
   const doubts = [
     ...about(from, 'hidden', hiddenAtOld),
     ...when(from.hidden === undefined, from, 'hidden-unknown'),
     ...(mayBeTwins ? about(to, 'maybe-hidden', counts.onlyOld) : []),
     ...about(from, 'blind-spots', oldFacts?.blindSpots ?? 0),
-    ...when(oldFacts === undefined && from.callers !== 'not-asked', from, 'no-facts'),
+    ...['instances', 'configuration', 'unreadable'].flatMap((kind) =>
+      listing(
+        from,
+        `other-${kind}`,
+        places.flatMap((place) => (place.kind === kind ? place.name : [])),
+      ),
+    ),
+    ...when(gaps === undefined && hasThirdSites, to, 'uncompared'),
+    ...when(oldFacts?.content === undefined && from.callers !== 'not-asked', from, 'no-facts'),
     ...when(from.callers === 'failed', from, 'callers-failed'),
     ...when(from.callers === 'not-asked', from, 'callers-not-asked'),
     ...about(from, 'may-ask', counts.maybeAsking),
@@ -56,4 +79,41 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...when(to.instances + (to.hidden ?? 0) === 0, to, 'empty'),
   ];
   return { verdict: last.length > 0 ? 'unknown' : 'yes', obstacles: last };
+}
+
+function obstacle(
+  { site }: MoveSide,
+  code: string,
+  count = 0,
+  all: readonly string[] = [],
+): MoveObstacle {
+  const names = [...new Set(all)].filter((name) => name !== '').sort();
+  return { code, site: site?.name ?? '', count, names: names.slice(0, maxNames) };
+}
+
+function when(isSo: boolean, side: MoveSide, code: string): MoveObstacle[] {
+  return isSo ? [obstacle(side, code)] : [];
+}
+
+function about(
+  side: MoveSide,
+  code: string,
+  count: number,
+  names?: readonly string[],
+): MoveObstacle[] {
+  return count > 0 ? [obstacle(side, code, count, names)] : [];
+}
+
+function listing(side: MoveSide, code: string, names: readonly string[]): MoveObstacle[] {
+  return about(side, code, names.length, names);
+}
+
+function withStep({ to, rows }: Findings, step: string, code: string): MoveObstacle[] {
+  const found = rows.filter(({ nextStep }) => nextStep === step);
+  return about(
+    to,
+    code,
+    found.length,
+    found.flatMap(({ stepNames }) => stepNames),
+  );
 }

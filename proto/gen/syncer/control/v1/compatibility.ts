@@ -5,12 +5,12 @@
 // source: syncer/control/v1/compatibility.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import { RuleEffects } from './rules.ts';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { RuleEffects } from "./rules.ts";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/compatibility.proto';
+export const protobufFileName = "syncer/control/v1/compatibility.proto";
 
 export interface CompatibilityRequest {
   /** Empty: the newest. */
@@ -47,12 +47,12 @@ export interface CompatibilityChange_AboutEntry {
 }
 
 function createBaseCompatibilityRequest(): CompatibilityRequest {
-  return { level: '' };
+  return { level: "" };
 }
 
 export const CompatibilityRequest: MessageFns<CompatibilityRequest> = {
   encode(message: CompatibilityRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(10).string(message.level);
     }
     return writer;
@@ -62,7 +62,7 @@ export const CompatibilityRequest: MessageFns<CompatibilityRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -96,21 +96,21 @@ export const CompatibilityRequest: MessageFns<CompatibilityRequest> = {
   },
   fromPartial(object: DeepPartial<CompatibilityRequest>): CompatibilityRequest {
     const message = createBaseCompatibilityRequest();
-    message.level = object.level ?? '';
+    message.level = object.level ?? "";
     return message;
   },
 };
 
 function createBaseCompatibilityPlan(): CompatibilityPlan {
-  return { level: '', target: '', levels: [], changes: [], effects: undefined };
+  return { level: "", target: "", levels: [], changes: [], effects: undefined };
 }
 
 export const CompatibilityPlan: MessageFns<CompatibilityPlan> = {
   encode(message: CompatibilityPlan, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(10).string(message.level);
     }
-    if (message.target !== '') {
+    if (message.target !== "") {
       writer.uint32(18).string(message.target);
     }
     for (const v of message.levels) {
@@ -129,7 +129,7 @@ export const CompatibilityPlan: MessageFns<CompatibilityPlan> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -195,35 +195,31 @@ export const CompatibilityPlan: MessageFns<CompatibilityPlan> = {
   },
   fromPartial(object: DeepPartial<CompatibilityPlan>): CompatibilityPlan {
     const message = createBaseCompatibilityPlan();
-    message.level = object.level ?? '';
-    message.target = object.target ?? '';
+    message.level = object.level ?? "";
+    message.target = object.target ?? "";
     message.levels = object.levels?.map((e) => e) || [];
     message.changes = object.changes?.map((e) => CompatibilityChange.fromPartial(e)) || [];
-    message.effects =
-      object.effects !== undefined && object.effects !== null
-        ? RuleEffects.fromPartial(object.effects)
-        : undefined;
+    message.effects = (object.effects !== undefined && object.effects !== null)
+      ? RuleEffects.fromPartial(object.effects)
+      : undefined;
     return message;
   },
 };
 
 function createBaseCompatibilityChange(): CompatibilityChange {
-  return { name: '', since: '', about: {}, concerns: [], concernCount: 0 };
+  return { name: "", since: "", about: {}, concerns: [], concernCount: 0 };
 }
 
 export const CompatibilityChange: MessageFns<CompatibilityChange> = {
   encode(message: CompatibilityChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.since !== '') {
+    if (message.since !== "") {
       writer.uint32(18).string(message.since);
     }
     globalThis.Object.entries(message.about).forEach(([key, value]: [string, string]) => {
-      CompatibilityChange_AboutEntry.encode(
-        { key: key as any, value },
-        writer.uint32(26).fork(),
-      ).join();
+      CompatibilityChange_AboutEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
     });
     for (const v of message.concerns) {
       writer.uint32(34).string(v!);
@@ -238,7 +234,7 @@ export const CompatibilityChange: MessageFns<CompatibilityChange> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -307,8 +303,8 @@ export const CompatibilityChange: MessageFns<CompatibilityChange> = {
   },
   fromPartial(object: DeepPartial<CompatibilityChange>): CompatibilityChange {
     const message = createBaseCompatibilityChange();
-    message.name = object.name ?? '';
-    message.since = object.since ?? '';
+    message.name = object.name ?? "";
+    message.since = object.since ?? "";
     message.about = (globalThis.Object.entries(object.about ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -325,18 +321,15 @@ export const CompatibilityChange: MessageFns<CompatibilityChange> = {
 };
 
 function createBaseCompatibilityChange_AboutEntry(): CompatibilityChange_AboutEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const CompatibilityChange_AboutEntry: MessageFns<CompatibilityChange_AboutEntry> = {
-  encode(
-    message: CompatibilityChange_AboutEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: CompatibilityChange_AboutEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -346,7 +339,7 @@ export const CompatibilityChange_AboutEntry: MessageFns<CompatibilityChange_Abou
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -388,25 +381,20 @@ export const CompatibilityChange_AboutEntry: MessageFns<CompatibilityChange_Abou
   },
   fromPartial(object: DeepPartial<CompatibilityChange_AboutEntry>): CompatibilityChange_AboutEntry {
     const message = createBaseCompatibilityChange_AboutEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -5,7 +5,7 @@
 // source: syncer/control/v1/control.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
   type CallOptions,
   type ChannelCredentials,
@@ -19,16 +19,16 @@ import {
   type Metadata,
   type ServiceError,
   type UntypedServiceImplementation,
-} from '@grpc/grpc-js';
-import { CompatibilityPlan, CompatibilityRequest } from './compatibility.ts';
+} from "@grpc/grpc-js";
+import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
   HeldGroup,
   ListHeldCopiesRequest,
   ListHeldCopiesResponse,
   ReviewHeldRequest,
   ReviewHeldResponse,
-} from './held.ts';
-import { Impact, ImpactRequest } from './impact.ts';
+} from "./held.ts";
+import { Impact, ImpactRequest } from "./impact.ts";
 import {
   CancelMoveRequest,
   CancelMoveResponse,
@@ -40,7 +40,7 @@ import {
   MoveRequest,
   StartMoveRequest,
   StartMoveResponse,
-} from './move.ts';
+} from "./move.ts";
 import {
   CancelReplicasRequest,
   CancelReplicasResponse,
@@ -50,26 +50,21 @@ import {
   ReplicaSetupRequest,
   SwitchToClusterRequest,
   SwitchToClusterResponse,
-} from './replicas.ts';
-import {
-  ApplyRulesRequest,
-  KnownNames,
-  PreviewRulesRequest,
-  RuleEffects,
-  RulesRequest,
-  RulesState,
-} from './rules.ts';
-import { ServiceMatrix, ServiceMatrixRequest } from './service_matrix.ts';
-import { ConfigField } from './settings.ts';
-import { SiteHistory, SiteHistoryRequest } from './site_history.ts';
+} from "./replicas.ts";
+import { ApplyRulesRequest, KnownNames, PreviewRulesRequest, RuleEffects, RulesRequest, RulesState } from "./rules.ts";
+import { ServiceMatrix, ServiceMatrixRequest } from "./service_matrix.ts";
+import { ConfigField } from "./settings.ts";
+import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/control.proto';
+export const protobufFileName = "syncer/control/v1/control.proto";
 
 export interface InviteRequest {
   /** How long it is good for; absent: a day. */
-  forMs?: number | undefined;
+  forMs?:
+    | number
+    | undefined;
   /** What others dial, `host:port`; none: the addresses of this machine. */
   addresses: string[];
 }
@@ -97,7 +92,9 @@ export interface JoinPoolResponse {
   /** All sites of the pool. */
   sites: string[];
   /** This syncer has become a replica of that site, with its settings. */
-  replica?: boolean | undefined;
+  replica?:
+    | boolean
+    | undefined;
   /** This site was a member already, and has only learnt this address of the inviter. The daemon does not restart. */
   newAddress?: string | undefined;
 }
@@ -122,7 +119,9 @@ export interface SecureRequest {
 }
 
 export interface SecureResponse {
-  pool: Pool | undefined;
+  pool:
+    | Pool
+    | undefined;
   /** One for each member that waits and is a syncer of ours. */
   invitations: MemberInvitation[];
   restarts: boolean;
@@ -151,7 +150,9 @@ export interface Pool {
   /** Sites that were expelled, and are not back. */
   expelled: string[];
   /** When the certificate in use ends; it is renewed long before. */
-  certificateEndsMs?: number | undefined;
+  certificateEndsMs?:
+    | number
+    | undefined;
   /** Invitations of this syncer that were used, until they would have expired. */
   used?: UsedInvitations | undefined;
 }
@@ -197,24 +198,28 @@ export interface Text {
 export interface Argument {
   name: string;
   value:
-    | { $case: 'text'; text: string }
-    | { $case: 'number'; number: number }
-    | { $case: 'durationMs'; durationMs: number } //
+    | { $case: "text"; text: string }
+    | { $case: "number"; number: number }
+    | { $case: "durationMs"; durationMs: number }
+    | //
     /** An instant: shown as the time that has passed since, or is left until then, when it is read. */
-    | { $case: 'elapsedSinceMs'; elapsedSinceMs: number }
-    | { $case: 'remainingUntilMs'; remainingUntilMs: number } //
+    { $case: "elapsedSinceMs"; elapsedSinceMs: number }
+    | { $case: "remainingUntilMs"; remainingUntilMs: number }
+    | //
     /** An instant: shown as the time of day, with the date where that is another one. */
-    | { $case: 'atMs'; atMs: number } //
+    { $case: "atMs"; atMs: number }
+    | //
     /** The same, to the second. */
-    | { $case: 'atSecondMs'; atSecondMs: number } //
+    { $case: "atSecondMs"; atSecondMs: number }
+    | //
     /** A text of its own, in the same language. */
-    | { $case: 'inner'; inner: Text }
+    { $case: "inner"; inner: Text }
     | undefined;
 }
 
 /** One thing that is not as it should be. */
 export interface Condition {
-  /** Of proto/health.ts. */
+  /** Of proto/status/health.ts. */
   code: string;
   /** `info`, `warning`, `error`. */
   severity: string;
@@ -222,12 +227,15 @@ export interface Condition {
   subject: string;
   sinceMs?: number | undefined;
   text: Text | undefined;
-  remedy: Text | undefined;
+  remedy:
+    | Text
+    | undefined;
   /** What has come of it so far, as in `Incident.text`; empty: nothing is recorded. */
   incident: Text[];
 }
 
-export interface StateRequest {}
+export interface StateRequest {
+}
 
 export interface WatchStateRequest {
   /** No more often than this; 0: 250 ms. */
@@ -242,7 +250,9 @@ export interface State {
   figures: Figures | undefined;
   peers: Peers | undefined;
   links: Links | undefined;
-  members: Members | undefined;
+  members:
+    | Members
+    | undefined;
   /** Absent: an earlier version, which does not say. */
   pool: Pool | undefined;
 }
@@ -256,9 +266,13 @@ export interface Identity {
   role: string;
   /** In cluster mode: the replica that leads, if one does, and whether one more may fail now. */
   leader?: string | undefined;
-  oneMayFail?: boolean | undefined;
+  oneMayFail?:
+    | boolean
+    | undefined;
   /** Other sites cannot connect to this syncer. Absent: not known, as in an open pool. */
-  dialsOut?: boolean | undefined;
+  dialsOut?:
+    | boolean
+    | undefined;
   /** The connection that this syncer keeps to another site of a closed pool, if it has opened one. */
   uplink?: Uplink | undefined;
 }
@@ -294,16 +308,24 @@ export interface Registry {
   detail: string;
   sinceMs: number;
   roundMs?: number | undefined;
-  intervalMs?: number | undefined;
+  intervalMs?:
+    | number
+    | undefined;
   /**
    * The share of the time that the registry has lately taken to answer reads, 0 to 1: an upper bound of its work.
    * Absent while reads fail, and if the driver does not report it.
    */
-  readShare?: number | undefined;
+  readShare?:
+    | number
+    | undefined;
   /** `registry.maxReadShare`; absent if it is not set. */
-  maxReadShare?: number | undefined;
+  maxReadShare?:
+    | number
+    | undefined;
   /** The longest time that a change now waits for the next read; absent like `read_share`. */
-  readDelayMs?: number | undefined;
+  readDelayMs?:
+    | number
+    | undefined;
   /** Whether `max_read_share` has lately made a read wait; absent like `read_share`. */
   readCapped?: boolean | undefined;
 }
@@ -333,18 +355,28 @@ export interface Figures {
   leasesLastRoundMs?: number | undefined;
   held: number;
   conflicts: number;
-  storeTrouble?: string | undefined;
+  storeTrouble?:
+    | string
+    | undefined;
   /** Of the slowest edge: an average over edges would hide it; `samples` are those of all. */
-  lag: Lag | undefined;
+  lag:
+    | Lag
+    | undefined;
   /** All copies were taken out, and none is written. */
   withdrawn: boolean;
   /** As those of a peer, where all are paused. */
   pausedSinceMs?: number | undefined;
-  pausedUntilMs?: number | undefined;
+  pausedUntilMs?:
+    | number
+    | undefined;
   /** Services with instances of which none is up; absent while the registry does not answer. Versions count as one. */
-  servicesDown?: number | undefined;
+  servicesDown?:
+    | number
+    | undefined;
   /** Those of all sites 24 hours ago; absent if the history does not reach back so far. */
-  copiesDayAgo?: number | undefined;
+  copiesDayAgo?:
+    | number
+    | undefined;
   /** All services of the registry, counted in the same way. */
   services?: number | undefined;
 }
@@ -356,7 +388,9 @@ export interface Lag {
   p50Ms?: number | undefined;
   p99Ms?: number | undefined;
   worstMs?: number | undefined;
-  lastSampleMs?: number | undefined;
+  lastSampleMs?:
+    | number
+    | undefined;
   /** How far the figures may be off. Absent: the true ones are longer, and nobody knows by how much. */
   p50ErrorMs?: number | undefined;
   p99ErrorMs?: number | undefined;
@@ -373,7 +407,9 @@ export interface Peer {
   link: string;
   linkReason: string;
   sinceMs: number;
-  lastHeardMs?: number | undefined;
+  lastHeardMs?:
+    | number
+    | undefined;
   /** `healthy`, `unknown`. */
   originHealth: string;
   originReason: string;
@@ -385,47 +421,85 @@ export interface Peer {
   copies: number;
   pending: number;
   held: number;
-  expiresAtMs?: number | undefined;
+  expiresAtMs?:
+    | number
+    | undefined;
   /** When it wants to be back, as it has announced. */
   awayUntilMs?: number | undefined;
   paused: boolean;
-  lag: Lag | undefined;
+  lag:
+    | Lag
+    | undefined;
   /** Kind of the peer's registry; empty until it is connected, and where a peer does not say it. */
   registryKind: string;
   /** Absent: not paused, or by an earlier version. */
-  pausedSinceMs?: number | undefined;
+  pausedSinceMs?:
+    | number
+    | undefined;
   /** When it goes on by itself; absent: when somebody resumes. */
-  pausedUntilMs?: number | undefined;
+  pausedUntilMs?:
+    | number
+    | undefined;
   /** Instances that consumers here find otherwise than at the origin, or not at all. */
-  differences?: number | undefined;
+  differences?:
+    | number
+    | undefined;
   /** Those that are left out here by a rule, or because another instance has their endpoint. */
-  leftOut?: number | undefined;
+  leftOut?:
+    | number
+    | undefined;
   /** Copies whose endpoints nobody can reach. */
-  unreachable?: number | undefined;
+  unreachable?:
+    | number
+    | undefined;
   /** Instances that the origin's own rules keep back; absent where it does not say. */
-  withheld?: number | undefined;
+  withheld?:
+    | number
+    | undefined;
   /** Absent: none is set for it. */
-  objective?: Objective | undefined;
+  objective?:
+    | Objective
+    | undefined;
   /** What it hears of other sites, as it tells; absent where it does not. */
-  links?: Links | undefined;
+  links?:
+    | Links
+    | undefined;
   /** Absent where the site does not report it. */
-  registryVersion?: string | undefined;
+  registryVersion?:
+    | string
+    | undefined;
   /** The syncer that writes the copies there; absent while none reports to us. */
-  leader?: string | undefined;
+  leader?:
+    | string
+    | undefined;
   /** The site through which it was last followed; absent: directly. */
-  relay?: string | undefined;
+  relay?:
+    | string
+    | undefined;
   /** Other sites cannot connect to it. In an open pool: it has opened the stream with its export. */
-  dialsOut?: boolean | undefined;
+  dialsOut?:
+    | boolean
+    | undefined;
   /** Its export has not arrived completely, or a change of it has been waiting here for a second. */
-  catchingUp?: boolean | undefined;
+  catchingUp?:
+    | boolean
+    | undefined;
   /** All relays on the way to it, beginning with `relay`; absent: directly. */
-  route?: Route | undefined;
+  route?:
+    | Route
+    | undefined;
   /** It is only known from the member list of the pool: this syncer has not heard it since its start. */
-  unheard?: boolean | undefined;
+  unheard?:
+    | boolean
+    | undefined;
   /** Those of `differences` that are written here, and that consumers cannot call as at the origin. */
-  impaired?: number | undefined;
+  impaired?:
+    | number
+    | undefined;
   /** Copies that consumers find under another name, although no rule renames them. */
-  renamed?: number | undefined;
+  renamed?:
+    | number
+    | undefined;
   /** Services that it cannot export; absent: none, or it does not say. */
   unexported?: number | undefined;
 }
@@ -441,7 +515,9 @@ export interface Objective {
   withinMs: number;
   days: number;
   /** The share so far; absent: nothing was measured yet. */
-  achieved?: number | undefined;
+  achieved?:
+    | number
+    | undefined;
   /** For how long in all it may fail, and how much of that is left; below 0: it was missed. */
   budgetMs: number;
   leftMs: number;
@@ -462,21 +538,31 @@ export interface Link {
   reason: string;
   sinceMs: number;
   /** Copies at its end; absent where the other side does not say. */
-  instances?: number | undefined;
+  instances?:
+    | number
+    | undefined;
   /** Measured by the importing side; for links that start here, as it told us, or absent. */
   lag: Lag | undefined;
   provenEqualMs?: number | undefined;
-  roundTripMs?: number | undefined;
+  roundTripMs?:
+    | number
+    | undefined;
   /** Links that start here: what the peer has acknowledged of the export. */
-  acknowledgedRevision?: number | undefined;
+  acknowledgedRevision?:
+    | number
+    | undefined;
   /** `subscribe` or `push`; empty: not open. */
   transport: string;
   /** Those of a peer; of a link that starts here, as the other side told us, or absent. */
   differences?: number | undefined;
   leftOut?: number | undefined;
-  unreachable?: number | undefined;
+  unreachable?:
+    | number
+    | undefined;
   /** Links that start here: instances that the rules here do not offer to that site. */
-  withheld?: number | undefined;
+  withheld?:
+    | number
+    | undefined;
   /** Those of a peer. */
   impaired?: number | undefined;
   renamed?: number | undefined;
@@ -515,7 +601,8 @@ export interface JoinFailure {
   detail: string;
 }
 
-export interface TopologyRequest {}
+export interface TopologyRequest {
+}
 
 export interface Topology {
   nowMs: number;
@@ -563,7 +650,9 @@ export interface ServiceKey {
 }
 
 export interface ListServicesRequest {
-  page: PageRequest | undefined;
+  page:
+    | PageRequest
+    | undefined;
   /** Part of a name, app, id; case does not count. */
   text: string;
   /** Only services with copies of this cluster; the own cluster's name: with native instances. */
@@ -600,7 +689,9 @@ export interface ListInstancesRequest {
   /** `native`, `in-sync`, `pending`, `kept`, `held`, `quarantined`, `left-out`; empty: all. */
   state: string;
   /** `UP`, `DOWN`, `STARTING`, `OUTOFSERVICE`, `TESTING`, or `not-up` for all but the first. */
-  status?: string | undefined;
+  status?:
+    | string
+    | undefined;
   /** Only the instances of the service with this `MatrixRow.id`. */
   service?: string | undefined;
 }
@@ -630,7 +721,9 @@ export interface InstanceRow {
   expiresAtMs?: number | undefined;
   sinceMs: number;
   /** Why nobody can reach its endpoints; absent: somebody can, or it is not known. */
-  unreachable: Text | undefined;
+  unreachable:
+    | Text
+    | undefined;
   /** Only for a written copy, and only if the driver says it. */
   view?: ConsumerView | undefined;
 }
@@ -717,7 +810,9 @@ export interface WhyAnswer {
   /** As far as the registry knows, consumers here reach it. */
   reachable: boolean;
   sentence: Text | undefined;
-  action: WhyAction | undefined;
+  action:
+    | WhyAction
+    | undefined;
   /** Who has it: this site first, then those that have it or cannot say. */
   sites: WhySite[];
   /** The first instances that fit, and how many there are. */
@@ -726,7 +821,9 @@ export interface WhyAnswer {
   /** What was decided about it, newest first. */
   history: Activity[];
   /** Of the copies that fit: the first name that consumers ask for, and each different difference. */
-  view?: ConsumerView | undefined;
+  view?:
+    | ConsumerView
+    | undefined;
   /** Absent if no instance that fits is in the registry. */
   probe?: Probe | undefined;
 }
@@ -748,14 +845,18 @@ export interface WhyAction {
   verb: string;
   /** The site, service, address or rule that it is done to; empty: all of them, or none. */
   target: string;
-  label: Text | undefined;
+  label:
+    | Text
+    | undefined;
   /** The same on the command line. */
   command: string;
 }
 
 export interface WhySite {
   cluster: string;
-  text: Text | undefined;
+  text:
+    | Text
+    | undefined;
   /** Whether it dials out, and its relays; absent: it is simply dialled. */
   route?: Text | undefined;
 }
@@ -870,7 +971,9 @@ export interface SiteComparison {
   /** `equal`, `different`, `unknown`. */
   state: string;
   /** Why it is not known. */
-  reason: Text | undefined;
+  reason:
+    | Text
+    | undefined;
   /** Instances that its registry holds of its own; absent where it does not say. */
   registered?: number | undefined;
   exported: number;
@@ -889,7 +992,9 @@ export interface Difference {
    */
   kind: string;
   cluster: string;
-  service: ServiceKey | undefined;
+  service:
+    | ServiceKey
+    | undefined;
   /** Empty: it is not here. */
   instanceId: string;
   originInstanceId: string;
@@ -912,7 +1017,9 @@ export interface HeldRemoval {
   originServiceId: string;
   originInstanceId: string;
   heldSinceMs: number;
-  reason: Text | undefined;
+  reason:
+    | Text
+    | undefined;
   /** `waiting`, `keep`, `approved`. */
   decision: string;
   /** Name of the service that the copy is in; empty: the copy has just gone. */
@@ -922,15 +1029,10 @@ export interface HeldRemoval {
 }
 
 export interface HeldSelection {
-  which:
-    | { $case: 'ids'; ids: Ids }
-    | { $case: 'cluster'; cluster: string }
-    | { $case: 'all'; all: boolean }
-    | {
-        $case: 'group';
-        group: HeldGroup;
-      }
-    | undefined;
+  which: { $case: "ids"; ids: Ids } | { $case: "cluster"; cluster: string } | { $case: "all"; all: boolean } | {
+    $case: "group";
+    group: HeldGroup;
+  } | undefined;
 }
 
 export interface Ids {
@@ -938,7 +1040,9 @@ export interface Ids {
 }
 
 export interface KeepRequest {
-  selection: HeldSelection | undefined;
+  selection:
+    | HeldSelection
+    | undefined;
   /** Absent: until their origin names them again. */
   untilMs?: number | undefined;
 }
@@ -954,7 +1058,8 @@ export interface PauseRequest {
   untilMs?: number | undefined;
 }
 
-export interface StopWaitingRequest {}
+export interface StopWaitingRequest {
+}
 
 export interface StopWaitingResponse {
   /** False if the syncer was not waiting. */
@@ -1055,7 +1160,8 @@ export interface ForceLeaveRequest {
   prune: boolean;
 }
 
-export interface ForceLeaveResponse {}
+export interface ForceLeaveResponse {
+}
 
 export interface KeysRequest {
   /** `list`, `install`, `use`, `remove`. */
@@ -1094,7 +1200,9 @@ export interface ListActivityRequest {
   instance: string;
   action: string;
   /** For paging; absent: from now. */
-  beforeMs?: number | undefined;
+  beforeMs?:
+    | number
+    | undefined;
   /** 1 to 1,000; 0: 100. */
   limit: number;
 }
@@ -1109,7 +1217,9 @@ export interface Activity {
   cluster: string;
   service: string;
   instance: string;
-  reason: Text | undefined;
+  reason:
+    | Text
+    | undefined;
   /** Absent: nobody; the syncer did it by itself. */
   by: Person | undefined;
 }
@@ -1138,7 +1248,9 @@ export interface Incident {
   cluster: string;
   fromMs: number;
   /** Absent: it goes on. */
-  toMs?: number | undefined;
+  toMs?:
+    | number
+    | undefined;
   /** One sentence; its parts are joined by the reader's language. */
   text: Text[];
   /** Of the last decision that belongs to it. */
@@ -1176,13 +1288,16 @@ export interface DiagnosticResult {
   id: string;
   /** `ok`, `warn`, `fail`, `skipped`. */
   status: string;
-  text: Text | undefined;
+  text:
+    | Text
+    | undefined;
   /** Absent when there is nothing to do. */
   remedy: Text | undefined;
   durationMs: number;
 }
 
-export interface ConfigRequest {}
+export interface ConfigRequest {
+}
 
 export interface ConfigState {
   /** Changes with every applied change. */
@@ -1197,7 +1312,9 @@ export interface ConfigState {
    */
   secretsSealed: boolean;
   /** The rules are those of a site of several replicas. A value that overrides the file has the source `site`. */
-  sharesRules?: boolean | undefined;
+  sharesRules?:
+    | boolean
+    | undefined;
   /** The entry `registry.options` of a built-in driver, option by option. Empty if that entry is hidden. */
   driverOptions: ConfigEntry[];
 }
@@ -1215,7 +1332,9 @@ export interface ConfigEntry {
   /** What the key is for, by language, where a registry driver brings the key. */
   about: { [key: string]: string };
   /** What the daemon uses instead of a default: a site that involves no other machine listens on loopback only. */
-  effective?: string | undefined;
+  effective?:
+    | string
+    | undefined;
   /** Absent: an earlier version, or an option of an external driver. */
   field: ConfigField | undefined;
 }
@@ -1263,7 +1382,9 @@ export interface ApplyConfigRequest {
   expectedVersion: string;
   changes: ConfigChange[];
   /** Nobody has agreed to removals: rules that would remove many copies wait for a person. */
-  unconfirmed?: boolean | undefined;
+  unconfirmed?:
+    | boolean
+    | undefined;
   /** The rules in the file replace those of the site. */
   overwrite?: boolean | undefined;
 }
@@ -1278,7 +1399,8 @@ export interface ApplyConfigResponse {
   restartKeys: string[];
 }
 
-export interface WhoAmIRequest {}
+export interface WhoAmIRequest {
+}
 
 export interface Person {
   /** Of the account, the token, or as the provider names who signed in; empty: not known. */
@@ -1294,14 +1416,19 @@ export interface Token {
   role: string;
   createdMs: number;
   /** Absent: it has no end. */
-  expiresMs?: number | undefined;
+  expiresMs?:
+    | number
+    | undefined;
   /** When it was last asked with, to the minute; absent: never. */
-  usedMs?: number | undefined;
+  usedMs?:
+    | number
+    | undefined;
   /** Who made it. */
   by: Person | undefined;
 }
 
-export interface ListTokensRequest {}
+export interface ListTokensRequest {
+}
 
 export interface ListTokensResponse {
   tokens: Token[];
@@ -1315,7 +1442,9 @@ export interface CreateTokenRequest {
 }
 
 export interface CreateTokenResponse {
-  token: Token | undefined;
+  token:
+    | Token
+    | undefined;
   /** Shown once: the daemon keeps its hash alone. */
   secret: string;
 }
@@ -1324,7 +1453,8 @@ export interface WithdrawTokenRequest {
   name: string;
 }
 
-export interface WithdrawTokenResponse {}
+export interface WithdrawTokenResponse {
+}
 
 export interface UiLinkRequest {
   /** What the page may do; empty: all that the caller may. */
@@ -1342,11 +1472,14 @@ export interface ShutdownRequest {
   reason: string;
 }
 
-export interface ShutdownResponse {}
+export interface ShutdownResponse {
+}
 
-export interface RestartRequest {}
+export interface RestartRequest {
+}
 
-export interface RestartResponse {}
+export interface RestartResponse {
+}
 
 export interface AcceptRequest {
   /** Only asks what would be accepted. */
@@ -1376,7 +1509,8 @@ export interface ProbeAddressResponse {
   detail: Argument[];
 }
 
-export interface ClusterRequest {}
+export interface ClusterRequest {
+}
 
 export interface ClusterState {
   /** `single` or `cluster`; with `single` nothing else is there but the names. */
@@ -1386,16 +1520,24 @@ export interface ClusterState {
   /** `leader` or `follower`. */
   role: string;
   /** Absent: nobody leads that this replica knows of. */
-  leader?: string | undefined;
+  leader?:
+    | string
+    | undefined;
   /** The leader's term. */
   epoch?: number | undefined;
   replicas: Replica[];
   etcd?: ClusterEtcd | undefined;
-  mapping?: ClusterMapping | undefined;
+  mapping?:
+    | ClusterMapping
+    | undefined;
   /** Why nobody leads, or why the leader may not write; absent: neither is so. */
-  trouble?: Text | undefined;
+  trouble?:
+    | Text
+    | undefined;
   /** Whether the site stays in sync when one more machine fails now; absent with `single`. */
-  oneMayFail?: boolean | undefined;
+  oneMayFail?:
+    | boolean
+    | undefined;
   /** The same as a sentence, with its reason. */
   oneMayFailText?: Text | undefined;
 }
@@ -1423,7 +1565,9 @@ export interface ClusterEtcd {
   members: number;
   bytes: number;
   /** Whether all members use mutual TLS; of an existing etcd, whether the connections to it use TLS. Absent: unknown. */
-  encrypted?: boolean | undefined;
+  encrypted?:
+    | boolean
+    | undefined;
   /** The same as a sentence, with what the change-over waits for. */
   encryptedText?: Text | undefined;
 }
@@ -1438,7 +1582,8 @@ export interface ClusterMapping {
   unreadable: string[];
 }
 
-export interface TransferLeaderRequest {}
+export interface TransferLeaderRequest {
+}
 
 export interface TransferLeaderResponse {
   from: string;
@@ -1451,7 +1596,8 @@ export interface RemoveReplicaRequest {
   rejoin: boolean;
 }
 
-export interface RemoveReplicaResponse {}
+export interface RemoveReplicaResponse {
+}
 
 function createBaseInviteRequest(): InviteRequest {
   return { forMs: undefined, addresses: [] };
@@ -1472,7 +1618,7 @@ export const InviteRequest: MessageFns<InviteRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1521,12 +1667,12 @@ export const InviteRequest: MessageFns<InviteRequest> = {
 };
 
 function createBaseInviteResponse(): InviteResponse {
-  return { code: '', expiresMs: 0, addresses: [], restarts: false, id: undefined };
+  return { code: "", expiresMs: 0, addresses: [], restarts: false, id: undefined };
 }
 
 export const InviteResponse: MessageFns<InviteResponse> = {
   encode(message: InviteResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
     if (message.expiresMs !== 0) {
@@ -1548,7 +1694,7 @@ export const InviteResponse: MessageFns<InviteResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1614,7 +1760,7 @@ export const InviteResponse: MessageFns<InviteResponse> = {
   },
   fromPartial(object: DeepPartial<InviteResponse>): InviteResponse {
     const message = createBaseInviteResponse();
-    message.code = object.code ?? '';
+    message.code = object.code ?? "";
     message.expiresMs = object.expiresMs ?? 0;
     message.addresses = object.addresses?.map((e) => e) || [];
     message.restarts = object.restarts ?? false;
@@ -1624,12 +1770,12 @@ export const InviteResponse: MessageFns<InviteResponse> = {
 };
 
 function createBaseJoinPoolRequest(): JoinPoolRequest {
-  return { code: '', leavePool: undefined };
+  return { code: "", leavePool: undefined };
 }
 
 export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
   encode(message: JoinPoolRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
     if (message.leavePool !== undefined) {
@@ -1642,7 +1788,7 @@ export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1684,19 +1830,19 @@ export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
   },
   fromPartial(object: DeepPartial<JoinPoolRequest>): JoinPoolRequest {
     const message = createBaseJoinPoolRequest();
-    message.code = object.code ?? '';
+    message.code = object.code ?? "";
     message.leavePool = object.leavePool ?? undefined;
     return message;
   },
 };
 
 function createBaseJoinPoolResponse(): JoinPoolResponse {
-  return { site: '', sites: [], replica: undefined, newAddress: undefined };
+  return { site: "", sites: [], replica: undefined, newAddress: undefined };
 }
 
 export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
   encode(message: JoinPoolResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
     for (const v of message.sites) {
@@ -1715,7 +1861,7 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1773,7 +1919,7 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
   },
   fromPartial(object: DeepPartial<JoinPoolResponse>): JoinPoolResponse {
     const message = createBaseJoinPoolResponse();
-    message.site = object.site ?? '';
+    message.site = object.site ?? "";
     message.sites = object.sites?.map((e) => e) || [];
     message.replica = object.replica ?? undefined;
     message.newAddress = object.newAddress ?? undefined;
@@ -1782,12 +1928,12 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
 };
 
 function createBaseExpelRequest(): ExpelRequest {
-  return { site: '', removeCopies: false };
+  return { site: "", removeCopies: false };
 }
 
 export const ExpelRequest: MessageFns<ExpelRequest> = {
   encode(message: ExpelRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
     if (message.removeCopies !== false) {
@@ -1800,7 +1946,7 @@ export const ExpelRequest: MessageFns<ExpelRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1842,7 +1988,7 @@ export const ExpelRequest: MessageFns<ExpelRequest> = {
   },
   fromPartial(object: DeepPartial<ExpelRequest>): ExpelRequest {
     const message = createBaseExpelRequest();
-    message.site = object.site ?? '';
+    message.site = object.site ?? "";
     message.removeCopies = object.removeCopies ?? false;
     return message;
   },
@@ -1870,7 +2016,7 @@ export const ExpelResponse: MessageFns<ExpelResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1943,7 +2089,7 @@ export const SecureRequest: MessageFns<SecureRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2004,7 +2150,7 @@ export const SecureResponse: MessageFns<SecureResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2054,8 +2200,7 @@ export const SecureResponse: MessageFns<SecureResponse> = {
   },
   fromPartial(object: DeepPartial<SecureResponse>): SecureResponse {
     const message = createBaseSecureResponse();
-    message.pool =
-      object.pool !== undefined && object.pool !== null ? Pool.fromPartial(object.pool) : undefined;
+    message.pool = (object.pool !== undefined && object.pool !== null) ? Pool.fromPartial(object.pool) : undefined;
     message.invitations = object.invitations?.map((e) => MemberInvitation.fromPartial(e)) || [];
     message.restarts = object.restarts ?? false;
     return message;
@@ -2063,18 +2208,18 @@ export const SecureResponse: MessageFns<SecureResponse> = {
 };
 
 function createBaseMemberInvitation(): MemberInvitation {
-  return { site: '', node: '', code: '' };
+  return { site: "", node: "", code: "" };
 }
 
 export const MemberInvitation: MessageFns<MemberInvitation> = {
   encode(message: MemberInvitation, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(26).string(message.code);
     }
     return writer;
@@ -2084,7 +2229,7 @@ export const MemberInvitation: MessageFns<MemberInvitation> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2134,19 +2279,19 @@ export const MemberInvitation: MessageFns<MemberInvitation> = {
   },
   fromPartial(object: DeepPartial<MemberInvitation>): MemberInvitation {
     const message = createBaseMemberInvitation();
-    message.site = object.site ?? '';
-    message.node = object.node ?? '';
-    message.code = object.code ?? '';
+    message.site = object.site ?? "";
+    message.node = object.node ?? "";
+    message.code = object.code ?? "";
     return message;
   },
 };
 
 function createBasePool(): Pool {
   return {
-    standing: '',
+    standing: "",
     sites: [],
     waiting: [],
-    expelledBy: '',
+    expelledBy: "",
     expelled: [],
     certificateEndsMs: undefined,
     used: undefined,
@@ -2155,7 +2300,7 @@ function createBasePool(): Pool {
 
 export const Pool: MessageFns<Pool> = {
   encode(message: Pool, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.standing !== '') {
+    if (message.standing !== "") {
       writer.uint32(10).string(message.standing);
     }
     for (const v of message.sites) {
@@ -2164,7 +2309,7 @@ export const Pool: MessageFns<Pool> = {
     for (const v of message.waiting) {
       writer.uint32(26).string(v!);
     }
-    if (message.expelledBy !== '') {
+    if (message.expelledBy !== "") {
       writer.uint32(34).string(message.expelledBy);
     }
     for (const v of message.expelled) {
@@ -2183,7 +2328,7 @@ export const Pool: MessageFns<Pool> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2265,16 +2410,15 @@ export const Pool: MessageFns<Pool> = {
   },
   fromPartial(object: DeepPartial<Pool>): Pool {
     const message = createBasePool();
-    message.standing = object.standing ?? '';
+    message.standing = object.standing ?? "";
     message.sites = object.sites?.map((e) => e) || [];
     message.waiting = object.waiting?.map((e) => e) || [];
-    message.expelledBy = object.expelledBy ?? '';
+    message.expelledBy = object.expelledBy ?? "";
     message.expelled = object.expelled?.map((e) => e) || [];
     message.certificateEndsMs = object.certificateEndsMs ?? undefined;
-    message.used =
-      object.used !== undefined && object.used !== null
-        ? UsedInvitations.fromPartial(object.used)
-        : undefined;
+    message.used = (object.used !== undefined && object.used !== null)
+      ? UsedInvitations.fromPartial(object.used)
+      : undefined;
     return message;
   },
 };
@@ -2295,7 +2439,7 @@ export const UsedInvitations: MessageFns<UsedInvitations> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2335,18 +2479,18 @@ export const UsedInvitations: MessageFns<UsedInvitations> = {
 };
 
 function createBaseUsedInvitation(): UsedInvitation {
-  return { id: '', site: '', node: '', usedMs: 0 };
+  return { id: "", site: "", node: "", usedMs: 0 };
 }
 
 export const UsedInvitation: MessageFns<UsedInvitation> = {
   encode(message: UsedInvitation, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(26).string(message.node);
     }
     if (message.usedMs !== 0) {
@@ -2359,7 +2503,7 @@ export const UsedInvitation: MessageFns<UsedInvitation> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2417,21 +2561,21 @@ export const UsedInvitation: MessageFns<UsedInvitation> = {
   },
   fromPartial(object: DeepPartial<UsedInvitation>): UsedInvitation {
     const message = createBaseUsedInvitation();
-    message.id = object.id ?? '';
-    message.site = object.site ?? '';
-    message.node = object.node ?? '';
+    message.id = object.id ?? "";
+    message.site = object.site ?? "";
+    message.node = object.node ?? "";
     message.usedMs = object.usedMs ?? 0;
     return message;
   },
 };
 
 function createBaseVersionRequest(): VersionRequest {
-  return { clientVersion: '', apiMin: 0, apiMax: 0 };
+  return { clientVersion: "", apiMin: 0, apiMax: 0 };
 }
 
 export const VersionRequest: MessageFns<VersionRequest> = {
   encode(message: VersionRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.clientVersion !== '') {
+    if (message.clientVersion !== "") {
       writer.uint32(10).string(message.clientVersion);
     }
     if (message.apiMin !== 0) {
@@ -2447,7 +2591,7 @@ export const VersionRequest: MessageFns<VersionRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2497,7 +2641,7 @@ export const VersionRequest: MessageFns<VersionRequest> = {
   },
   fromPartial(object: DeepPartial<VersionRequest>): VersionRequest {
     const message = createBaseVersionRequest();
-    message.clientVersion = object.clientVersion ?? '';
+    message.clientVersion = object.clientVersion ?? "";
     message.apiMin = object.apiMin ?? 0;
     message.apiMax = object.apiMax ?? 0;
     return message;
@@ -2506,21 +2650,21 @@ export const VersionRequest: MessageFns<VersionRequest> = {
 
 function createBaseVersionResponse(): VersionResponse {
   return {
-    version: '',
+    version: "",
     apiMin: 0,
     apiMax: 0,
     compatible: false,
-    runtime: '',
+    runtime: "",
     pid: 0,
     startedMs: 0,
-    dataDirectory: '',
-    user: '',
+    dataDirectory: "",
+    user: "",
   };
 }
 
 export const VersionResponse: MessageFns<VersionResponse> = {
   encode(message: VersionResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(10).string(message.version);
     }
     if (message.apiMin !== 0) {
@@ -2532,7 +2676,7 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     if (message.compatible !== false) {
       writer.uint32(32).bool(message.compatible);
     }
-    if (message.runtime !== '') {
+    if (message.runtime !== "") {
       writer.uint32(42).string(message.runtime);
     }
     if (message.pid !== 0) {
@@ -2541,10 +2685,10 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     if (message.startedMs !== 0) {
       writer.uint32(57).double(message.startedMs);
     }
-    if (message.dataDirectory !== '') {
+    if (message.dataDirectory !== "") {
       writer.uint32(66).string(message.dataDirectory);
     }
-    if (message.user !== '') {
+    if (message.user !== "") {
       writer.uint32(74).string(message.user);
     }
     return writer;
@@ -2554,7 +2698,7 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2652,26 +2796,26 @@ export const VersionResponse: MessageFns<VersionResponse> = {
   },
   fromPartial(object: DeepPartial<VersionResponse>): VersionResponse {
     const message = createBaseVersionResponse();
-    message.version = object.version ?? '';
+    message.version = object.version ?? "";
     message.apiMin = object.apiMin ?? 0;
     message.apiMax = object.apiMax ?? 0;
     message.compatible = object.compatible ?? false;
-    message.runtime = object.runtime ?? '';
+    message.runtime = object.runtime ?? "";
     message.pid = object.pid ?? 0;
     message.startedMs = object.startedMs ?? 0;
-    message.dataDirectory = object.dataDirectory ?? '';
-    message.user = object.user ?? '';
+    message.dataDirectory = object.dataDirectory ?? "";
+    message.user = object.user ?? "";
     return message;
   },
 };
 
 function createBaseText(): Text {
-  return { key: '', arguments: [] };
+  return { key: "", arguments: [] };
 }
 
 export const Text: MessageFns<Text> = {
   encode(message: Text, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     for (const v of message.arguments) {
@@ -2684,7 +2828,7 @@ export const Text: MessageFns<Text> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2726,44 +2870,44 @@ export const Text: MessageFns<Text> = {
   },
   fromPartial(object: DeepPartial<Text>): Text {
     const message = createBaseText();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.arguments = object.arguments?.map((e) => Argument.fromPartial(e)) || [];
     return message;
   },
 };
 
 function createBaseArgument(): Argument {
-  return { name: '', value: undefined };
+  return { name: "", value: undefined };
 }
 
 export const Argument: MessageFns<Argument> = {
   encode(message: Argument, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     switch (message.value?.$case) {
-      case 'text':
+      case "text":
         writer.uint32(18).string(message.value.text);
         break;
-      case 'number':
+      case "number":
         writer.uint32(25).double(message.value.number);
         break;
-      case 'durationMs':
+      case "durationMs":
         writer.uint32(33).double(message.value.durationMs);
         break;
-      case 'elapsedSinceMs':
+      case "elapsedSinceMs":
         writer.uint32(41).double(message.value.elapsedSinceMs);
         break;
-      case 'remainingUntilMs':
+      case "remainingUntilMs":
         writer.uint32(49).double(message.value.remainingUntilMs);
         break;
-      case 'atMs':
+      case "atMs":
         writer.uint32(57).double(message.value.atMs);
         break;
-      case 'atSecondMs':
+      case "atSecondMs":
         writer.uint32(65).double(message.value.atSecondMs);
         break;
-      case 'inner':
+      case "inner":
         Text.encode(message.value.inner, writer.uint32(74).fork()).join();
         break;
     }
@@ -2774,7 +2918,7 @@ export const Argument: MessageFns<Argument> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2796,7 +2940,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'text', text: reader.string() };
+            message.value = { $case: "text", text: reader.string() };
             continue;
           }
           case 3: {
@@ -2804,7 +2948,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'number', number: reader.double() };
+            message.value = { $case: "number", number: reader.double() };
             continue;
           }
           case 4: {
@@ -2812,7 +2956,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'durationMs', durationMs: reader.double() };
+            message.value = { $case: "durationMs", durationMs: reader.double() };
             continue;
           }
           case 5: {
@@ -2820,7 +2964,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'elapsedSinceMs', elapsedSinceMs: reader.double() };
+            message.value = { $case: "elapsedSinceMs", elapsedSinceMs: reader.double() };
             continue;
           }
           case 6: {
@@ -2828,7 +2972,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'remainingUntilMs', remainingUntilMs: reader.double() };
+            message.value = { $case: "remainingUntilMs", remainingUntilMs: reader.double() };
             continue;
           }
           case 7: {
@@ -2836,7 +2980,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'atMs', atMs: reader.double() };
+            message.value = { $case: "atMs", atMs: reader.double() };
             continue;
           }
           case 8: {
@@ -2844,7 +2988,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'atSecondMs', atSecondMs: reader.double() };
+            message.value = { $case: "atSecondMs", atSecondMs: reader.double() };
             continue;
           }
           case 9: {
@@ -2852,7 +2996,7 @@ export const Argument: MessageFns<Argument> = {
               break;
             }
 
-            message.value = { $case: 'inner', inner: Text.decode(reader, reader.uint32()) };
+            message.value = { $case: "inner", inner: Text.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -2872,59 +3016,53 @@ export const Argument: MessageFns<Argument> = {
   },
   fromPartial(object: DeepPartial<Argument>): Argument {
     const message = createBaseArgument();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     switch (object.value?.$case) {
-      case 'text': {
+      case "text": {
         if (object.value?.text !== undefined && object.value?.text !== null) {
-          message.value = { $case: 'text', text: object.value.text };
+          message.value = { $case: "text", text: object.value.text };
         }
         break;
       }
-      case 'number': {
+      case "number": {
         if (object.value?.number !== undefined && object.value?.number !== null) {
-          message.value = { $case: 'number', number: object.value.number };
+          message.value = { $case: "number", number: object.value.number };
         }
         break;
       }
-      case 'durationMs': {
+      case "durationMs": {
         if (object.value?.durationMs !== undefined && object.value?.durationMs !== null) {
-          message.value = { $case: 'durationMs', durationMs: object.value.durationMs };
+          message.value = { $case: "durationMs", durationMs: object.value.durationMs };
         }
         break;
       }
-      case 'elapsedSinceMs': {
+      case "elapsedSinceMs": {
         if (object.value?.elapsedSinceMs !== undefined && object.value?.elapsedSinceMs !== null) {
-          message.value = { $case: 'elapsedSinceMs', elapsedSinceMs: object.value.elapsedSinceMs };
+          message.value = { $case: "elapsedSinceMs", elapsedSinceMs: object.value.elapsedSinceMs };
         }
         break;
       }
-      case 'remainingUntilMs': {
-        if (
-          object.value?.remainingUntilMs !== undefined &&
-          object.value?.remainingUntilMs !== null
-        ) {
-          message.value = {
-            $case: 'remainingUntilMs',
-            remainingUntilMs: object.value.remainingUntilMs,
-          };
+      case "remainingUntilMs": {
+        if (object.value?.remainingUntilMs !== undefined && object.value?.remainingUntilMs !== null) {
+          message.value = { $case: "remainingUntilMs", remainingUntilMs: object.value.remainingUntilMs };
         }
         break;
       }
-      case 'atMs': {
+      case "atMs": {
         if (object.value?.atMs !== undefined && object.value?.atMs !== null) {
-          message.value = { $case: 'atMs', atMs: object.value.atMs };
+          message.value = { $case: "atMs", atMs: object.value.atMs };
         }
         break;
       }
-      case 'atSecondMs': {
+      case "atSecondMs": {
         if (object.value?.atSecondMs !== undefined && object.value?.atSecondMs !== null) {
-          message.value = { $case: 'atSecondMs', atSecondMs: object.value.atSecondMs };
+          message.value = { $case: "atSecondMs", atSecondMs: object.value.atSecondMs };
         }
         break;
       }
-      case 'inner': {
+      case "inner": {
         if (object.value?.inner !== undefined && object.value?.inner !== null) {
-          message.value = { $case: 'inner', inner: Text.fromPartial(object.value.inner) };
+          message.value = { $case: "inner", inner: Text.fromPartial(object.value.inner) };
         }
         break;
       }
@@ -2934,26 +3072,18 @@ export const Argument: MessageFns<Argument> = {
 };
 
 function createBaseCondition(): Condition {
-  return {
-    code: '',
-    severity: '',
-    subject: '',
-    sinceMs: undefined,
-    text: undefined,
-    remedy: undefined,
-    incident: [],
-  };
+  return { code: "", severity: "", subject: "", sinceMs: undefined, text: undefined, remedy: undefined, incident: [] };
 }
 
 export const Condition: MessageFns<Condition> = {
   encode(message: Condition, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
-    if (message.severity !== '') {
+    if (message.severity !== "") {
       writer.uint32(18).string(message.severity);
     }
-    if (message.subject !== '') {
+    if (message.subject !== "") {
       writer.uint32(26).string(message.subject);
     }
     if (message.sinceMs !== undefined) {
@@ -2975,7 +3105,7 @@ export const Condition: MessageFns<Condition> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3057,16 +3187,14 @@ export const Condition: MessageFns<Condition> = {
   },
   fromPartial(object: DeepPartial<Condition>): Condition {
     const message = createBaseCondition();
-    message.code = object.code ?? '';
-    message.severity = object.severity ?? '';
-    message.subject = object.subject ?? '';
+    message.code = object.code ?? "";
+    message.severity = object.severity ?? "";
+    message.subject = object.subject ?? "";
     message.sinceMs = object.sinceMs ?? undefined;
-    message.text =
-      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
-    message.remedy =
-      object.remedy !== undefined && object.remedy !== null
-        ? Text.fromPartial(object.remedy)
-        : undefined;
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
+    message.remedy = (object.remedy !== undefined && object.remedy !== null)
+      ? Text.fromPartial(object.remedy)
+      : undefined;
     message.incident = object.incident?.map((e) => Text.fromPartial(e)) || [];
     return message;
   },
@@ -3085,7 +3213,7 @@ export const StateRequest: MessageFns<StateRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3131,7 +3259,7 @@ export const WatchStateRequest: MessageFns<WatchStateRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3220,7 +3348,7 @@ export const State: MessageFns<State> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3319,47 +3447,35 @@ export const State: MessageFns<State> = {
   fromPartial(object: DeepPartial<State>): State {
     const message = createBaseState();
     message.nowMs = object.nowMs ?? 0;
-    message.identity =
-      object.identity !== undefined && object.identity !== null
-        ? Identity.fromPartial(object.identity)
-        : undefined;
-    message.summary =
-      object.summary !== undefined && object.summary !== null
-        ? Summary.fromPartial(object.summary)
-        : undefined;
-    message.registry =
-      object.registry !== undefined && object.registry !== null
-        ? Registry.fromPartial(object.registry)
-        : undefined;
-    message.figures =
-      object.figures !== undefined && object.figures !== null
-        ? Figures.fromPartial(object.figures)
-        : undefined;
-    message.peers =
-      object.peers !== undefined && object.peers !== null
-        ? Peers.fromPartial(object.peers)
-        : undefined;
-    message.links =
-      object.links !== undefined && object.links !== null
-        ? Links.fromPartial(object.links)
-        : undefined;
-    message.members =
-      object.members !== undefined && object.members !== null
-        ? Members.fromPartial(object.members)
-        : undefined;
-    message.pool =
-      object.pool !== undefined && object.pool !== null ? Pool.fromPartial(object.pool) : undefined;
+    message.identity = (object.identity !== undefined && object.identity !== null)
+      ? Identity.fromPartial(object.identity)
+      : undefined;
+    message.summary = (object.summary !== undefined && object.summary !== null)
+      ? Summary.fromPartial(object.summary)
+      : undefined;
+    message.registry = (object.registry !== undefined && object.registry !== null)
+      ? Registry.fromPartial(object.registry)
+      : undefined;
+    message.figures = (object.figures !== undefined && object.figures !== null)
+      ? Figures.fromPartial(object.figures)
+      : undefined;
+    message.peers = (object.peers !== undefined && object.peers !== null) ? Peers.fromPartial(object.peers) : undefined;
+    message.links = (object.links !== undefined && object.links !== null) ? Links.fromPartial(object.links) : undefined;
+    message.members = (object.members !== undefined && object.members !== null)
+      ? Members.fromPartial(object.members)
+      : undefined;
+    message.pool = (object.pool !== undefined && object.pool !== null) ? Pool.fromPartial(object.pool) : undefined;
     return message;
   },
 };
 
 function createBaseIdentity(): Identity {
   return {
-    cluster: '',
-    node: '',
-    version: '',
+    cluster: "",
+    node: "",
+    version: "",
     startedMs: 0,
-    role: '',
+    role: "",
     leader: undefined,
     oneMayFail: undefined,
     dialsOut: undefined,
@@ -3369,19 +3485,19 @@ function createBaseIdentity(): Identity {
 
 export const Identity: MessageFns<Identity> = {
   encode(message: Identity, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(26).string(message.version);
     }
     if (message.startedMs !== 0) {
       writer.uint32(33).double(message.startedMs);
     }
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(42).string(message.role);
     }
     if (message.leader !== undefined) {
@@ -3403,7 +3519,7 @@ export const Identity: MessageFns<Identity> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3501,32 +3617,31 @@ export const Identity: MessageFns<Identity> = {
   },
   fromPartial(object: DeepPartial<Identity>): Identity {
     const message = createBaseIdentity();
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
-    message.version = object.version ?? '';
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
+    message.version = object.version ?? "";
     message.startedMs = object.startedMs ?? 0;
-    message.role = object.role ?? '';
+    message.role = object.role ?? "";
     message.leader = object.leader ?? undefined;
     message.oneMayFail = object.oneMayFail ?? undefined;
     message.dialsOut = object.dialsOut ?? undefined;
-    message.uplink =
-      object.uplink !== undefined && object.uplink !== null
-        ? Uplink.fromPartial(object.uplink)
-        : undefined;
+    message.uplink = (object.uplink !== undefined && object.uplink !== null)
+      ? Uplink.fromPartial(object.uplink)
+      : undefined;
     return message;
   },
 };
 
 function createBaseUplink(): Uplink {
-  return { site: '', address: '', proxy: undefined, sinceMs: 0 };
+  return { site: "", address: "", proxy: undefined, sinceMs: 0 };
 }
 
 export const Uplink: MessageFns<Uplink> = {
   encode(message: Uplink, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
     if (message.proxy !== undefined) {
@@ -3542,7 +3657,7 @@ export const Uplink: MessageFns<Uplink> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3600,8 +3715,8 @@ export const Uplink: MessageFns<Uplink> = {
   },
   fromPartial(object: DeepPartial<Uplink>): Uplink {
     const message = createBaseUplink();
-    message.site = object.site ?? '';
-    message.address = object.address ?? '';
+    message.site = object.site ?? "";
+    message.address = object.address ?? "";
     message.proxy = object.proxy ?? undefined;
     message.sinceMs = object.sinceMs ?? 0;
     return message;
@@ -3609,12 +3724,12 @@ export const Uplink: MessageFns<Uplink> = {
 };
 
 function createBaseSummary(): Summary {
-  return { overall: '', sentence: [], conditions: [], live: false, ready: false };
+  return { overall: "", sentence: [], conditions: [], live: false, ready: false };
 }
 
 export const Summary: MessageFns<Summary> = {
   encode(message: Summary, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.overall !== '') {
+    if (message.overall !== "") {
       writer.uint32(10).string(message.overall);
     }
     for (const v of message.sentence) {
@@ -3636,7 +3751,7 @@ export const Summary: MessageFns<Summary> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3702,7 +3817,7 @@ export const Summary: MessageFns<Summary> = {
   },
   fromPartial(object: DeepPartial<Summary>): Summary {
     const message = createBaseSummary();
-    message.overall = object.overall ?? '';
+    message.overall = object.overall ?? "";
     message.sentence = object.sentence?.map((e) => Text.fromPartial(e)) || [];
     message.conditions = object.conditions?.map((e) => Condition.fromPartial(e)) || [];
     message.live = object.live ?? false;
@@ -3713,13 +3828,13 @@ export const Summary: MessageFns<Summary> = {
 
 function createBaseRegistry(): Registry {
   return {
-    kind: '',
-    address: '',
-    version: '',
+    kind: "",
+    address: "",
+    version: "",
     findings: {},
-    state: '',
-    reason: '',
-    detail: '',
+    state: "",
+    reason: "",
+    detail: "",
     sinceMs: 0,
     roundMs: undefined,
     intervalMs: undefined,
@@ -3732,25 +3847,25 @@ function createBaseRegistry(): Registry {
 
 export const Registry: MessageFns<Registry> = {
   encode(message: Registry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(26).string(message.version);
     }
     globalThis.Object.entries(message.findings).forEach(([key, value]: [string, string]) => {
       Registry_FindingsEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
     });
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(42).string(message.state);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(50).string(message.reason);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(58).string(message.detail);
     }
     if (message.sinceMs !== 0) {
@@ -3781,7 +3896,7 @@ export const Registry: MessageFns<Registry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3922,20 +4037,21 @@ export const Registry: MessageFns<Registry> = {
   },
   fromPartial(object: DeepPartial<Registry>): Registry {
     const message = createBaseRegistry();
-    message.kind = object.kind ?? '';
-    message.address = object.address ?? '';
-    message.version = object.version ?? '';
-    message.findings = (
-      globalThis.Object.entries(object.findings ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
-    message.state = object.state ?? '';
-    message.reason = object.reason ?? '';
-    message.detail = object.detail ?? '';
+    message.kind = object.kind ?? "";
+    message.address = object.address ?? "";
+    message.version = object.version ?? "";
+    message.findings = (globalThis.Object.entries(object.findings ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.state = object.state ?? "";
+    message.reason = object.reason ?? "";
+    message.detail = object.detail ?? "";
     message.sinceMs = object.sinceMs ?? 0;
     message.roundMs = object.roundMs ?? undefined;
     message.intervalMs = object.intervalMs ?? undefined;
@@ -3948,15 +4064,15 @@ export const Registry: MessageFns<Registry> = {
 };
 
 function createBaseRegistry_FindingsEntry(): Registry_FindingsEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const Registry_FindingsEntry: MessageFns<Registry_FindingsEntry> = {
   encode(message: Registry_FindingsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -3966,7 +4082,7 @@ export const Registry_FindingsEntry: MessageFns<Registry_FindingsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4008,8 +4124,8 @@ export const Registry_FindingsEntry: MessageFns<Registry_FindingsEntry> = {
   },
   fromPartial(object: DeepPartial<Registry_FindingsEntry>): Registry_FindingsEntry {
     const message = createBaseRegistry_FindingsEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
@@ -4023,7 +4139,7 @@ function createBaseFigures(): Figures {
     foreignInstances: 0,
     exportedServices: 0,
     exportedInstances: 0,
-    exportEpoch: '',
+    exportEpoch: "",
     exportRevision: 0,
     queueWaiting: 0,
     queueInFlight: 0,
@@ -4068,7 +4184,7 @@ export const Figures: MessageFns<Figures> = {
     if (message.exportedInstances !== 0) {
       writer.uint32(56).uint64(message.exportedInstances);
     }
-    if (message.exportEpoch !== '') {
+    if (message.exportEpoch !== "") {
       writer.uint32(66).string(message.exportEpoch);
     }
     if (message.exportRevision !== 0) {
@@ -4132,7 +4248,7 @@ export const Figures: MessageFns<Figures> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4373,7 +4489,7 @@ export const Figures: MessageFns<Figures> = {
     message.foreignInstances = object.foreignInstances ?? 0;
     message.exportedServices = object.exportedServices ?? 0;
     message.exportedInstances = object.exportedInstances ?? 0;
-    message.exportEpoch = object.exportEpoch ?? '';
+    message.exportEpoch = object.exportEpoch ?? "";
     message.exportRevision = object.exportRevision ?? 0;
     message.queueWaiting = object.queueWaiting ?? 0;
     message.queueInFlight = object.queueInFlight ?? 0;
@@ -4385,8 +4501,7 @@ export const Figures: MessageFns<Figures> = {
     message.held = object.held ?? 0;
     message.conflicts = object.conflicts ?? 0;
     message.storeTrouble = object.storeTrouble ?? undefined;
-    message.lag =
-      object.lag !== undefined && object.lag !== null ? Lag.fromPartial(object.lag) : undefined;
+    message.lag = (object.lag !== undefined && object.lag !== null) ? Lag.fromPartial(object.lag) : undefined;
     message.withdrawn = object.withdrawn ?? false;
     message.pausedSinceMs = object.pausedSinceMs ?? undefined;
     message.pausedUntilMs = object.pausedUntilMs ?? undefined;
@@ -4447,7 +4562,7 @@ export const Lag: MessageFns<Lag> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4574,7 +4689,7 @@ export const Peers: MessageFns<Peers> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4615,13 +4730,13 @@ export const Peers: MessageFns<Peers> = {
 
 function createBasePeer(): Peer {
   return {
-    cluster: '',
-    link: '',
-    linkReason: '',
+    cluster: "",
+    link: "",
+    linkReason: "",
     sinceMs: 0,
     lastHeardMs: undefined,
-    originHealth: '',
-    originReason: '',
+    originHealth: "",
+    originReason: "",
     provenEqualMs: undefined,
     clockOffsetMs: undefined,
     roundTripMs: undefined,
@@ -4634,7 +4749,7 @@ function createBasePeer(): Peer {
     awayUntilMs: undefined,
     paused: false,
     lag: undefined,
-    registryKind: '',
+    registryKind: "",
     pausedSinceMs: undefined,
     pausedUntilMs: undefined,
     differences: undefined,
@@ -4658,13 +4773,13 @@ function createBasePeer(): Peer {
 
 export const Peer: MessageFns<Peer> = {
   encode(message: Peer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.link !== '') {
+    if (message.link !== "") {
       writer.uint32(18).string(message.link);
     }
-    if (message.linkReason !== '') {
+    if (message.linkReason !== "") {
       writer.uint32(26).string(message.linkReason);
     }
     if (message.sinceMs !== 0) {
@@ -4673,10 +4788,10 @@ export const Peer: MessageFns<Peer> = {
     if (message.lastHeardMs !== undefined) {
       writer.uint32(41).double(message.lastHeardMs);
     }
-    if (message.originHealth !== '') {
+    if (message.originHealth !== "") {
       writer.uint32(50).string(message.originHealth);
     }
-    if (message.originReason !== '') {
+    if (message.originReason !== "") {
       writer.uint32(58).string(message.originReason);
     }
     if (message.provenEqualMs !== undefined) {
@@ -4715,7 +4830,7 @@ export const Peer: MessageFns<Peer> = {
     if (message.lag !== undefined) {
       Lag.encode(message.lag, writer.uint32(146).fork()).join();
     }
-    if (message.registryKind !== '') {
+    if (message.registryKind !== "") {
       writer.uint32(154).string(message.registryKind);
     }
     if (message.pausedSinceMs !== undefined) {
@@ -4779,7 +4894,7 @@ export const Peer: MessageFns<Peer> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5109,13 +5224,13 @@ export const Peer: MessageFns<Peer> = {
   },
   fromPartial(object: DeepPartial<Peer>): Peer {
     const message = createBasePeer();
-    message.cluster = object.cluster ?? '';
-    message.link = object.link ?? '';
-    message.linkReason = object.linkReason ?? '';
+    message.cluster = object.cluster ?? "";
+    message.link = object.link ?? "";
+    message.linkReason = object.linkReason ?? "";
     message.sinceMs = object.sinceMs ?? 0;
     message.lastHeardMs = object.lastHeardMs ?? undefined;
-    message.originHealth = object.originHealth ?? '';
-    message.originReason = object.originReason ?? '';
+    message.originHealth = object.originHealth ?? "";
+    message.originReason = object.originReason ?? "";
     message.provenEqualMs = object.provenEqualMs ?? undefined;
     message.clockOffsetMs = object.clockOffsetMs ?? undefined;
     message.roundTripMs = object.roundTripMs ?? undefined;
@@ -5127,32 +5242,24 @@ export const Peer: MessageFns<Peer> = {
     message.expiresAtMs = object.expiresAtMs ?? undefined;
     message.awayUntilMs = object.awayUntilMs ?? undefined;
     message.paused = object.paused ?? false;
-    message.lag =
-      object.lag !== undefined && object.lag !== null ? Lag.fromPartial(object.lag) : undefined;
-    message.registryKind = object.registryKind ?? '';
+    message.lag = (object.lag !== undefined && object.lag !== null) ? Lag.fromPartial(object.lag) : undefined;
+    message.registryKind = object.registryKind ?? "";
     message.pausedSinceMs = object.pausedSinceMs ?? undefined;
     message.pausedUntilMs = object.pausedUntilMs ?? undefined;
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
     message.withheld = object.withheld ?? undefined;
-    message.objective =
-      object.objective !== undefined && object.objective !== null
-        ? Objective.fromPartial(object.objective)
-        : undefined;
-    message.links =
-      object.links !== undefined && object.links !== null
-        ? Links.fromPartial(object.links)
-        : undefined;
+    message.objective = (object.objective !== undefined && object.objective !== null)
+      ? Objective.fromPartial(object.objective)
+      : undefined;
+    message.links = (object.links !== undefined && object.links !== null) ? Links.fromPartial(object.links) : undefined;
     message.registryVersion = object.registryVersion ?? undefined;
     message.leader = object.leader ?? undefined;
     message.relay = object.relay ?? undefined;
     message.dialsOut = object.dialsOut ?? undefined;
     message.catchingUp = object.catchingUp ?? undefined;
-    message.route =
-      object.route !== undefined && object.route !== null
-        ? Route.fromPartial(object.route)
-        : undefined;
+    message.route = (object.route !== undefined && object.route !== null) ? Route.fromPartial(object.route) : undefined;
     message.unheard = object.unheard ?? undefined;
     message.impaired = object.impaired ?? undefined;
     message.renamed = object.renamed ?? undefined;
@@ -5177,7 +5284,7 @@ export const Route: MessageFns<Route> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5217,15 +5324,7 @@ export const Route: MessageFns<Route> = {
 };
 
 function createBaseObjective(): Objective {
-  return {
-    share: 0,
-    withinMs: 0,
-    days: 0,
-    achieved: undefined,
-    budgetMs: 0,
-    leftMs: 0,
-    measuredMs: 0,
-  };
+  return { share: 0, withinMs: 0, days: 0, achieved: undefined, budgetMs: 0, leftMs: 0, measuredMs: 0 };
 }
 
 export const Objective: MessageFns<Objective> = {
@@ -5258,7 +5357,7 @@ export const Objective: MessageFns<Objective> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5367,7 +5466,7 @@ export const Links: MessageFns<Links> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5408,17 +5507,17 @@ export const Links: MessageFns<Links> = {
 
 function createBaseLink(): Link {
   return {
-    from: '',
-    to: '',
-    state: '',
-    reason: '',
+    from: "",
+    to: "",
+    state: "",
+    reason: "",
     sinceMs: 0,
     instances: undefined,
     lag: undefined,
     provenEqualMs: undefined,
     roundTripMs: undefined,
     acknowledgedRevision: undefined,
-    transport: '',
+    transport: "",
     differences: undefined,
     leftOut: undefined,
     unreachable: undefined,
@@ -5431,16 +5530,16 @@ function createBaseLink(): Link {
 
 export const Link: MessageFns<Link> = {
   encode(message: Link, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(10).string(message.from);
     }
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(18).string(message.to);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(26).string(message.state);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(34).string(message.reason);
     }
     if (message.sinceMs !== 0) {
@@ -5461,7 +5560,7 @@ export const Link: MessageFns<Link> = {
     if (message.acknowledgedRevision !== undefined) {
       writer.uint32(80).uint64(message.acknowledgedRevision);
     }
-    if (message.transport !== '') {
+    if (message.transport !== "") {
       writer.uint32(90).string(message.transport);
     }
     if (message.differences !== undefined) {
@@ -5492,7 +5591,7 @@ export const Link: MessageFns<Link> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5662,18 +5761,17 @@ export const Link: MessageFns<Link> = {
   },
   fromPartial(object: DeepPartial<Link>): Link {
     const message = createBaseLink();
-    message.from = object.from ?? '';
-    message.to = object.to ?? '';
-    message.state = object.state ?? '';
-    message.reason = object.reason ?? '';
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
+    message.state = object.state ?? "";
+    message.reason = object.reason ?? "";
     message.sinceMs = object.sinceMs ?? 0;
     message.instances = object.instances ?? undefined;
-    message.lag =
-      object.lag !== undefined && object.lag !== null ? Lag.fromPartial(object.lag) : undefined;
+    message.lag = (object.lag !== undefined && object.lag !== null) ? Lag.fromPartial(object.lag) : undefined;
     message.provenEqualMs = object.provenEqualMs ?? undefined;
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.acknowledgedRevision = object.acknowledgedRevision ?? undefined;
-    message.transport = object.transport ?? '';
+    message.transport = object.transport ?? "";
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
@@ -5686,7 +5784,7 @@ export const Link: MessageFns<Link> = {
 };
 
 function createBaseMembers(): Members {
-  return { members: [], joinState: '', joinFailures: [] };
+  return { members: [], joinState: "", joinFailures: [] };
 }
 
 export const Members: MessageFns<Members> = {
@@ -5694,7 +5792,7 @@ export const Members: MessageFns<Members> = {
     for (const v of message.members) {
       Member.encode(v!, writer.uint32(10).fork()).join();
     }
-    if (message.joinState !== '') {
+    if (message.joinState !== "") {
       writer.uint32(18).string(message.joinState);
     }
     for (const v of message.joinFailures) {
@@ -5707,7 +5805,7 @@ export const Members: MessageFns<Members> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5758,7 +5856,7 @@ export const Members: MessageFns<Members> = {
   fromPartial(object: DeepPartial<Members>): Members {
     const message = createBaseMembers();
     message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
-    message.joinState = object.joinState ?? '';
+    message.joinState = object.joinState ?? "";
     message.joinFailures = object.joinFailures?.map((e) => JoinFailure.fromPartial(e)) || [];
     return message;
   },
@@ -5766,12 +5864,12 @@ export const Members: MessageFns<Members> = {
 
 function createBaseMember(): Member {
   return {
-    name: '',
-    address: '',
+    name: "",
+    address: "",
     port: 0,
-    status: '',
+    status: "",
     tags: {},
-    cluster: '',
+    cluster: "",
     roundTripMs: undefined,
     sinceMs: 0,
     self: false,
@@ -5780,22 +5878,22 @@ function createBaseMember(): Member {
 
 export const Member: MessageFns<Member> = {
   encode(message: Member, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
     if (message.port !== 0) {
       writer.uint32(24).uint32(message.port);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(34).string(message.status);
     }
     globalThis.Object.entries(message.tags).forEach(([key, value]: [string, string]) => {
       Member_TagsEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
     });
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(50).string(message.cluster);
     }
     if (message.roundTripMs !== undefined) {
@@ -5814,7 +5912,7 @@ export const Member: MessageFns<Member> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5915,10 +6013,10 @@ export const Member: MessageFns<Member> = {
   },
   fromPartial(object: DeepPartial<Member>): Member {
     const message = createBaseMember();
-    message.name = object.name ?? '';
-    message.address = object.address ?? '';
+    message.name = object.name ?? "";
+    message.address = object.address ?? "";
     message.port = object.port ?? 0;
-    message.status = object.status ?? '';
+    message.status = object.status ?? "";
     message.tags = (globalThis.Object.entries(object.tags ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -5928,7 +6026,7 @@ export const Member: MessageFns<Member> = {
       },
       {},
     );
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.sinceMs = object.sinceMs ?? 0;
     message.self = object.self ?? false;
@@ -5937,15 +6035,15 @@ export const Member: MessageFns<Member> = {
 };
 
 function createBaseMember_TagsEntry(): Member_TagsEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
   encode(message: Member_TagsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -5955,7 +6053,7 @@ export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5997,25 +6095,25 @@ export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
   },
   fromPartial(object: DeepPartial<Member_TagsEntry>): Member_TagsEntry {
     const message = createBaseMember_TagsEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseJoinFailure(): JoinFailure {
-  return { address: '', reason: '', detail: '' };
+  return { address: "", reason: "", detail: "" };
 }
 
 export const JoinFailure: MessageFns<JoinFailure> = {
   encode(message: JoinFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(10).string(message.address);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(18).string(message.reason);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(26).string(message.detail);
     }
     return writer;
@@ -6025,7 +6123,7 @@ export const JoinFailure: MessageFns<JoinFailure> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6075,9 +6173,9 @@ export const JoinFailure: MessageFns<JoinFailure> = {
   },
   fromPartial(object: DeepPartial<JoinFailure>): JoinFailure {
     const message = createBaseJoinFailure();
-    message.address = object.address ?? '';
-    message.reason = object.reason ?? '';
-    message.detail = object.detail ?? '';
+    message.address = object.address ?? "";
+    message.reason = object.reason ?? "";
+    message.detail = object.detail ?? "";
     return message;
   },
 };
@@ -6095,7 +6193,7 @@ export const TopologyRequest: MessageFns<TopologyRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6150,7 +6248,7 @@ export const Topology: MessageFns<Topology> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6211,28 +6309,20 @@ export const Topology: MessageFns<Topology> = {
     message.nowMs = object.nowMs ?? 0;
     message.clusters = object.clusters?.map((e) => TopologyCluster.fromPartial(e)) || [];
     message.links = object.links?.map((e) => Link.fromPartial(e)) || [];
-    message.between =
-      object.between !== undefined && object.between !== null
-        ? Links.fromPartial(object.between)
-        : undefined;
+    message.between = (object.between !== undefined && object.between !== null)
+      ? Links.fromPartial(object.between)
+      : undefined;
     return message;
   },
 };
 
 function createBaseTopologyCluster(): TopologyCluster {
-  return {
-    name: '',
-    self: false,
-    registryKind: undefined,
-    replicas: [],
-    services: undefined,
-    instances: undefined,
-  };
+  return { name: "", self: false, registryKind: undefined, replicas: [], services: undefined, instances: undefined };
 }
 
 export const TopologyCluster: MessageFns<TopologyCluster> = {
   encode(message: TopologyCluster, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     if (message.self !== false) {
@@ -6257,7 +6347,7 @@ export const TopologyCluster: MessageFns<TopologyCluster> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6331,7 +6421,7 @@ export const TopologyCluster: MessageFns<TopologyCluster> = {
   },
   fromPartial(object: DeepPartial<TopologyCluster>): TopologyCluster {
     const message = createBaseTopologyCluster();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     message.self = object.self ?? false;
     message.registryKind = object.registryKind ?? undefined;
     message.replicas = object.replicas?.map((e) => TopologyReplica.fromPartial(e)) || [];
@@ -6342,15 +6432,15 @@ export const TopologyCluster: MessageFns<TopologyCluster> = {
 };
 
 function createBaseTopologyReplica(): TopologyReplica {
-  return { node: '', status: '', leader: undefined };
+  return { node: "", status: "", leader: undefined };
 }
 
 export const TopologyReplica: MessageFns<TopologyReplica> = {
   encode(message: TopologyReplica, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(10).string(message.node);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(18).string(message.status);
     }
     if (message.leader !== undefined) {
@@ -6363,7 +6453,7 @@ export const TopologyReplica: MessageFns<TopologyReplica> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6413,15 +6503,15 @@ export const TopologyReplica: MessageFns<TopologyReplica> = {
   },
   fromPartial(object: DeepPartial<TopologyReplica>): TopologyReplica {
     const message = createBaseTopologyReplica();
-    message.node = object.node ?? '';
-    message.status = object.status ?? '';
+    message.node = object.node ?? "";
+    message.status = object.status ?? "";
     message.leader = object.leader ?? undefined;
     return message;
   },
 };
 
 function createBasePageRequest(): PageRequest {
-  return { offset: 0, limit: 0, sortBy: '', descending: false };
+  return { offset: 0, limit: 0, sortBy: "", descending: false };
 }
 
 export const PageRequest: MessageFns<PageRequest> = {
@@ -6432,7 +6522,7 @@ export const PageRequest: MessageFns<PageRequest> = {
     if (message.limit !== 0) {
       writer.uint32(16).uint32(message.limit);
     }
-    if (message.sortBy !== '') {
+    if (message.sortBy !== "") {
       writer.uint32(26).string(message.sortBy);
     }
     if (message.descending !== false) {
@@ -6445,7 +6535,7 @@ export const PageRequest: MessageFns<PageRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6505,34 +6595,34 @@ export const PageRequest: MessageFns<PageRequest> = {
     const message = createBasePageRequest();
     message.offset = object.offset ?? 0;
     message.limit = object.limit ?? 0;
-    message.sortBy = object.sortBy ?? '';
+    message.sortBy = object.sortBy ?? "";
     message.descending = object.descending ?? false;
     return message;
   },
 };
 
 function createBaseServiceKey(): ServiceKey {
-  return { domain: '', project: '', environment: '', app: '', name: '', version: '' };
+  return { domain: "", project: "", environment: "", app: "", name: "", version: "" };
 }
 
 export const ServiceKey: MessageFns<ServiceKey> = {
   encode(message: ServiceKey, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.domain !== '') {
+    if (message.domain !== "") {
       writer.uint32(10).string(message.domain);
     }
-    if (message.project !== '') {
+    if (message.project !== "") {
       writer.uint32(18).string(message.project);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(26).string(message.environment);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(34).string(message.app);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(42).string(message.name);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(50).string(message.version);
     }
     return writer;
@@ -6542,7 +6632,7 @@ export const ServiceKey: MessageFns<ServiceKey> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6616,18 +6706,18 @@ export const ServiceKey: MessageFns<ServiceKey> = {
   },
   fromPartial(object: DeepPartial<ServiceKey>): ServiceKey {
     const message = createBaseServiceKey();
-    message.domain = object.domain ?? '';
-    message.project = object.project ?? '';
-    message.environment = object.environment ?? '';
-    message.app = object.app ?? '';
-    message.name = object.name ?? '';
-    message.version = object.version ?? '';
+    message.domain = object.domain ?? "";
+    message.project = object.project ?? "";
+    message.environment = object.environment ?? "";
+    message.app = object.app ?? "";
+    message.name = object.name ?? "";
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseListServicesRequest(): ListServicesRequest {
-  return { page: undefined, text: '', cluster: '' };
+  return { page: undefined, text: "", cluster: "" };
 }
 
 export const ListServicesRequest: MessageFns<ListServicesRequest> = {
@@ -6635,10 +6725,10 @@ export const ListServicesRequest: MessageFns<ListServicesRequest> = {
     if (message.page !== undefined) {
       PageRequest.encode(message.page, writer.uint32(10).fork()).join();
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(18).string(message.text);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(26).string(message.cluster);
     }
     return writer;
@@ -6648,7 +6738,7 @@ export const ListServicesRequest: MessageFns<ListServicesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6698,12 +6788,11 @@ export const ListServicesRequest: MessageFns<ListServicesRequest> = {
   },
   fromPartial(object: DeepPartial<ListServicesRequest>): ListServicesRequest {
     const message = createBaseListServicesRequest();
-    message.page =
-      object.page !== undefined && object.page !== null
-        ? PageRequest.fromPartial(object.page)
-        : undefined;
-    message.text = object.text ?? '';
-    message.cluster = object.cluster ?? '';
+    message.page = (object.page !== undefined && object.page !== null)
+      ? PageRequest.fromPartial(object.page)
+      : undefined;
+    message.text = object.text ?? "";
+    message.cluster = object.cluster ?? "";
     return message;
   },
 };
@@ -6727,7 +6816,7 @@ export const ListServicesResponse: MessageFns<ListServicesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6778,8 +6867,8 @@ export const ListServicesResponse: MessageFns<ListServicesResponse> = {
 function createBaseServiceRow(): ServiceRow {
   return {
     key: undefined,
-    serviceId: '',
-    madeBy: '',
+    serviceId: "",
+    madeBy: "",
     nativeInstances: 0,
     foreignInstances: {},
     health: undefined,
@@ -6793,23 +6882,18 @@ export const ServiceRow: MessageFns<ServiceRow> = {
     if (message.key !== undefined) {
       ServiceKey.encode(message.key, writer.uint32(10).fork()).join();
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
-    if (message.madeBy !== '') {
+    if (message.madeBy !== "") {
       writer.uint32(26).string(message.madeBy);
     }
     if (message.nativeInstances !== 0) {
       writer.uint32(32).uint64(message.nativeInstances);
     }
-    globalThis.Object.entries(message.foreignInstances).forEach(
-      ([key, value]: [string, number]) => {
-        ServiceRow_ForeignInstancesEntry.encode(
-          { key: key as any, value },
-          writer.uint32(42).fork(),
-        ).join();
-      },
-    );
+    globalThis.Object.entries(message.foreignInstances).forEach(([key, value]: [string, number]) => {
+      ServiceRow_ForeignInstancesEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
+    });
     if (message.health !== undefined) {
       writer.uint32(50).string(message.health);
     }
@@ -6826,7 +6910,7 @@ export const ServiceRow: MessageFns<ServiceRow> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -6919,21 +7003,19 @@ export const ServiceRow: MessageFns<ServiceRow> = {
   },
   fromPartial(object: DeepPartial<ServiceRow>): ServiceRow {
     const message = createBaseServiceRow();
-    message.key =
-      object.key !== undefined && object.key !== null
-        ? ServiceKey.fromPartial(object.key)
-        : undefined;
-    message.serviceId = object.serviceId ?? '';
-    message.madeBy = object.madeBy ?? '';
+    message.key = (object.key !== undefined && object.key !== null) ? ServiceKey.fromPartial(object.key) : undefined;
+    message.serviceId = object.serviceId ?? "";
+    message.madeBy = object.madeBy ?? "";
     message.nativeInstances = object.nativeInstances ?? 0;
-    message.foreignInstances = (
-      globalThis.Object.entries(object.foreignInstances ?? {}) as [string, number][]
-    ).reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.Number(value);
-      }
-      return acc;
-    }, {});
+    message.foreignInstances = (globalThis.Object.entries(object.foreignInstances ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
     message.health = object.health ?? undefined;
     message.upInstances = object.upInstances ?? undefined;
     message.keptInstances = object.keptInstances ?? undefined;
@@ -6942,15 +7024,12 @@ export const ServiceRow: MessageFns<ServiceRow> = {
 };
 
 function createBaseServiceRow_ForeignInstancesEntry(): ServiceRow_ForeignInstancesEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const ServiceRow_ForeignInstancesEntry: MessageFns<ServiceRow_ForeignInstancesEntry> = {
-  encode(
-    message: ServiceRow_ForeignInstancesEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: ServiceRow_ForeignInstancesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -6963,7 +7042,7 @@ export const ServiceRow_ForeignInstancesEntry: MessageFns<ServiceRow_ForeignInst
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7003,25 +7082,16 @@ export const ServiceRow_ForeignInstancesEntry: MessageFns<ServiceRow_ForeignInst
   create(base?: DeepPartial<ServiceRow_ForeignInstancesEntry>): ServiceRow_ForeignInstancesEntry {
     return ServiceRow_ForeignInstancesEntry.fromPartial(base ?? {});
   },
-  fromPartial(
-    object: DeepPartial<ServiceRow_ForeignInstancesEntry>,
-  ): ServiceRow_ForeignInstancesEntry {
+  fromPartial(object: DeepPartial<ServiceRow_ForeignInstancesEntry>): ServiceRow_ForeignInstancesEntry {
     const message = createBaseServiceRow_ForeignInstancesEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
 };
 
 function createBaseListInstancesRequest(): ListInstancesRequest {
-  return {
-    page: undefined,
-    text: '',
-    cluster: '',
-    state: '',
-    status: undefined,
-    service: undefined,
-  };
+  return { page: undefined, text: "", cluster: "", state: "", status: undefined, service: undefined };
 }
 
 export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
@@ -7029,13 +7099,13 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
     if (message.page !== undefined) {
       PageRequest.encode(message.page, writer.uint32(10).fork()).join();
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(18).string(message.text);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(26).string(message.cluster);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(34).string(message.state);
     }
     if (message.status !== undefined) {
@@ -7051,7 +7121,7 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7125,13 +7195,12 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
   },
   fromPartial(object: DeepPartial<ListInstancesRequest>): ListInstancesRequest {
     const message = createBaseListInstancesRequest();
-    message.page =
-      object.page !== undefined && object.page !== null
-        ? PageRequest.fromPartial(object.page)
-        : undefined;
-    message.text = object.text ?? '';
-    message.cluster = object.cluster ?? '';
-    message.state = object.state ?? '';
+    message.page = (object.page !== undefined && object.page !== null)
+      ? PageRequest.fromPartial(object.page)
+      : undefined;
+    message.text = object.text ?? "";
+    message.cluster = object.cluster ?? "";
+    message.state = object.state ?? "";
     message.status = object.status ?? undefined;
     message.service = object.service ?? undefined;
     return message;
@@ -7163,7 +7232,7 @@ export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7232,15 +7301,15 @@ export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
 function createBaseInstanceRow(): InstanceRow {
   return {
     key: undefined,
-    serviceId: '',
-    instanceId: '',
+    serviceId: "",
+    instanceId: "",
     endpoints: [],
-    hostName: '',
-    status: '',
-    originCluster: '',
-    originServiceId: '',
-    originInstanceId: '',
-    state: '',
+    hostName: "",
+    status: "",
+    originCluster: "",
+    originServiceId: "",
+    originInstanceId: "",
+    state: "",
     stateReason: undefined,
     leaseUntilMs: undefined,
     expiresAtMs: undefined,
@@ -7255,31 +7324,31 @@ export const InstanceRow: MessageFns<InstanceRow> = {
     if (message.key !== undefined) {
       ServiceKey.encode(message.key, writer.uint32(10).fork()).join();
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(26).string(message.instanceId);
     }
     for (const v of message.endpoints) {
       writer.uint32(34).string(v!);
     }
-    if (message.hostName !== '') {
+    if (message.hostName !== "") {
       writer.uint32(42).string(message.hostName);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(50).string(message.status);
     }
-    if (message.originCluster !== '') {
+    if (message.originCluster !== "") {
       writer.uint32(58).string(message.originCluster);
     }
-    if (message.originServiceId !== '') {
+    if (message.originServiceId !== "") {
       writer.uint32(66).string(message.originServiceId);
     }
-    if (message.originInstanceId !== '') {
+    if (message.originInstanceId !== "") {
       writer.uint32(74).string(message.originInstanceId);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(82).string(message.state);
     }
     if (message.stateReason !== undefined) {
@@ -7307,7 +7376,7 @@ export const InstanceRow: MessageFns<InstanceRow> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7461,45 +7530,39 @@ export const InstanceRow: MessageFns<InstanceRow> = {
   },
   fromPartial(object: DeepPartial<InstanceRow>): InstanceRow {
     const message = createBaseInstanceRow();
-    message.key =
-      object.key !== undefined && object.key !== null
-        ? ServiceKey.fromPartial(object.key)
-        : undefined;
-    message.serviceId = object.serviceId ?? '';
-    message.instanceId = object.instanceId ?? '';
+    message.key = (object.key !== undefined && object.key !== null) ? ServiceKey.fromPartial(object.key) : undefined;
+    message.serviceId = object.serviceId ?? "";
+    message.instanceId = object.instanceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.hostName = object.hostName ?? '';
-    message.status = object.status ?? '';
-    message.originCluster = object.originCluster ?? '';
-    message.originServiceId = object.originServiceId ?? '';
-    message.originInstanceId = object.originInstanceId ?? '';
-    message.state = object.state ?? '';
-    message.stateReason =
-      object.stateReason !== undefined && object.stateReason !== null
-        ? Text.fromPartial(object.stateReason)
-        : undefined;
+    message.hostName = object.hostName ?? "";
+    message.status = object.status ?? "";
+    message.originCluster = object.originCluster ?? "";
+    message.originServiceId = object.originServiceId ?? "";
+    message.originInstanceId = object.originInstanceId ?? "";
+    message.state = object.state ?? "";
+    message.stateReason = (object.stateReason !== undefined && object.stateReason !== null)
+      ? Text.fromPartial(object.stateReason)
+      : undefined;
     message.leaseUntilMs = object.leaseUntilMs ?? undefined;
     message.expiresAtMs = object.expiresAtMs ?? undefined;
     message.sinceMs = object.sinceMs ?? 0;
-    message.unreachable =
-      object.unreachable !== undefined && object.unreachable !== null
-        ? Text.fromPartial(object.unreachable)
-        : undefined;
-    message.view =
-      object.view !== undefined && object.view !== null
-        ? ConsumerView.fromPartial(object.view)
-        : undefined;
+    message.unreachable = (object.unreachable !== undefined && object.unreachable !== null)
+      ? Text.fromPartial(object.unreachable)
+      : undefined;
+    message.view = (object.view !== undefined && object.view !== null)
+      ? ConsumerView.fromPartial(object.view)
+      : undefined;
     return message;
   },
 };
 
 function createBaseConsumerView(): ConsumerView {
-  return { name: '', differences: [] };
+  return { name: "", differences: [] };
 }
 
 export const ConsumerView: MessageFns<ConsumerView> = {
   encode(message: ConsumerView, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     for (const v of message.differences) {
@@ -7512,7 +7575,7 @@ export const ConsumerView: MessageFns<ConsumerView> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7554,19 +7617,19 @@ export const ConsumerView: MessageFns<ConsumerView> = {
   },
   fromPartial(object: DeepPartial<ConsumerView>): ConsumerView {
     const message = createBaseConsumerView();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     message.differences = object.differences?.map((e) => ViewDifference.fromPartial(e)) || [];
     return message;
   },
 };
 
 function createBaseViewDifference(): ViewDifference {
-  return { kind: '', reason: undefined };
+  return { kind: "", reason: undefined };
 }
 
 export const ViewDifference: MessageFns<ViewDifference> = {
   encode(message: ViewDifference, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
     if (message.reason !== undefined) {
@@ -7579,7 +7642,7 @@ export const ViewDifference: MessageFns<ViewDifference> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7621,25 +7684,24 @@ export const ViewDifference: MessageFns<ViewDifference> = {
   },
   fromPartial(object: DeepPartial<ViewDifference>): ViewDifference {
     const message = createBaseViewDifference();
-    message.kind = object.kind ?? '';
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
+    message.kind = object.kind ?? "";
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
     return message;
   },
 };
 
 function createBaseInstanceRequest(): InstanceRequest {
-  return { instanceId: '', serviceId: '' };
+  return { instanceId: "", serviceId: "" };
 }
 
 export const InstanceRequest: MessageFns<InstanceRequest> = {
   encode(message: InstanceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(10).string(message.instanceId);
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
     return writer;
@@ -7649,7 +7711,7 @@ export const InstanceRequest: MessageFns<InstanceRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7691,20 +7753,14 @@ export const InstanceRequest: MessageFns<InstanceRequest> = {
   },
   fromPartial(object: DeepPartial<InstanceRequest>): InstanceRequest {
     const message = createBaseInstanceRequest();
-    message.instanceId = object.instanceId ?? '';
-    message.serviceId = object.serviceId ?? '';
+    message.instanceId = object.instanceId ?? "";
+    message.serviceId = object.serviceId ?? "";
     return message;
   },
 };
 
 function createBaseInstanceDetail(): InstanceDetail {
-  return {
-    row: undefined,
-    properties: {},
-    version: '',
-    healthCheck: undefined,
-    dataCenterInfo: undefined,
-  };
+  return { row: undefined, properties: {}, version: "", healthCheck: undefined, dataCenterInfo: undefined };
 }
 
 export const InstanceDetail: MessageFns<InstanceDetail> = {
@@ -7713,12 +7769,9 @@ export const InstanceDetail: MessageFns<InstanceDetail> = {
       InstanceRow.encode(message.row, writer.uint32(10).fork()).join();
     }
     globalThis.Object.entries(message.properties).forEach(([key, value]: [string, string]) => {
-      InstanceDetail_PropertiesEntry.encode(
-        { key: key as any, value },
-        writer.uint32(18).fork(),
-      ).join();
+      InstanceDetail_PropertiesEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
     });
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(26).string(message.version);
     }
     if (message.healthCheck !== undefined) {
@@ -7734,7 +7787,7 @@ export const InstanceDetail: MessageFns<InstanceDetail> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7803,44 +7856,37 @@ export const InstanceDetail: MessageFns<InstanceDetail> = {
   },
   fromPartial(object: DeepPartial<InstanceDetail>): InstanceDetail {
     const message = createBaseInstanceDetail();
-    message.row =
-      object.row !== undefined && object.row !== null
-        ? InstanceRow.fromPartial(object.row)
-        : undefined;
-    message.properties = (
-      globalThis.Object.entries(object.properties ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
-    message.version = object.version ?? '';
-    message.healthCheck =
-      object.healthCheck !== undefined && object.healthCheck !== null
-        ? HealthCheck.fromPartial(object.healthCheck)
-        : undefined;
-    message.dataCenterInfo =
-      object.dataCenterInfo !== undefined && object.dataCenterInfo !== null
-        ? DataCenterInfo.fromPartial(object.dataCenterInfo)
-        : undefined;
+    message.row = (object.row !== undefined && object.row !== null) ? InstanceRow.fromPartial(object.row) : undefined;
+    message.properties = (globalThis.Object.entries(object.properties ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.version = object.version ?? "";
+    message.healthCheck = (object.healthCheck !== undefined && object.healthCheck !== null)
+      ? HealthCheck.fromPartial(object.healthCheck)
+      : undefined;
+    message.dataCenterInfo = (object.dataCenterInfo !== undefined && object.dataCenterInfo !== null)
+      ? DataCenterInfo.fromPartial(object.dataCenterInfo)
+      : undefined;
     return message;
   },
 };
 
 function createBaseInstanceDetail_PropertiesEntry(): InstanceDetail_PropertiesEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const InstanceDetail_PropertiesEntry: MessageFns<InstanceDetail_PropertiesEntry> = {
-  encode(
-    message: InstanceDetail_PropertiesEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: InstanceDetail_PropertiesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -7850,7 +7896,7 @@ export const InstanceDetail_PropertiesEntry: MessageFns<InstanceDetail_Propertie
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7892,19 +7938,19 @@ export const InstanceDetail_PropertiesEntry: MessageFns<InstanceDetail_Propertie
   },
   fromPartial(object: DeepPartial<InstanceDetail_PropertiesEntry>): InstanceDetail_PropertiesEntry {
     const message = createBaseInstanceDetail_PropertiesEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseHealthCheck(): HealthCheck {
-  return { mode: '', port: 0, intervalSeconds: 0, times: 0, url: '' };
+  return { mode: "", port: 0, intervalSeconds: 0, times: 0, url: "" };
 }
 
 export const HealthCheck: MessageFns<HealthCheck> = {
   encode(message: HealthCheck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.mode !== '') {
+    if (message.mode !== "") {
       writer.uint32(10).string(message.mode);
     }
     if (message.port !== 0) {
@@ -7916,7 +7962,7 @@ export const HealthCheck: MessageFns<HealthCheck> = {
     if (message.times !== 0) {
       writer.uint32(32).int32(message.times);
     }
-    if (message.url !== '') {
+    if (message.url !== "") {
       writer.uint32(42).string(message.url);
     }
     return writer;
@@ -7926,7 +7972,7 @@ export const HealthCheck: MessageFns<HealthCheck> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -7992,28 +8038,28 @@ export const HealthCheck: MessageFns<HealthCheck> = {
   },
   fromPartial(object: DeepPartial<HealthCheck>): HealthCheck {
     const message = createBaseHealthCheck();
-    message.mode = object.mode ?? '';
+    message.mode = object.mode ?? "";
     message.port = object.port ?? 0;
     message.intervalSeconds = object.intervalSeconds ?? 0;
     message.times = object.times ?? 0;
-    message.url = object.url ?? '';
+    message.url = object.url ?? "";
     return message;
   },
 };
 
 function createBaseDataCenterInfo(): DataCenterInfo {
-  return { name: '', region: '', availableZone: '' };
+  return { name: "", region: "", availableZone: "" };
 }
 
 export const DataCenterInfo: MessageFns<DataCenterInfo> = {
   encode(message: DataCenterInfo, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.region !== '') {
+    if (message.region !== "") {
       writer.uint32(18).string(message.region);
     }
-    if (message.availableZone !== '') {
+    if (message.availableZone !== "") {
       writer.uint32(26).string(message.availableZone);
     }
     return writer;
@@ -8023,7 +8069,7 @@ export const DataCenterInfo: MessageFns<DataCenterInfo> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8073,20 +8119,20 @@ export const DataCenterInfo: MessageFns<DataCenterInfo> = {
   },
   fromPartial(object: DeepPartial<DataCenterInfo>): DataCenterInfo {
     const message = createBaseDataCenterInfo();
-    message.name = object.name ?? '';
-    message.region = object.region ?? '';
-    message.availableZone = object.availableZone ?? '';
+    message.name = object.name ?? "";
+    message.region = object.region ?? "";
+    message.availableZone = object.availableZone ?? "";
     return message;
   },
 };
 
 function createBaseExplainRequest(): ExplainRequest {
-  return { subject: '' };
+  return { subject: "" };
 }
 
 export const ExplainRequest: MessageFns<ExplainRequest> = {
   encode(message: ExplainRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.subject !== '') {
+    if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
     }
     return writer;
@@ -8096,7 +8142,7 @@ export const ExplainRequest: MessageFns<ExplainRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8130,21 +8176,21 @@ export const ExplainRequest: MessageFns<ExplainRequest> = {
   },
   fromPartial(object: DeepPartial<ExplainRequest>): ExplainRequest {
     const message = createBaseExplainRequest();
-    message.subject = object.subject ?? '';
+    message.subject = object.subject ?? "";
     return message;
   },
 };
 
 function createBaseExplanation(): Explanation {
-  return { subject: '', found: '', verdict: [], steps: [], history: [] };
+  return { subject: "", found: "", verdict: [], steps: [], history: [] };
 }
 
 export const Explanation: MessageFns<Explanation> = {
   encode(message: Explanation, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.subject !== '') {
+    if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
     }
-    if (message.found !== '') {
+    if (message.found !== "") {
       writer.uint32(18).string(message.found);
     }
     for (const v of message.verdict) {
@@ -8163,7 +8209,7 @@ export const Explanation: MessageFns<Explanation> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8229,8 +8275,8 @@ export const Explanation: MessageFns<Explanation> = {
   },
   fromPartial(object: DeepPartial<Explanation>): Explanation {
     const message = createBaseExplanation();
-    message.subject = object.subject ?? '';
-    message.found = object.found ?? '';
+    message.subject = object.subject ?? "";
+    message.found = object.found ?? "";
     message.verdict = object.verdict?.map((e) => Text.fromPartial(e)) || [];
     message.steps = object.steps?.map((e) => ExplainStep.fromPartial(e)) || [];
     message.history = object.history?.map((e) => Activity.fromPartial(e)) || [];
@@ -8239,7 +8285,7 @@ export const Explanation: MessageFns<Explanation> = {
 };
 
 function createBaseExplainStep(): ExplainStep {
-  return { timeMs: undefined, code: '', text: undefined };
+  return { timeMs: undefined, code: "", text: undefined };
 }
 
 export const ExplainStep: MessageFns<ExplainStep> = {
@@ -8247,7 +8293,7 @@ export const ExplainStep: MessageFns<ExplainStep> = {
     if (message.timeMs !== undefined) {
       writer.uint32(9).double(message.timeMs);
     }
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(18).string(message.code);
     }
     if (message.text !== undefined) {
@@ -8260,7 +8306,7 @@ export const ExplainStep: MessageFns<ExplainStep> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8311,20 +8357,19 @@ export const ExplainStep: MessageFns<ExplainStep> = {
   fromPartial(object: DeepPartial<ExplainStep>): ExplainStep {
     const message = createBaseExplainStep();
     message.timeMs = object.timeMs ?? undefined;
-    message.code = object.code ?? '';
-    message.text =
-      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
+    message.code = object.code ?? "";
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
     return message;
   },
 };
 
 function createBaseWhyRequest(): WhyRequest {
-  return { subject: '' };
+  return { subject: "" };
 }
 
 export const WhyRequest: MessageFns<WhyRequest> = {
   encode(message: WhyRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.subject !== '') {
+    if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
     }
     return writer;
@@ -8334,7 +8379,7 @@ export const WhyRequest: MessageFns<WhyRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8368,15 +8413,15 @@ export const WhyRequest: MessageFns<WhyRequest> = {
   },
   fromPartial(object: DeepPartial<WhyRequest>): WhyRequest {
     const message = createBaseWhyRequest();
-    message.subject = object.subject ?? '';
+    message.subject = object.subject ?? "";
     return message;
   },
 };
 
 function createBaseWhyAnswer(): WhyAnswer {
   return {
-    subject: '',
-    code: '',
+    subject: "",
+    code: "",
     reachable: false,
     sentence: undefined,
     action: undefined,
@@ -8391,10 +8436,10 @@ function createBaseWhyAnswer(): WhyAnswer {
 
 export const WhyAnswer: MessageFns<WhyAnswer> = {
   encode(message: WhyAnswer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.subject !== '') {
+    if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
     }
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(18).string(message.code);
     }
     if (message.reachable !== false) {
@@ -8431,7 +8476,7 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8545,43 +8590,37 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
   },
   fromPartial(object: DeepPartial<WhyAnswer>): WhyAnswer {
     const message = createBaseWhyAnswer();
-    message.subject = object.subject ?? '';
-    message.code = object.code ?? '';
+    message.subject = object.subject ?? "";
+    message.code = object.code ?? "";
     message.reachable = object.reachable ?? false;
-    message.sentence =
-      object.sentence !== undefined && object.sentence !== null
-        ? Text.fromPartial(object.sentence)
-        : undefined;
-    message.action =
-      object.action !== undefined && object.action !== null
-        ? WhyAction.fromPartial(object.action)
-        : undefined;
+    message.sentence = (object.sentence !== undefined && object.sentence !== null)
+      ? Text.fromPartial(object.sentence)
+      : undefined;
+    message.action = (object.action !== undefined && object.action !== null)
+      ? WhyAction.fromPartial(object.action)
+      : undefined;
     message.sites = object.sites?.map((e) => WhySite.fromPartial(e)) || [];
     message.instances = object.instances?.map((e) => InstanceRow.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.history = object.history?.map((e) => Activity.fromPartial(e)) || [];
-    message.view =
-      object.view !== undefined && object.view !== null
-        ? ConsumerView.fromPartial(object.view)
-        : undefined;
-    message.probe =
-      object.probe !== undefined && object.probe !== null
-        ? Probe.fromPartial(object.probe)
-        : undefined;
+    message.view = (object.view !== undefined && object.view !== null)
+      ? ConsumerView.fromPartial(object.view)
+      : undefined;
+    message.probe = (object.probe !== undefined && object.probe !== null) ? Probe.fromPartial(object.probe) : undefined;
     return message;
   },
 };
 
 function createBaseProbe(): Probe {
-  return { result: '', address: '', atMs: undefined, text: undefined };
+  return { result: "", address: "", atMs: undefined, text: undefined };
 }
 
 export const Probe: MessageFns<Probe> = {
   encode(message: Probe, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.result !== '') {
+    if (message.result !== "") {
       writer.uint32(10).string(message.result);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
     if (message.atMs !== undefined) {
@@ -8597,7 +8636,7 @@ export const Probe: MessageFns<Probe> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8655,31 +8694,30 @@ export const Probe: MessageFns<Probe> = {
   },
   fromPartial(object: DeepPartial<Probe>): Probe {
     const message = createBaseProbe();
-    message.result = object.result ?? '';
-    message.address = object.address ?? '';
+    message.result = object.result ?? "";
+    message.address = object.address ?? "";
     message.atMs = object.atMs ?? undefined;
-    message.text =
-      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
     return message;
   },
 };
 
 function createBaseWhyAction(): WhyAction {
-  return { verb: '', target: '', label: undefined, command: '' };
+  return { verb: "", target: "", label: undefined, command: "" };
 }
 
 export const WhyAction: MessageFns<WhyAction> = {
   encode(message: WhyAction, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.verb !== '') {
+    if (message.verb !== "") {
       writer.uint32(10).string(message.verb);
     }
-    if (message.target !== '') {
+    if (message.target !== "") {
       writer.uint32(18).string(message.target);
     }
     if (message.label !== undefined) {
       Text.encode(message.label, writer.uint32(26).fork()).join();
     }
-    if (message.command !== '') {
+    if (message.command !== "") {
       writer.uint32(34).string(message.command);
     }
     return writer;
@@ -8689,7 +8727,7 @@ export const WhyAction: MessageFns<WhyAction> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8747,24 +8785,21 @@ export const WhyAction: MessageFns<WhyAction> = {
   },
   fromPartial(object: DeepPartial<WhyAction>): WhyAction {
     const message = createBaseWhyAction();
-    message.verb = object.verb ?? '';
-    message.target = object.target ?? '';
-    message.label =
-      object.label !== undefined && object.label !== null
-        ? Text.fromPartial(object.label)
-        : undefined;
-    message.command = object.command ?? '';
+    message.verb = object.verb ?? "";
+    message.target = object.target ?? "";
+    message.label = (object.label !== undefined && object.label !== null) ? Text.fromPartial(object.label) : undefined;
+    message.command = object.command ?? "";
     return message;
   },
 };
 
 function createBaseWhySite(): WhySite {
-  return { cluster: '', text: undefined, route: undefined };
+  return { cluster: "", text: undefined, route: undefined };
 }
 
 export const WhySite: MessageFns<WhySite> = {
   encode(message: WhySite, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.text !== undefined) {
@@ -8780,7 +8815,7 @@ export const WhySite: MessageFns<WhySite> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8830,24 +8865,20 @@ export const WhySite: MessageFns<WhySite> = {
   },
   fromPartial(object: DeepPartial<WhySite>): WhySite {
     const message = createBaseWhySite();
-    message.cluster = object.cluster ?? '';
-    message.text =
-      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
-    message.route =
-      object.route !== undefined && object.route !== null
-        ? Text.fromPartial(object.route)
-        : undefined;
+    message.cluster = object.cluster ?? "";
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
+    message.route = (object.route !== undefined && object.route !== null) ? Text.fromPartial(object.route) : undefined;
     return message;
   },
 };
 
 function createBaseSuggestRequest(): SuggestRequest {
-  return { text: '' };
+  return { text: "" };
 }
 
 export const SuggestRequest: MessageFns<SuggestRequest> = {
   encode(message: SuggestRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(10).string(message.text);
     }
     return writer;
@@ -8857,7 +8888,7 @@ export const SuggestRequest: MessageFns<SuggestRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8891,7 +8922,7 @@ export const SuggestRequest: MessageFns<SuggestRequest> = {
   },
   fromPartial(object: DeepPartial<SuggestRequest>): SuggestRequest {
     const message = createBaseSuggestRequest();
-    message.text = object.text ?? '';
+    message.text = object.text ?? "";
     return message;
   },
 };
@@ -8912,7 +8943,7 @@ export const SuggestResponse: MessageFns<SuggestResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -8952,18 +8983,18 @@ export const SuggestResponse: MessageFns<SuggestResponse> = {
 };
 
 function createBaseSubject(): Subject {
-  return { text: '', kind: '', about: '' };
+  return { text: "", kind: "", about: "" };
 }
 
 export const Subject: MessageFns<Subject> = {
   encode(message: Subject, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(10).string(message.text);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(18).string(message.kind);
     }
-    if (message.about !== '') {
+    if (message.about !== "") {
       writer.uint32(26).string(message.about);
     }
     return writer;
@@ -8973,7 +9004,7 @@ export const Subject: MessageFns<Subject> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9023,9 +9054,9 @@ export const Subject: MessageFns<Subject> = {
   },
   fromPartial(object: DeepPartial<Subject>): Subject {
     const message = createBaseSubject();
-    message.text = object.text ?? '';
-    message.kind = object.kind ?? '';
-    message.about = object.about ?? '';
+    message.text = object.text ?? "";
+    message.kind = object.kind ?? "";
+    message.about = object.about ?? "";
     return message;
   },
 };
@@ -9046,7 +9077,7 @@ export const PlanRequest: MessageFns<PlanRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9086,15 +9117,7 @@ export const PlanRequest: MessageFns<PlanRequest> = {
 };
 
 function createBasePlanResponse(): PlanResponse {
-  return {
-    items: [],
-    unchanged: 0,
-    leftOut: [],
-    problems: [],
-    idleRules: [],
-    offers: [],
-    effects: undefined,
-  };
+  return { items: [], unchanged: 0, leftOut: [], problems: [], idleRules: [], offers: [], effects: undefined };
 }
 
 export const PlanResponse: MessageFns<PlanResponse> = {
@@ -9127,7 +9150,7 @@ export const PlanResponse: MessageFns<PlanResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9215,10 +9238,9 @@ export const PlanResponse: MessageFns<PlanResponse> = {
     message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
     message.idleRules = object.idleRules?.map((e) => e) || [];
     message.offers = object.offers?.map((e) => Offer.fromPartial(e)) || [];
-    message.effects =
-      object.effects !== undefined && object.effects !== null
-        ? RuleEffects.fromPartial(object.effects)
-        : undefined;
+    message.effects = (object.effects !== undefined && object.effects !== null)
+      ? RuleEffects.fromPartial(object.effects)
+      : undefined;
     return message;
   },
 };
@@ -9248,7 +9270,7 @@ export const PreviewRulesResponse: MessageFns<PreviewRulesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9307,10 +9329,9 @@ export const PreviewRulesResponse: MessageFns<PreviewRulesResponse> = {
   fromPartial(object: DeepPartial<PreviewRulesResponse>): PreviewRulesResponse {
     const message = createBasePreviewRulesResponse();
     message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
-    message.effects =
-      object.effects !== undefined && object.effects !== null
-        ? RuleEffects.fromPartial(object.effects)
-        : undefined;
+    message.effects = (object.effects !== undefined && object.effects !== null)
+      ? RuleEffects.fromPartial(object.effects)
+      : undefined;
     message.names = object.names?.map((e) => KnownNames.fromPartial(e)) || [];
     message.rules = object.rules ?? undefined;
     return message;
@@ -9318,7 +9339,7 @@ export const PreviewRulesResponse: MessageFns<PreviewRulesResponse> = {
 };
 
 function createBaseOffer(): Offer {
-  return { everybody: false, clusters: [], rule: '', services: [], instances: 0 };
+  return { everybody: false, clusters: [], rule: "", services: [], instances: 0 };
 }
 
 export const Offer: MessageFns<Offer> = {
@@ -9329,7 +9350,7 @@ export const Offer: MessageFns<Offer> = {
     for (const v of message.clusters) {
       writer.uint32(18).string(v!);
     }
-    if (message.rule !== '') {
+    if (message.rule !== "") {
       writer.uint32(26).string(message.rule);
     }
     for (const v of message.services) {
@@ -9345,7 +9366,7 @@ export const Offer: MessageFns<Offer> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9413,7 +9434,7 @@ export const Offer: MessageFns<Offer> = {
     const message = createBaseOffer();
     message.everybody = object.everybody ?? false;
     message.clusters = object.clusters?.map((e) => e) || [];
-    message.rule = object.rule ?? '';
+    message.rule = object.rule ?? "";
     message.services = object.services?.map((e) => ServiceKey.fromPartial(e)) || [];
     message.instances = object.instances ?? 0;
     return message;
@@ -9422,11 +9443,11 @@ export const Offer: MessageFns<Offer> = {
 
 function createBasePlanItem(): PlanItem {
   return {
-    action: '',
-    cluster: '',
+    action: "",
+    cluster: "",
     service: undefined,
-    originInstanceId: '',
-    instanceId: '',
+    originInstanceId: "",
+    instanceId: "",
     reason: undefined,
     held: false,
     changes: [],
@@ -9437,19 +9458,19 @@ function createBasePlanItem(): PlanItem {
 
 export const PlanItem: MessageFns<PlanItem> = {
   encode(message: PlanItem, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.action !== '') {
+    if (message.action !== "") {
       writer.uint32(10).string(message.action);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
     if (message.service !== undefined) {
       ServiceKey.encode(message.service, writer.uint32(26).fork()).join();
     }
-    if (message.originInstanceId !== '') {
+    if (message.originInstanceId !== "") {
       writer.uint32(34).string(message.originInstanceId);
     }
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(42).string(message.instanceId);
     }
     if (message.reason !== undefined) {
@@ -9474,7 +9495,7 @@ export const PlanItem: MessageFns<PlanItem> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9580,18 +9601,16 @@ export const PlanItem: MessageFns<PlanItem> = {
   },
   fromPartial(object: DeepPartial<PlanItem>): PlanItem {
     const message = createBasePlanItem();
-    message.action = object.action ?? '';
-    message.cluster = object.cluster ?? '';
-    message.service =
-      object.service !== undefined && object.service !== null
-        ? ServiceKey.fromPartial(object.service)
-        : undefined;
-    message.originInstanceId = object.originInstanceId ?? '';
-    message.instanceId = object.instanceId ?? '';
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
+    message.action = object.action ?? "";
+    message.cluster = object.cluster ?? "";
+    message.service = (object.service !== undefined && object.service !== null)
+      ? ServiceKey.fromPartial(object.service)
+      : undefined;
+    message.originInstanceId = object.originInstanceId ?? "";
+    message.instanceId = object.instanceId ?? "";
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
     message.held = object.held ?? false;
     message.changes = object.changes?.map((e) => e) || [];
     message.endpoints = object.endpoints?.map((e) => e) || [];
@@ -9619,7 +9638,7 @@ export const LeftOut: MessageFns<LeftOut> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9661,22 +9680,21 @@ export const LeftOut: MessageFns<LeftOut> = {
   },
   fromPartial(object: DeepPartial<LeftOut>): LeftOut {
     const message = createBaseLeftOut();
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
     message.count = object.count ?? 0;
     return message;
   },
 };
 
 function createBaseDifferencesRequest(): DifferencesRequest {
-  return { cluster: '', except: [], limit: 0 };
+  return { cluster: "", except: [], limit: 0 };
 }
 
 export const DifferencesRequest: MessageFns<DifferencesRequest> = {
   encode(message: DifferencesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     for (const v of message.except) {
@@ -9692,7 +9710,7 @@ export const DifferencesRequest: MessageFns<DifferencesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9742,7 +9760,7 @@ export const DifferencesRequest: MessageFns<DifferencesRequest> = {
   },
   fromPartial(object: DeepPartial<DifferencesRequest>): DifferencesRequest {
     const message = createBaseDifferencesRequest();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.except = object.except?.map((e) => e) || [];
     message.limit = object.limit ?? 0;
     return message;
@@ -9780,7 +9798,7 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9865,7 +9883,7 @@ export const DifferencesResponse: MessageFns<DifferencesResponse> = {
 };
 
 function createBaseRewriteProposal(): RewriteProposal {
-  return { inferred: undefined, cluster: '', rules: '' };
+  return { inferred: undefined, cluster: "", rules: "" };
 }
 
 export const RewriteProposal: MessageFns<RewriteProposal> = {
@@ -9873,10 +9891,10 @@ export const RewriteProposal: MessageFns<RewriteProposal> = {
     if (message.inferred !== undefined) {
       writer.uint32(80).bool(message.inferred);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.rules !== '') {
+    if (message.rules !== "") {
       writer.uint32(18).string(message.rules);
     }
     return writer;
@@ -9886,7 +9904,7 @@ export const RewriteProposal: MessageFns<RewriteProposal> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -9937,16 +9955,16 @@ export const RewriteProposal: MessageFns<RewriteProposal> = {
   fromPartial(object: DeepPartial<RewriteProposal>): RewriteProposal {
     const message = createBaseRewriteProposal();
     message.inferred = object.inferred ?? undefined;
-    message.cluster = object.cluster ?? '';
-    message.rules = object.rules ?? '';
+    message.cluster = object.cluster ?? "";
+    message.rules = object.rules ?? "";
     return message;
   },
 };
 
 function createBaseSiteComparison(): SiteComparison {
   return {
-    cluster: '',
-    state: '',
+    cluster: "",
+    state: "",
     reason: undefined,
     registered: undefined,
     exported: 0,
@@ -9958,10 +9976,10 @@ function createBaseSiteComparison(): SiteComparison {
 
 export const SiteComparison: MessageFns<SiteComparison> = {
   encode(message: SiteComparison, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(18).string(message.state);
     }
     if (message.reason !== undefined) {
@@ -9989,7 +10007,7 @@ export const SiteComparison: MessageFns<SiteComparison> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10079,12 +10097,11 @@ export const SiteComparison: MessageFns<SiteComparison> = {
   },
   fromPartial(object: DeepPartial<SiteComparison>): SiteComparison {
     const message = createBaseSiteComparison();
-    message.cluster = object.cluster ?? '';
-    message.state = object.state ?? '';
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
+    message.cluster = object.cluster ?? "";
+    message.state = object.state ?? "";
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
     message.registered = object.registered ?? undefined;
     message.exported = object.exported ?? 0;
     message.copies = object.copies ?? 0;
@@ -10096,11 +10113,11 @@ export const SiteComparison: MessageFns<SiteComparison> = {
 
 function createBaseDifference(): Difference {
   return {
-    kind: '',
-    cluster: '',
+    kind: "",
+    cluster: "",
     service: undefined,
-    instanceId: '',
-    originInstanceId: '',
+    instanceId: "",
+    originInstanceId: "",
     endpoints: [],
     reason: undefined,
     sinceMs: 0,
@@ -10109,19 +10126,19 @@ function createBaseDifference(): Difference {
 
 export const Difference: MessageFns<Difference> = {
   encode(message: Difference, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
     if (message.service !== undefined) {
       ServiceKey.encode(message.service, writer.uint32(26).fork()).join();
     }
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(34).string(message.instanceId);
     }
-    if (message.originInstanceId !== '') {
+    if (message.originInstanceId !== "") {
       writer.uint32(42).string(message.originInstanceId);
     }
     for (const v of message.endpoints) {
@@ -10140,7 +10157,7 @@ export const Difference: MessageFns<Difference> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10230,31 +10247,29 @@ export const Difference: MessageFns<Difference> = {
   },
   fromPartial(object: DeepPartial<Difference>): Difference {
     const message = createBaseDifference();
-    message.kind = object.kind ?? '';
-    message.cluster = object.cluster ?? '';
-    message.service =
-      object.service !== undefined && object.service !== null
-        ? ServiceKey.fromPartial(object.service)
-        : undefined;
-    message.instanceId = object.instanceId ?? '';
-    message.originInstanceId = object.originInstanceId ?? '';
+    message.kind = object.kind ?? "";
+    message.cluster = object.cluster ?? "";
+    message.service = (object.service !== undefined && object.service !== null)
+      ? ServiceKey.fromPartial(object.service)
+      : undefined;
+    message.instanceId = object.instanceId ?? "";
+    message.originInstanceId = object.originInstanceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
     message.sinceMs = object.sinceMs ?? 0;
     return message;
   },
 };
 
 function createBaseListHeldRequest(): ListHeldRequest {
-  return { cluster: '' };
+  return { cluster: "" };
 }
 
 export const ListHeldRequest: MessageFns<ListHeldRequest> = {
   encode(message: ListHeldRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     return writer;
@@ -10264,7 +10279,7 @@ export const ListHeldRequest: MessageFns<ListHeldRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10298,7 +10313,7 @@ export const ListHeldRequest: MessageFns<ListHeldRequest> = {
   },
   fromPartial(object: DeepPartial<ListHeldRequest>): ListHeldRequest {
     const message = createBaseListHeldRequest();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     return message;
   },
 };
@@ -10319,7 +10334,7 @@ export const ListHeldResponse: MessageFns<ListHeldResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10360,30 +10375,30 @@ export const ListHeldResponse: MessageFns<ListHeldResponse> = {
 
 function createBaseHeldRemoval(): HeldRemoval {
   return {
-    id: '',
-    cluster: '',
-    originServiceId: '',
-    originInstanceId: '',
+    id: "",
+    cluster: "",
+    originServiceId: "",
+    originInstanceId: "",
     heldSinceMs: 0,
     reason: undefined,
-    decision: '',
-    service: '',
-    endpoint: '',
+    decision: "",
+    service: "",
+    endpoint: "",
   };
 }
 
 export const HeldRemoval: MessageFns<HeldRemoval> = {
   encode(message: HeldRemoval, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
-    if (message.originServiceId !== '') {
+    if (message.originServiceId !== "") {
       writer.uint32(26).string(message.originServiceId);
     }
-    if (message.originInstanceId !== '') {
+    if (message.originInstanceId !== "") {
       writer.uint32(34).string(message.originInstanceId);
     }
     if (message.heldSinceMs !== 0) {
@@ -10392,13 +10407,13 @@ export const HeldRemoval: MessageFns<HeldRemoval> = {
     if (message.reason !== undefined) {
       Text.encode(message.reason, writer.uint32(66).fork()).join();
     }
-    if (message.decision !== '') {
+    if (message.decision !== "") {
       writer.uint32(58).string(message.decision);
     }
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(74).string(message.service);
     }
-    if (message.endpoint !== '') {
+    if (message.endpoint !== "") {
       writer.uint32(82).string(message.endpoint);
     }
     return writer;
@@ -10408,7 +10423,7 @@ export const HeldRemoval: MessageFns<HeldRemoval> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10506,18 +10521,17 @@ export const HeldRemoval: MessageFns<HeldRemoval> = {
   },
   fromPartial(object: DeepPartial<HeldRemoval>): HeldRemoval {
     const message = createBaseHeldRemoval();
-    message.id = object.id ?? '';
-    message.cluster = object.cluster ?? '';
-    message.originServiceId = object.originServiceId ?? '';
-    message.originInstanceId = object.originInstanceId ?? '';
+    message.id = object.id ?? "";
+    message.cluster = object.cluster ?? "";
+    message.originServiceId = object.originServiceId ?? "";
+    message.originInstanceId = object.originInstanceId ?? "";
     message.heldSinceMs = object.heldSinceMs ?? 0;
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
-    message.decision = object.decision ?? '';
-    message.service = object.service ?? '';
-    message.endpoint = object.endpoint ?? '';
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
+    message.decision = object.decision ?? "";
+    message.service = object.service ?? "";
+    message.endpoint = object.endpoint ?? "";
     return message;
   },
 };
@@ -10529,16 +10543,16 @@ function createBaseHeldSelection(): HeldSelection {
 export const HeldSelection: MessageFns<HeldSelection> = {
   encode(message: HeldSelection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     switch (message.which?.$case) {
-      case 'ids':
+      case "ids":
         Ids.encode(message.which.ids, writer.uint32(10).fork()).join();
         break;
-      case 'cluster':
+      case "cluster":
         writer.uint32(18).string(message.which.cluster);
         break;
-      case 'all':
+      case "all":
         writer.uint32(24).bool(message.which.all);
         break;
-      case 'group':
+      case "group":
         HeldGroup.encode(message.which.group, writer.uint32(34).fork()).join();
         break;
     }
@@ -10549,7 +10563,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10563,7 +10577,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
               break;
             }
 
-            message.which = { $case: 'ids', ids: Ids.decode(reader, reader.uint32()) };
+            message.which = { $case: "ids", ids: Ids.decode(reader, reader.uint32()) };
             continue;
           }
           case 2: {
@@ -10571,7 +10585,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
               break;
             }
 
-            message.which = { $case: 'cluster', cluster: reader.string() };
+            message.which = { $case: "cluster", cluster: reader.string() };
             continue;
           }
           case 3: {
@@ -10579,7 +10593,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
               break;
             }
 
-            message.which = { $case: 'all', all: reader.bool() };
+            message.which = { $case: "all", all: reader.bool() };
             continue;
           }
           case 4: {
@@ -10587,7 +10601,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
               break;
             }
 
-            message.which = { $case: 'group', group: HeldGroup.decode(reader, reader.uint32()) };
+            message.which = { $case: "group", group: HeldGroup.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -10608,27 +10622,27 @@ export const HeldSelection: MessageFns<HeldSelection> = {
   fromPartial(object: DeepPartial<HeldSelection>): HeldSelection {
     const message = createBaseHeldSelection();
     switch (object.which?.$case) {
-      case 'ids': {
+      case "ids": {
         if (object.which?.ids !== undefined && object.which?.ids !== null) {
-          message.which = { $case: 'ids', ids: Ids.fromPartial(object.which.ids) };
+          message.which = { $case: "ids", ids: Ids.fromPartial(object.which.ids) };
         }
         break;
       }
-      case 'cluster': {
+      case "cluster": {
         if (object.which?.cluster !== undefined && object.which?.cluster !== null) {
-          message.which = { $case: 'cluster', cluster: object.which.cluster };
+          message.which = { $case: "cluster", cluster: object.which.cluster };
         }
         break;
       }
-      case 'all': {
+      case "all": {
         if (object.which?.all !== undefined && object.which?.all !== null) {
-          message.which = { $case: 'all', all: object.which.all };
+          message.which = { $case: "all", all: object.which.all };
         }
         break;
       }
-      case 'group': {
+      case "group": {
         if (object.which?.group !== undefined && object.which?.group !== null) {
-          message.which = { $case: 'group', group: HeldGroup.fromPartial(object.which.group) };
+          message.which = { $case: "group", group: HeldGroup.fromPartial(object.which.group) };
         }
         break;
       }
@@ -10653,7 +10667,7 @@ export const Ids: MessageFns<Ids> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10711,7 +10725,7 @@ export const KeepRequest: MessageFns<KeepRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10753,10 +10767,9 @@ export const KeepRequest: MessageFns<KeepRequest> = {
   },
   fromPartial(object: DeepPartial<KeepRequest>): KeepRequest {
     const message = createBaseKeepRequest();
-    message.selection =
-      object.selection !== undefined && object.selection !== null
-        ? HeldSelection.fromPartial(object.selection)
-        : undefined;
+    message.selection = (object.selection !== undefined && object.selection !== null)
+      ? HeldSelection.fromPartial(object.selection)
+      : undefined;
     message.untilMs = object.untilMs ?? undefined;
     return message;
   },
@@ -10778,7 +10791,7 @@ export const CountResponse: MessageFns<CountResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10818,12 +10831,12 @@ export const CountResponse: MessageFns<CountResponse> = {
 };
 
 function createBasePauseRequest(): PauseRequest {
-  return { cluster: '', untilMs: undefined };
+  return { cluster: "", untilMs: undefined };
 }
 
 export const PauseRequest: MessageFns<PauseRequest> = {
   encode(message: PauseRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.untilMs !== undefined) {
@@ -10836,7 +10849,7 @@ export const PauseRequest: MessageFns<PauseRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10878,7 +10891,7 @@ export const PauseRequest: MessageFns<PauseRequest> = {
   },
   fromPartial(object: DeepPartial<PauseRequest>): PauseRequest {
     const message = createBasePauseRequest();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.untilMs = object.untilMs ?? undefined;
     return message;
   },
@@ -10897,7 +10910,7 @@ export const StopWaitingRequest: MessageFns<StopWaitingRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -10943,7 +10956,7 @@ export const StopWaitingResponse: MessageFns<StopWaitingResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11001,7 +11014,7 @@ export const PauseResponse: MessageFns<PauseResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11050,15 +11063,15 @@ export const PauseResponse: MessageFns<PauseResponse> = {
 };
 
 function createBaseCloseSiteRequest(): CloseSiteRequest {
-  return { cluster: '', action: '' };
+  return { cluster: "", action: "" };
 }
 
 export const CloseSiteRequest: MessageFns<CloseSiteRequest> = {
   encode(message: CloseSiteRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.action !== '') {
+    if (message.action !== "") {
       writer.uint32(18).string(message.action);
     }
     return writer;
@@ -11068,7 +11081,7 @@ export const CloseSiteRequest: MessageFns<CloseSiteRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11110,8 +11123,8 @@ export const CloseSiteRequest: MessageFns<CloseSiteRequest> = {
   },
   fromPartial(object: DeepPartial<CloseSiteRequest>): CloseSiteRequest {
     const message = createBaseCloseSiteRequest();
-    message.cluster = object.cluster ?? '';
-    message.action = object.action ?? '';
+    message.cluster = object.cluster ?? "";
+    message.action = object.action ?? "";
     return message;
   },
 };
@@ -11138,7 +11151,7 @@ export const CloseSiteResponse: MessageFns<CloseSiteResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11217,7 +11230,7 @@ export const ClosingService: MessageFns<ClosingService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11267,10 +11280,7 @@ export const ClosingService: MessageFns<ClosingService> = {
   },
   fromPartial(object: DeepPartial<ClosingService>): ClosingService {
     const message = createBaseClosingService();
-    message.key =
-      object.key !== undefined && object.key !== null
-        ? ServiceKey.fromPartial(object.key)
-        : undefined;
+    message.key = (object.key !== undefined && object.key !== null) ? ServiceKey.fromPartial(object.key) : undefined;
     message.copies = object.copies ?? 0;
     message.removed = object.removed ?? false;
     return message;
@@ -11278,15 +11288,15 @@ export const ClosingService: MessageFns<ClosingService> = {
 };
 
 function createBaseListMembersRequest(): ListMembersRequest {
-  return { status: '', cluster: '' };
+  return { status: "", cluster: "" };
 }
 
 export const ListMembersRequest: MessageFns<ListMembersRequest> = {
   encode(message: ListMembersRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(10).string(message.status);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
     return writer;
@@ -11296,7 +11306,7 @@ export const ListMembersRequest: MessageFns<ListMembersRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11338,8 +11348,8 @@ export const ListMembersRequest: MessageFns<ListMembersRequest> = {
   },
   fromPartial(object: DeepPartial<ListMembersRequest>): ListMembersRequest {
     const message = createBaseListMembersRequest();
-    message.status = object.status ?? '';
-    message.cluster = object.cluster ?? '';
+    message.status = object.status ?? "";
+    message.cluster = object.cluster ?? "";
     return message;
   },
 };
@@ -11360,7 +11370,7 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11400,15 +11410,15 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
 };
 
 function createBaseQueryRequest(): QueryRequest {
-  return { service: '', instance: '', timeoutMs: 0, limit: 0 };
+  return { service: "", instance: "", timeoutMs: 0, limit: 0 };
 }
 
 export const QueryRequest: MessageFns<QueryRequest> = {
   encode(message: QueryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(10).string(message.service);
     }
-    if (message.instance !== '') {
+    if (message.instance !== "") {
       writer.uint32(18).string(message.instance);
     }
     if (message.timeoutMs !== 0) {
@@ -11424,7 +11434,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11482,8 +11492,8 @@ export const QueryRequest: MessageFns<QueryRequest> = {
   },
   fromPartial(object: DeepPartial<QueryRequest>): QueryRequest {
     const message = createBaseQueryRequest();
-    message.service = object.service ?? '';
-    message.instance = object.instance ?? '';
+    message.service = object.service ?? "";
+    message.instance = object.instance ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
     message.limit = object.limit ?? 0;
     return message;
@@ -11512,7 +11522,7 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11570,15 +11580,15 @@ export const QueryResponse: MessageFns<QueryResponse> = {
 };
 
 function createBaseClusterAnswer(): ClusterAnswer {
-  return { cluster: '', node: '', hits: [], total: 0, truncated: false, error: '' };
+  return { cluster: "", node: "", hits: [], total: 0, truncated: false, error: "" };
 }
 
 export const ClusterAnswer: MessageFns<ClusterAnswer> = {
   encode(message: ClusterAnswer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
     for (const v of message.hits) {
@@ -11590,7 +11600,7 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
     if (message.truncated !== false) {
       writer.uint32(40).bool(message.truncated);
     }
-    if (message.error !== '') {
+    if (message.error !== "") {
       writer.uint32(50).string(message.error);
     }
     return writer;
@@ -11600,7 +11610,7 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11674,18 +11684,18 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
   },
   fromPartial(object: DeepPartial<ClusterAnswer>): ClusterAnswer {
     const message = createBaseClusterAnswer();
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
     message.hits = object.hits?.map((e) => QueryHit.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.truncated = object.truncated ?? false;
-    message.error = object.error ?? '';
+    message.error = object.error ?? "";
     return message;
   },
 };
 
 function createBaseQueryHit(): QueryHit {
-  return { service: undefined, serviceId: '', instances: [] };
+  return { service: undefined, serviceId: "", instances: [] };
 }
 
 export const QueryHit: MessageFns<QueryHit> = {
@@ -11693,7 +11703,7 @@ export const QueryHit: MessageFns<QueryHit> = {
     if (message.service !== undefined) {
       ServiceKey.encode(message.service, writer.uint32(10).fork()).join();
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
     for (const v of message.instances) {
@@ -11706,7 +11716,7 @@ export const QueryHit: MessageFns<QueryHit> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11756,32 +11766,31 @@ export const QueryHit: MessageFns<QueryHit> = {
   },
   fromPartial(object: DeepPartial<QueryHit>): QueryHit {
     const message = createBaseQueryHit();
-    message.service =
-      object.service !== undefined && object.service !== null
-        ? ServiceKey.fromPartial(object.service)
-        : undefined;
-    message.serviceId = object.serviceId ?? '';
+    message.service = (object.service !== undefined && object.service !== null)
+      ? ServiceKey.fromPartial(object.service)
+      : undefined;
+    message.serviceId = object.serviceId ?? "";
     message.instances = object.instances?.map((e) => QueryInstance.fromPartial(e)) || [];
     return message;
   },
 };
 
 function createBaseQueryInstance(): QueryInstance {
-  return { instanceId: '', endpoints: [], hostName: '', status: '' };
+  return { instanceId: "", endpoints: [], hostName: "", status: "" };
 }
 
 export const QueryInstance: MessageFns<QueryInstance> = {
   encode(message: QueryInstance, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(10).string(message.instanceId);
     }
     for (const v of message.endpoints) {
       writer.uint32(18).string(v!);
     }
-    if (message.hostName !== '') {
+    if (message.hostName !== "") {
       writer.uint32(26).string(message.hostName);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(34).string(message.status);
     }
     return writer;
@@ -11791,7 +11800,7 @@ export const QueryInstance: MessageFns<QueryInstance> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11849,10 +11858,10 @@ export const QueryInstance: MessageFns<QueryInstance> = {
   },
   fromPartial(object: DeepPartial<QueryInstance>): QueryInstance {
     const message = createBaseQueryInstance();
-    message.instanceId = object.instanceId ?? '';
+    message.instanceId = object.instanceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.hostName = object.hostName ?? '';
-    message.status = object.status ?? '';
+    message.hostName = object.hostName ?? "";
+    message.status = object.status ?? "";
     return message;
   },
 };
@@ -11873,7 +11882,7 @@ export const LeaveRequest: MessageFns<LeaveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11928,7 +11937,7 @@ export const LeaveResponse: MessageFns<LeaveResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -11968,12 +11977,12 @@ export const LeaveResponse: MessageFns<LeaveResponse> = {
 };
 
 function createBaseForceLeaveRequest(): ForceLeaveRequest {
-  return { node: '', prune: false };
+  return { node: "", prune: false };
 }
 
 export const ForceLeaveRequest: MessageFns<ForceLeaveRequest> = {
   encode(message: ForceLeaveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(10).string(message.node);
     }
     if (message.prune !== false) {
@@ -11986,7 +11995,7 @@ export const ForceLeaveRequest: MessageFns<ForceLeaveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12028,7 +12037,7 @@ export const ForceLeaveRequest: MessageFns<ForceLeaveRequest> = {
   },
   fromPartial(object: DeepPartial<ForceLeaveRequest>): ForceLeaveRequest {
     const message = createBaseForceLeaveRequest();
-    message.node = object.node ?? '';
+    message.node = object.node ?? "";
     message.prune = object.prune ?? false;
     return message;
   },
@@ -12047,7 +12056,7 @@ export const ForceLeaveResponse: MessageFns<ForceLeaveResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12078,15 +12087,15 @@ export const ForceLeaveResponse: MessageFns<ForceLeaveResponse> = {
 };
 
 function createBaseKeysRequest(): KeysRequest {
-  return { operation: '', key: '' };
+  return { operation: "", key: "" };
 }
 
 export const KeysRequest: MessageFns<KeysRequest> = {
   encode(message: KeysRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.operation !== '') {
+    if (message.operation !== "") {
       writer.uint32(10).string(message.operation);
     }
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(18).string(message.key);
     }
     return writer;
@@ -12096,7 +12105,7 @@ export const KeysRequest: MessageFns<KeysRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12138,8 +12147,8 @@ export const KeysRequest: MessageFns<KeysRequest> = {
   },
   fromPartial(object: DeepPartial<KeysRequest>): KeysRequest {
     const message = createBaseKeysRequest();
-    message.operation = object.operation ?? '';
-    message.key = object.key ?? '';
+    message.operation = object.operation ?? "";
+    message.key = object.key ?? "";
     return message;
   },
 };
@@ -12163,10 +12172,7 @@ export const KeysResponse: MessageFns<KeysResponse> = {
       KeysResponse_KeysEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
     });
     globalThis.Object.entries(message.primaryKeys).forEach(([key, value]: [string, number]) => {
-      KeysResponse_PrimaryKeysEntry.encode(
-        { key: key as any, value },
-        writer.uint32(42).fork(),
-      ).join();
+      KeysResponse_PrimaryKeysEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
     });
     return writer;
   },
@@ -12175,7 +12181,7 @@ export const KeysResponse: MessageFns<KeysResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12270,31 +12276,29 @@ export const KeysResponse: MessageFns<KeysResponse> = {
       },
       {},
     );
-    message.primaryKeys = (
-      globalThis.Object.entries(object.primaryKeys ?? {}) as [string, number][]
-    ).reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.Number(value);
-      }
-      return acc;
-    }, {});
+    message.primaryKeys = (globalThis.Object.entries(object.primaryKeys ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
 
 function createBaseKeysResponse_ErrorsEntry(): KeysResponse_ErrorsEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const KeysResponse_ErrorsEntry: MessageFns<KeysResponse_ErrorsEntry> = {
-  encode(
-    message: KeysResponse_ErrorsEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: KeysResponse_ErrorsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -12304,7 +12308,7 @@ export const KeysResponse_ErrorsEntry: MessageFns<KeysResponse_ErrorsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12346,19 +12350,19 @@ export const KeysResponse_ErrorsEntry: MessageFns<KeysResponse_ErrorsEntry> = {
   },
   fromPartial(object: DeepPartial<KeysResponse_ErrorsEntry>): KeysResponse_ErrorsEntry {
     const message = createBaseKeysResponse_ErrorsEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseKeysResponse_KeysEntry(): KeysResponse_KeysEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const KeysResponse_KeysEntry: MessageFns<KeysResponse_KeysEntry> = {
   encode(message: KeysResponse_KeysEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -12371,7 +12375,7 @@ export const KeysResponse_KeysEntry: MessageFns<KeysResponse_KeysEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12413,22 +12417,19 @@ export const KeysResponse_KeysEntry: MessageFns<KeysResponse_KeysEntry> = {
   },
   fromPartial(object: DeepPartial<KeysResponse_KeysEntry>): KeysResponse_KeysEntry {
     const message = createBaseKeysResponse_KeysEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
 };
 
 function createBaseKeysResponse_PrimaryKeysEntry(): KeysResponse_PrimaryKeysEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const KeysResponse_PrimaryKeysEntry: MessageFns<KeysResponse_PrimaryKeysEntry> = {
-  encode(
-    message: KeysResponse_PrimaryKeysEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: KeysResponse_PrimaryKeysEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -12441,7 +12442,7 @@ export const KeysResponse_PrimaryKeysEntry: MessageFns<KeysResponse_PrimaryKeysE
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12483,28 +12484,28 @@ export const KeysResponse_PrimaryKeysEntry: MessageFns<KeysResponse_PrimaryKeysE
   },
   fromPartial(object: DeepPartial<KeysResponse_PrimaryKeysEntry>): KeysResponse_PrimaryKeysEntry {
     const message = createBaseKeysResponse_PrimaryKeysEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
 };
 
 function createBaseListActivityRequest(): ListActivityRequest {
-  return { cluster: '', service: '', instance: '', action: '', beforeMs: undefined, limit: 0 };
+  return { cluster: "", service: "", instance: "", action: "", beforeMs: undefined, limit: 0 };
 }
 
 export const ListActivityRequest: MessageFns<ListActivityRequest> = {
   encode(message: ListActivityRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(18).string(message.service);
     }
-    if (message.instance !== '') {
+    if (message.instance !== "") {
       writer.uint32(26).string(message.instance);
     }
-    if (message.action !== '') {
+    if (message.action !== "") {
       writer.uint32(34).string(message.action);
     }
     if (message.beforeMs !== undefined) {
@@ -12520,7 +12521,7 @@ export const ListActivityRequest: MessageFns<ListActivityRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12594,10 +12595,10 @@ export const ListActivityRequest: MessageFns<ListActivityRequest> = {
   },
   fromPartial(object: DeepPartial<ListActivityRequest>): ListActivityRequest {
     const message = createBaseListActivityRequest();
-    message.cluster = object.cluster ?? '';
-    message.service = object.service ?? '';
-    message.instance = object.instance ?? '';
-    message.action = object.action ?? '';
+    message.cluster = object.cluster ?? "";
+    message.service = object.service ?? "";
+    message.instance = object.instance ?? "";
+    message.action = object.action ?? "";
     message.beforeMs = object.beforeMs ?? undefined;
     message.limit = object.limit ?? 0;
     return message;
@@ -12620,7 +12621,7 @@ export const ListActivityResponse: MessageFns<ListActivityResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12660,15 +12661,7 @@ export const ListActivityResponse: MessageFns<ListActivityResponse> = {
 };
 
 function createBaseActivity(): Activity {
-  return {
-    timeMs: 0,
-    action: '',
-    cluster: '',
-    service: '',
-    instance: '',
-    reason: undefined,
-    by: undefined,
-  };
+  return { timeMs: 0, action: "", cluster: "", service: "", instance: "", reason: undefined, by: undefined };
 }
 
 export const Activity: MessageFns<Activity> = {
@@ -12676,16 +12669,16 @@ export const Activity: MessageFns<Activity> = {
     if (message.timeMs !== 0) {
       writer.uint32(9).double(message.timeMs);
     }
-    if (message.action !== '') {
+    if (message.action !== "") {
       writer.uint32(18).string(message.action);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(26).string(message.cluster);
     }
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(34).string(message.service);
     }
-    if (message.instance !== '') {
+    if (message.instance !== "") {
       writer.uint32(42).string(message.instance);
     }
     if (message.reason !== undefined) {
@@ -12701,7 +12694,7 @@ export const Activity: MessageFns<Activity> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12784,27 +12777,25 @@ export const Activity: MessageFns<Activity> = {
   fromPartial(object: DeepPartial<Activity>): Activity {
     const message = createBaseActivity();
     message.timeMs = object.timeMs ?? 0;
-    message.action = object.action ?? '';
-    message.cluster = object.cluster ?? '';
-    message.service = object.service ?? '';
-    message.instance = object.instance ?? '';
-    message.reason =
-      object.reason !== undefined && object.reason !== null
-        ? Text.fromPartial(object.reason)
-        : undefined;
-    message.by =
-      object.by !== undefined && object.by !== null ? Person.fromPartial(object.by) : undefined;
+    message.action = object.action ?? "";
+    message.cluster = object.cluster ?? "";
+    message.service = object.service ?? "";
+    message.instance = object.instance ?? "";
+    message.reason = (object.reason !== undefined && object.reason !== null)
+      ? Text.fromPartial(object.reason)
+      : undefined;
+    message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
     return message;
   },
 };
 
 function createBaseListIncidentsRequest(): ListIncidentsRequest {
-  return { cluster: '', limit: 0, troubles: false };
+  return { cluster: "", limit: 0, troubles: false };
 }
 
 export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
   encode(message: ListIncidentsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.limit !== 0) {
@@ -12820,7 +12811,7 @@ export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12870,7 +12861,7 @@ export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
   },
   fromPartial(object: DeepPartial<ListIncidentsRequest>): ListIncidentsRequest {
     const message = createBaseListIncidentsRequest();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.limit = object.limit ?? 0;
     message.troubles = object.troubles ?? false;
     return message;
@@ -12893,7 +12884,7 @@ export const ListIncidentsResponse: MessageFns<ListIncidentsResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -12933,7 +12924,7 @@ export const ListIncidentsResponse: MessageFns<ListIncidentsResponse> = {
 };
 
 function createBaseIncident(): Incident {
-  return { id: 0, kind: '', cluster: '', fromMs: 0, toMs: undefined, text: [], lastMs: 0 };
+  return { id: 0, kind: "", cluster: "", fromMs: 0, toMs: undefined, text: [], lastMs: 0 };
 }
 
 export const Incident: MessageFns<Incident> = {
@@ -12941,10 +12932,10 @@ export const Incident: MessageFns<Incident> = {
     if (message.id !== 0) {
       writer.uint32(9).double(message.id);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(18).string(message.kind);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(26).string(message.cluster);
     }
     if (message.fromMs !== 0) {
@@ -12966,7 +12957,7 @@ export const Incident: MessageFns<Incident> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13049,8 +13040,8 @@ export const Incident: MessageFns<Incident> = {
   fromPartial(object: DeepPartial<Incident>): Incident {
     const message = createBaseIncident();
     message.id = object.id ?? 0;
-    message.kind = object.kind ?? '';
-    message.cluster = object.cluster ?? '';
+    message.kind = object.kind ?? "";
+    message.cluster = object.cluster ?? "";
     message.fromMs = object.fromMs ?? 0;
     message.toMs = object.toMs ?? undefined;
     message.text = object.text?.map((e) => Text.fromPartial(e)) || [];
@@ -13060,15 +13051,15 @@ export const Incident: MessageFns<Incident> = {
 };
 
 function createBaseStreamLogsRequest(): StreamLogsRequest {
-  return { level: '', part: '', follow: false, tail: undefined };
+  return { level: "", part: "", follow: false, tail: undefined };
 }
 
 export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
   encode(message: StreamLogsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(10).string(message.level);
     }
-    if (message.part !== '') {
+    if (message.part !== "") {
       writer.uint32(18).string(message.part);
     }
     if (message.follow !== false) {
@@ -13084,7 +13075,7 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13142,8 +13133,8 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
   },
   fromPartial(object: DeepPartial<StreamLogsRequest>): StreamLogsRequest {
     const message = createBaseStreamLogsRequest();
-    message.level = object.level ?? '';
-    message.part = object.part ?? '';
+    message.level = object.level ?? "";
+    message.part = object.part ?? "";
     message.follow = object.follow ?? false;
     message.tail = object.tail ?? undefined;
     return message;
@@ -13151,7 +13142,7 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
 };
 
 function createBaseLogLine(): LogLine {
-  return { timeMs: 0, level: '', part: '', message: '', fields: '', dropped: 0 };
+  return { timeMs: 0, level: "", part: "", message: "", fields: "", dropped: 0 };
 }
 
 export const LogLine: MessageFns<LogLine> = {
@@ -13159,16 +13150,16 @@ export const LogLine: MessageFns<LogLine> = {
     if (message.timeMs !== 0) {
       writer.uint32(9).double(message.timeMs);
     }
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(18).string(message.level);
     }
-    if (message.part !== '') {
+    if (message.part !== "") {
       writer.uint32(26).string(message.part);
     }
-    if (message.message !== '') {
+    if (message.message !== "") {
       writer.uint32(34).string(message.message);
     }
-    if (message.fields !== '') {
+    if (message.fields !== "") {
       writer.uint32(42).string(message.fields);
     }
     if (message.dropped !== 0) {
@@ -13181,7 +13172,7 @@ export const LogLine: MessageFns<LogLine> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13256,10 +13247,10 @@ export const LogLine: MessageFns<LogLine> = {
   fromPartial(object: DeepPartial<LogLine>): LogLine {
     const message = createBaseLogLine();
     message.timeMs = object.timeMs ?? 0;
-    message.level = object.level ?? '';
-    message.part = object.part ?? '';
-    message.message = object.message ?? '';
-    message.fields = object.fields ?? '';
+    message.level = object.level ?? "";
+    message.part = object.part ?? "";
+    message.message = object.message ?? "";
+    message.fields = object.fields ?? "";
     message.dropped = object.dropped ?? 0;
     return message;
   },
@@ -13281,7 +13272,7 @@ export const DiagnosticsRequest: MessageFns<DiagnosticsRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13321,15 +13312,15 @@ export const DiagnosticsRequest: MessageFns<DiagnosticsRequest> = {
 };
 
 function createBaseDiagnosticResult(): DiagnosticResult {
-  return { id: '', status: '', text: undefined, remedy: undefined, durationMs: 0 };
+  return { id: "", status: "", text: undefined, remedy: undefined, durationMs: 0 };
 }
 
 export const DiagnosticResult: MessageFns<DiagnosticResult> = {
   encode(message: DiagnosticResult, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(18).string(message.status);
     }
     if (message.text !== undefined) {
@@ -13348,7 +13339,7 @@ export const DiagnosticResult: MessageFns<DiagnosticResult> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13414,14 +13405,12 @@ export const DiagnosticResult: MessageFns<DiagnosticResult> = {
   },
   fromPartial(object: DeepPartial<DiagnosticResult>): DiagnosticResult {
     const message = createBaseDiagnosticResult();
-    message.id = object.id ?? '';
-    message.status = object.status ?? '';
-    message.text =
-      object.text !== undefined && object.text !== null ? Text.fromPartial(object.text) : undefined;
-    message.remedy =
-      object.remedy !== undefined && object.remedy !== null
-        ? Text.fromPartial(object.remedy)
-        : undefined;
+    message.id = object.id ?? "";
+    message.status = object.status ?? "";
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
+    message.remedy = (object.remedy !== undefined && object.remedy !== null)
+      ? Text.fromPartial(object.remedy)
+      : undefined;
     message.durationMs = object.durationMs ?? 0;
     return message;
   },
@@ -13440,7 +13429,7 @@ export const ConfigRequest: MessageFns<ConfigRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13472,10 +13461,10 @@ export const ConfigRequest: MessageFns<ConfigRequest> = {
 
 function createBaseConfigState(): ConfigState {
   return {
-    version: '',
-    file: '',
+    version: "",
+    file: "",
     entries: [],
-    previousVersion: '',
+    previousVersion: "",
     secretsSealed: false,
     sharesRules: undefined,
     driverOptions: [],
@@ -13484,16 +13473,16 @@ function createBaseConfigState(): ConfigState {
 
 export const ConfigState: MessageFns<ConfigState> = {
   encode(message: ConfigState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(10).string(message.version);
     }
-    if (message.file !== '') {
+    if (message.file !== "") {
       writer.uint32(18).string(message.file);
     }
     for (const v of message.entries) {
       ConfigEntry.encode(v!, writer.uint32(26).fork()).join();
     }
-    if (message.previousVersion !== '') {
+    if (message.previousVersion !== "") {
       writer.uint32(34).string(message.previousVersion);
     }
     if (message.secretsSealed !== false) {
@@ -13512,7 +13501,7 @@ export const ConfigState: MessageFns<ConfigState> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13594,10 +13583,10 @@ export const ConfigState: MessageFns<ConfigState> = {
   },
   fromPartial(object: DeepPartial<ConfigState>): ConfigState {
     const message = createBaseConfigState();
-    message.version = object.version ?? '';
-    message.file = object.file ?? '';
+    message.version = object.version ?? "";
+    message.file = object.file ?? "";
     message.entries = object.entries?.map((e) => ConfigEntry.fromPartial(e)) || [];
-    message.previousVersion = object.previousVersion ?? '';
+    message.previousVersion = object.previousVersion ?? "";
     message.secretsSealed = object.secretsSealed ?? false;
     message.sharesRules = object.sharesRules ?? undefined;
     message.driverOptions = object.driverOptions?.map((e) => ConfigEntry.fromPartial(e)) || [];
@@ -13607,9 +13596,9 @@ export const ConfigState: MessageFns<ConfigState> = {
 
 function createBaseConfigEntry(): ConfigEntry {
   return {
-    key: '',
-    valueJson: '',
-    source: '',
+    key: "",
+    valueJson: "",
+    source: "",
     locked: false,
     live: false,
     about: {},
@@ -13620,13 +13609,13 @@ function createBaseConfigEntry(): ConfigEntry {
 
 export const ConfigEntry: MessageFns<ConfigEntry> = {
   encode(message: ConfigEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.valueJson !== '') {
+    if (message.valueJson !== "") {
       writer.uint32(18).string(message.valueJson);
     }
-    if (message.source !== '') {
+    if (message.source !== "") {
       writer.uint32(26).string(message.source);
     }
     if (message.locked !== false) {
@@ -13651,7 +13640,7 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13744,9 +13733,9 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
   },
   fromPartial(object: DeepPartial<ConfigEntry>): ConfigEntry {
     const message = createBaseConfigEntry();
-    message.key = object.key ?? '';
-    message.valueJson = object.valueJson ?? '';
-    message.source = object.source ?? '';
+    message.key = object.key ?? "";
+    message.valueJson = object.valueJson ?? "";
+    message.source = object.source ?? "";
     message.locked = object.locked ?? false;
     message.live = object.live ?? false;
     message.about = (globalThis.Object.entries(object.about ?? {}) as [string, string][]).reduce(
@@ -13759,24 +13748,23 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
       {},
     );
     message.effective = object.effective ?? undefined;
-    message.field =
-      object.field !== undefined && object.field !== null
-        ? ConfigField.fromPartial(object.field)
-        : undefined;
+    message.field = (object.field !== undefined && object.field !== null)
+      ? ConfigField.fromPartial(object.field)
+      : undefined;
     return message;
   },
 };
 
 function createBaseConfigEntry_AboutEntry(): ConfigEntry_AboutEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const ConfigEntry_AboutEntry: MessageFns<ConfigEntry_AboutEntry> = {
   encode(message: ConfigEntry_AboutEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -13786,7 +13774,7 @@ export const ConfigEntry_AboutEntry: MessageFns<ConfigEntry_AboutEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13828,19 +13816,19 @@ export const ConfigEntry_AboutEntry: MessageFns<ConfigEntry_AboutEntry> = {
   },
   fromPartial(object: DeepPartial<ConfigEntry_AboutEntry>): ConfigEntry_AboutEntry {
     const message = createBaseConfigEntry_AboutEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseConfigChange(): ConfigChange {
-  return { key: '', valueJson: undefined };
+  return { key: "", valueJson: undefined };
 }
 
 export const ConfigChange: MessageFns<ConfigChange> = {
   encode(message: ConfigChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.valueJson !== undefined) {
@@ -13853,7 +13841,7 @@ export const ConfigChange: MessageFns<ConfigChange> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13895,25 +13883,25 @@ export const ConfigChange: MessageFns<ConfigChange> = {
   },
   fromPartial(object: DeepPartial<ConfigChange>): ConfigChange {
     const message = createBaseConfigChange();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.valueJson = object.valueJson ?? undefined;
     return message;
   },
 };
 
 function createBaseConfigProblem(): ConfigProblem {
-  return { code: '', arguments: [], key: '', expects: undefined };
+  return { code: "", arguments: [], key: "", expects: undefined };
 }
 
 export const ConfigProblem: MessageFns<ConfigProblem> = {
   encode(message: ConfigProblem, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
     for (const v of message.arguments) {
       Argument.encode(v!, writer.uint32(18).fork()).join();
     }
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(26).string(message.key);
     }
     if (message.expects !== undefined) {
@@ -13926,7 +13914,7 @@ export const ConfigProblem: MessageFns<ConfigProblem> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -13984,13 +13972,12 @@ export const ConfigProblem: MessageFns<ConfigProblem> = {
   },
   fromPartial(object: DeepPartial<ConfigProblem>): ConfigProblem {
     const message = createBaseConfigProblem();
-    message.code = object.code ?? '';
+    message.code = object.code ?? "";
     message.arguments = object.arguments?.map((e) => Argument.fromPartial(e)) || [];
-    message.key = object.key ?? '';
-    message.expects =
-      object.expects !== undefined && object.expects !== null
-        ? Text.fromPartial(object.expects)
-        : undefined;
+    message.key = object.key ?? "";
+    message.expects = (object.expects !== undefined && object.expects !== null)
+      ? Text.fromPartial(object.expects)
+      : undefined;
     return message;
   },
 };
@@ -14011,7 +13998,7 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14072,7 +14059,7 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14130,15 +14117,15 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
 };
 
 function createBaseRuleLoss(): RuleLoss {
-  return { service: '', cluster: '', count: 0 };
+  return { service: "", cluster: "", count: 0 };
 }
 
 export const RuleLoss: MessageFns<RuleLoss> = {
   encode(message: RuleLoss, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(10).string(message.service);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
     if (message.count !== 0) {
@@ -14151,7 +14138,7 @@ export const RuleLoss: MessageFns<RuleLoss> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14201,20 +14188,20 @@ export const RuleLoss: MessageFns<RuleLoss> = {
   },
   fromPartial(object: DeepPartial<RuleLoss>): RuleLoss {
     const message = createBaseRuleLoss();
-    message.service = object.service ?? '';
-    message.cluster = object.cluster ?? '';
+    message.service = object.service ?? "";
+    message.cluster = object.cluster ?? "";
     message.count = object.count ?? 0;
     return message;
   },
 };
 
 function createBaseApplyConfigRequest(): ApplyConfigRequest {
-  return { expectedVersion: '', changes: [], unconfirmed: undefined, overwrite: undefined };
+  return { expectedVersion: "", changes: [], unconfirmed: undefined, overwrite: undefined };
 }
 
 export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
   encode(message: ApplyConfigRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.expectedVersion !== '') {
+    if (message.expectedVersion !== "") {
       writer.uint32(10).string(message.expectedVersion);
     }
     for (const v of message.changes) {
@@ -14233,7 +14220,7 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14291,7 +14278,7 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
   },
   fromPartial(object: DeepPartial<ApplyConfigRequest>): ApplyConfigRequest {
     const message = createBaseApplyConfigRequest();
-    message.expectedVersion = object.expectedVersion ?? '';
+    message.expectedVersion = object.expectedVersion ?? "";
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
     message.unconfirmed = object.unconfirmed ?? undefined;
     message.overwrite = object.overwrite ?? undefined;
@@ -14300,12 +14287,12 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
 };
 
 function createBaseRollBackConfigRequest(): RollBackConfigRequest {
-  return { expectedVersion: '' };
+  return { expectedVersion: "" };
 }
 
 export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
   encode(message: RollBackConfigRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.expectedVersion !== '') {
+    if (message.expectedVersion !== "") {
       writer.uint32(10).string(message.expectedVersion);
     }
     return writer;
@@ -14315,7 +14302,7 @@ export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14349,18 +14336,18 @@ export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
   },
   fromPartial(object: DeepPartial<RollBackConfigRequest>): RollBackConfigRequest {
     const message = createBaseRollBackConfigRequest();
-    message.expectedVersion = object.expectedVersion ?? '';
+    message.expectedVersion = object.expectedVersion ?? "";
     return message;
   },
 };
 
 function createBaseApplyConfigResponse(): ApplyConfigResponse {
-  return { version: '', problems: [], restartKeys: [] };
+  return { version: "", problems: [], restartKeys: [] };
 }
 
 export const ApplyConfigResponse: MessageFns<ApplyConfigResponse> = {
   encode(message: ApplyConfigResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(10).string(message.version);
     }
     for (const v of message.problems) {
@@ -14376,7 +14363,7 @@ export const ApplyConfigResponse: MessageFns<ApplyConfigResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14426,7 +14413,7 @@ export const ApplyConfigResponse: MessageFns<ApplyConfigResponse> = {
   },
   fromPartial(object: DeepPartial<ApplyConfigResponse>): ApplyConfigResponse {
     const message = createBaseApplyConfigResponse();
-    message.version = object.version ?? '';
+    message.version = object.version ?? "";
     message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
     message.restartKeys = object.restartKeys?.map((e) => e) || [];
     return message;
@@ -14446,7 +14433,7 @@ export const WhoAmIRequest: MessageFns<WhoAmIRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14477,18 +14464,18 @@ export const WhoAmIRequest: MessageFns<WhoAmIRequest> = {
 };
 
 function createBasePerson(): Person {
-  return { name: '', via: '', role: '' };
+  return { name: "", via: "", role: "" };
 }
 
 export const Person: MessageFns<Person> = {
   encode(message: Person, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.via !== '') {
+    if (message.via !== "") {
       writer.uint32(18).string(message.via);
     }
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(26).string(message.role);
     }
     return writer;
@@ -14498,7 +14485,7 @@ export const Person: MessageFns<Person> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14548,30 +14535,23 @@ export const Person: MessageFns<Person> = {
   },
   fromPartial(object: DeepPartial<Person>): Person {
     const message = createBasePerson();
-    message.name = object.name ?? '';
-    message.via = object.via ?? '';
-    message.role = object.role ?? '';
+    message.name = object.name ?? "";
+    message.via = object.via ?? "";
+    message.role = object.role ?? "";
     return message;
   },
 };
 
 function createBaseToken(): Token {
-  return {
-    name: '',
-    role: '',
-    createdMs: 0,
-    expiresMs: undefined,
-    usedMs: undefined,
-    by: undefined,
-  };
+  return { name: "", role: "", createdMs: 0, expiresMs: undefined, usedMs: undefined, by: undefined };
 }
 
 export const Token: MessageFns<Token> = {
   encode(message: Token, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(18).string(message.role);
     }
     if (message.createdMs !== 0) {
@@ -14593,7 +14573,7 @@ export const Token: MessageFns<Token> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14667,13 +14647,12 @@ export const Token: MessageFns<Token> = {
   },
   fromPartial(object: DeepPartial<Token>): Token {
     const message = createBaseToken();
-    message.name = object.name ?? '';
-    message.role = object.role ?? '';
+    message.name = object.name ?? "";
+    message.role = object.role ?? "";
     message.createdMs = object.createdMs ?? 0;
     message.expiresMs = object.expiresMs ?? undefined;
     message.usedMs = object.usedMs ?? undefined;
-    message.by =
-      object.by !== undefined && object.by !== null ? Person.fromPartial(object.by) : undefined;
+    message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
     return message;
   },
 };
@@ -14691,7 +14670,7 @@ export const ListTokensRequest: MessageFns<ListTokensRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14737,7 +14716,7 @@ export const ListTokensResponse: MessageFns<ListTokensResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14777,15 +14756,15 @@ export const ListTokensResponse: MessageFns<ListTokensResponse> = {
 };
 
 function createBaseCreateTokenRequest(): CreateTokenRequest {
-  return { name: '', role: '', forMs: undefined };
+  return { name: "", role: "", forMs: undefined };
 }
 
 export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
   encode(message: CreateTokenRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(18).string(message.role);
     }
     if (message.forMs !== undefined) {
@@ -14798,7 +14777,7 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14848,15 +14827,15 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
   },
   fromPartial(object: DeepPartial<CreateTokenRequest>): CreateTokenRequest {
     const message = createBaseCreateTokenRequest();
-    message.name = object.name ?? '';
-    message.role = object.role ?? '';
+    message.name = object.name ?? "";
+    message.role = object.role ?? "";
     message.forMs = object.forMs ?? undefined;
     return message;
   },
 };
 
 function createBaseCreateTokenResponse(): CreateTokenResponse {
-  return { token: undefined, secret: '' };
+  return { token: undefined, secret: "" };
 }
 
 export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
@@ -14864,7 +14843,7 @@ export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
     if (message.token !== undefined) {
       Token.encode(message.token, writer.uint32(10).fork()).join();
     }
-    if (message.secret !== '') {
+    if (message.secret !== "") {
       writer.uint32(18).string(message.secret);
     }
     return writer;
@@ -14874,7 +14853,7 @@ export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14916,22 +14895,19 @@ export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
   },
   fromPartial(object: DeepPartial<CreateTokenResponse>): CreateTokenResponse {
     const message = createBaseCreateTokenResponse();
-    message.token =
-      object.token !== undefined && object.token !== null
-        ? Token.fromPartial(object.token)
-        : undefined;
-    message.secret = object.secret ?? '';
+    message.token = (object.token !== undefined && object.token !== null) ? Token.fromPartial(object.token) : undefined;
+    message.secret = object.secret ?? "";
     return message;
   },
 };
 
 function createBaseWithdrawTokenRequest(): WithdrawTokenRequest {
-  return { name: '' };
+  return { name: "" };
 }
 
 export const WithdrawTokenRequest: MessageFns<WithdrawTokenRequest> = {
   encode(message: WithdrawTokenRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     return writer;
@@ -14941,7 +14917,7 @@ export const WithdrawTokenRequest: MessageFns<WithdrawTokenRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -14975,7 +14951,7 @@ export const WithdrawTokenRequest: MessageFns<WithdrawTokenRequest> = {
   },
   fromPartial(object: DeepPartial<WithdrawTokenRequest>): WithdrawTokenRequest {
     const message = createBaseWithdrawTokenRequest();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     return message;
   },
 };
@@ -14993,7 +14969,7 @@ export const WithdrawTokenResponse: MessageFns<WithdrawTokenResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15024,12 +15000,12 @@ export const WithdrawTokenResponse: MessageFns<WithdrawTokenResponse> = {
 };
 
 function createBaseUiLinkRequest(): UiLinkRequest {
-  return { role: '' };
+  return { role: "" };
 }
 
 export const UiLinkRequest: MessageFns<UiLinkRequest> = {
   encode(message: UiLinkRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(10).string(message.role);
     }
     return writer;
@@ -15039,7 +15015,7 @@ export const UiLinkRequest: MessageFns<UiLinkRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15073,18 +15049,18 @@ export const UiLinkRequest: MessageFns<UiLinkRequest> = {
   },
   fromPartial(object: DeepPartial<UiLinkRequest>): UiLinkRequest {
     const message = createBaseUiLinkRequest();
-    message.role = object.role ?? '';
+    message.role = object.role ?? "";
     return message;
   },
 };
 
 function createBaseUiLinkResponse(): UiLinkResponse {
-  return { url: '', expiresMs: 0, localUrl: undefined };
+  return { url: "", expiresMs: 0, localUrl: undefined };
 }
 
 export const UiLinkResponse: MessageFns<UiLinkResponse> = {
   encode(message: UiLinkResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.url !== '') {
+    if (message.url !== "") {
       writer.uint32(10).string(message.url);
     }
     if (message.expiresMs !== 0) {
@@ -15100,7 +15076,7 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15150,7 +15126,7 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
   },
   fromPartial(object: DeepPartial<UiLinkResponse>): UiLinkResponse {
     const message = createBaseUiLinkResponse();
-    message.url = object.url ?? '';
+    message.url = object.url ?? "";
     message.expiresMs = object.expiresMs ?? 0;
     message.localUrl = object.localUrl ?? undefined;
     return message;
@@ -15158,12 +15134,12 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
 };
 
 function createBaseShutdownRequest(): ShutdownRequest {
-  return { reason: '' };
+  return { reason: "" };
 }
 
 export const ShutdownRequest: MessageFns<ShutdownRequest> = {
   encode(message: ShutdownRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(10).string(message.reason);
     }
     return writer;
@@ -15173,7 +15149,7 @@ export const ShutdownRequest: MessageFns<ShutdownRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15207,7 +15183,7 @@ export const ShutdownRequest: MessageFns<ShutdownRequest> = {
   },
   fromPartial(object: DeepPartial<ShutdownRequest>): ShutdownRequest {
     const message = createBaseShutdownRequest();
-    message.reason = object.reason ?? '';
+    message.reason = object.reason ?? "";
     return message;
   },
 };
@@ -15225,7 +15201,7 @@ export const ShutdownResponse: MessageFns<ShutdownResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15268,7 +15244,7 @@ export const RestartRequest: MessageFns<RestartRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15311,7 +15287,7 @@ export const RestartResponse: MessageFns<RestartResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15357,7 +15333,7 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15397,15 +15373,15 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
 };
 
 function createBaseAcceptResponse(): AcceptResponse {
-  return { site: '', registry: '' };
+  return { site: "", registry: "" };
 }
 
 export const AcceptResponse: MessageFns<AcceptResponse> = {
   encode(message: AcceptResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.registry !== '') {
+    if (message.registry !== "") {
       writer.uint32(18).string(message.registry);
     }
     return writer;
@@ -15415,7 +15391,7 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15457,22 +15433,22 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
   },
   fromPartial(object: DeepPartial<AcceptResponse>): AcceptResponse {
     const message = createBaseAcceptResponse();
-    message.site = object.site ?? '';
-    message.registry = object.registry ?? '';
+    message.site = object.site ?? "";
+    message.registry = object.registry ?? "";
     return message;
   },
 };
 
 function createBaseProbeAddressRequest(): ProbeAddressRequest {
-  return { kind: '', address: '' };
+  return { kind: "", address: "" };
 }
 
 export const ProbeAddressRequest: MessageFns<ProbeAddressRequest> = {
   encode(message: ProbeAddressRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
     return writer;
@@ -15482,7 +15458,7 @@ export const ProbeAddressRequest: MessageFns<ProbeAddressRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15524,14 +15500,14 @@ export const ProbeAddressRequest: MessageFns<ProbeAddressRequest> = {
   },
   fromPartial(object: DeepPartial<ProbeAddressRequest>): ProbeAddressRequest {
     const message = createBaseProbeAddressRequest();
-    message.kind = object.kind ?? '';
-    message.address = object.address ?? '';
+    message.kind = object.kind ?? "";
+    message.address = object.address ?? "";
     return message;
   },
 };
 
 function createBaseProbeAddressResponse(): ProbeAddressResponse {
-  return { ok: false, found: '', detail: [] };
+  return { ok: false, found: "", detail: [] };
 }
 
 export const ProbeAddressResponse: MessageFns<ProbeAddressResponse> = {
@@ -15539,7 +15515,7 @@ export const ProbeAddressResponse: MessageFns<ProbeAddressResponse> = {
     if (message.ok !== false) {
       writer.uint32(8).bool(message.ok);
     }
-    if (message.found !== '') {
+    if (message.found !== "") {
       writer.uint32(18).string(message.found);
     }
     for (const v of message.detail) {
@@ -15552,7 +15528,7 @@ export const ProbeAddressResponse: MessageFns<ProbeAddressResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15603,7 +15579,7 @@ export const ProbeAddressResponse: MessageFns<ProbeAddressResponse> = {
   fromPartial(object: DeepPartial<ProbeAddressResponse>): ProbeAddressResponse {
     const message = createBaseProbeAddressResponse();
     message.ok = object.ok ?? false;
-    message.found = object.found ?? '';
+    message.found = object.found ?? "";
     message.detail = object.detail?.map((e) => Argument.fromPartial(e)) || [];
     return message;
   },
@@ -15622,7 +15598,7 @@ export const ClusterRequest: MessageFns<ClusterRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15654,10 +15630,10 @@ export const ClusterRequest: MessageFns<ClusterRequest> = {
 
 function createBaseClusterState(): ClusterState {
   return {
-    mode: '',
-    cluster: '',
-    node: '',
-    role: '',
+    mode: "",
+    cluster: "",
+    node: "",
+    role: "",
     leader: undefined,
     epoch: undefined,
     replicas: [],
@@ -15671,16 +15647,16 @@ function createBaseClusterState(): ClusterState {
 
 export const ClusterState: MessageFns<ClusterState> = {
   encode(message: ClusterState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.mode !== '') {
+    if (message.mode !== "") {
       writer.uint32(10).string(message.mode);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(26).string(message.node);
     }
-    if (message.role !== '') {
+    if (message.role !== "") {
       writer.uint32(34).string(message.role);
     }
     if (message.leader !== undefined) {
@@ -15714,7 +15690,7 @@ export const ClusterState: MessageFns<ClusterState> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15836,47 +15812,43 @@ export const ClusterState: MessageFns<ClusterState> = {
   },
   fromPartial(object: DeepPartial<ClusterState>): ClusterState {
     const message = createBaseClusterState();
-    message.mode = object.mode ?? '';
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
-    message.role = object.role ?? '';
+    message.mode = object.mode ?? "";
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
+    message.role = object.role ?? "";
     message.leader = object.leader ?? undefined;
     message.epoch = object.epoch ?? undefined;
     message.replicas = object.replicas?.map((e) => Replica.fromPartial(e)) || [];
-    message.etcd =
-      object.etcd !== undefined && object.etcd !== null
-        ? ClusterEtcd.fromPartial(object.etcd)
-        : undefined;
-    message.mapping =
-      object.mapping !== undefined && object.mapping !== null
-        ? ClusterMapping.fromPartial(object.mapping)
-        : undefined;
-    message.trouble =
-      object.trouble !== undefined && object.trouble !== null
-        ? Text.fromPartial(object.trouble)
-        : undefined;
+    message.etcd = (object.etcd !== undefined && object.etcd !== null)
+      ? ClusterEtcd.fromPartial(object.etcd)
+      : undefined;
+    message.mapping = (object.mapping !== undefined && object.mapping !== null)
+      ? ClusterMapping.fromPartial(object.mapping)
+      : undefined;
+    message.trouble = (object.trouble !== undefined && object.trouble !== null)
+      ? Text.fromPartial(object.trouble)
+      : undefined;
     message.oneMayFail = object.oneMayFail ?? undefined;
-    message.oneMayFailText =
-      object.oneMayFailText !== undefined && object.oneMayFailText !== null
-        ? Text.fromPartial(object.oneMayFailText)
-        : undefined;
+    message.oneMayFailText = (object.oneMayFailText !== undefined && object.oneMayFailText !== null)
+      ? Text.fromPartial(object.oneMayFailText)
+      : undefined;
     return message;
   },
 };
 
 function createBaseReplica(): Replica {
-  return { node: '', address: '', status: '', self: false, leads: false, etcd: '', version: '' };
+  return { node: "", address: "", status: "", self: false, leads: false, etcd: "", version: "" };
 }
 
 export const Replica: MessageFns<Replica> = {
   encode(message: Replica, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(10).string(message.node);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(26).string(message.status);
     }
     if (message.self !== false) {
@@ -15885,10 +15857,10 @@ export const Replica: MessageFns<Replica> = {
     if (message.leads !== false) {
       writer.uint32(40).bool(message.leads);
     }
-    if (message.etcd !== '') {
+    if (message.etcd !== "") {
       writer.uint32(50).string(message.etcd);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(58).string(message.version);
     }
     return writer;
@@ -15898,7 +15870,7 @@ export const Replica: MessageFns<Replica> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -15980,38 +15952,30 @@ export const Replica: MessageFns<Replica> = {
   },
   fromPartial(object: DeepPartial<Replica>): Replica {
     const message = createBaseReplica();
-    message.node = object.node ?? '';
-    message.address = object.address ?? '';
-    message.status = object.status ?? '';
+    message.node = object.node ?? "";
+    message.address = object.address ?? "";
+    message.status = object.status ?? "";
     message.self = object.self ?? false;
     message.leads = object.leads ?? false;
-    message.etcd = object.etcd ?? '';
-    message.version = object.version ?? '';
+    message.etcd = object.etcd ?? "";
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseClusterEtcd(): ClusterEtcd {
-  return {
-    state: '',
-    detail: '',
-    version: '',
-    members: 0,
-    bytes: 0,
-    encrypted: undefined,
-    encryptedText: undefined,
-  };
+  return { state: "", detail: "", version: "", members: 0, bytes: 0, encrypted: undefined, encryptedText: undefined };
 }
 
 export const ClusterEtcd: MessageFns<ClusterEtcd> = {
   encode(message: ClusterEtcd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(10).string(message.state);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(18).string(message.detail);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(26).string(message.version);
     }
     if (message.members !== 0) {
@@ -16033,7 +15997,7 @@ export const ClusterEtcd: MessageFns<ClusterEtcd> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16115,30 +16079,29 @@ export const ClusterEtcd: MessageFns<ClusterEtcd> = {
   },
   fromPartial(object: DeepPartial<ClusterEtcd>): ClusterEtcd {
     const message = createBaseClusterEtcd();
-    message.state = object.state ?? '';
-    message.detail = object.detail ?? '';
-    message.version = object.version ?? '';
+    message.state = object.state ?? "";
+    message.detail = object.detail ?? "";
+    message.version = object.version ?? "";
     message.members = object.members ?? 0;
     message.bytes = object.bytes ?? 0;
     message.encrypted = object.encrypted ?? undefined;
-    message.encryptedText =
-      object.encryptedText !== undefined && object.encryptedText !== null
-        ? Text.fromPartial(object.encryptedText)
-        : undefined;
+    message.encryptedText = (object.encryptedText !== undefined && object.encryptedText !== null)
+      ? Text.fromPartial(object.encryptedText)
+      : undefined;
     return message;
   },
 };
 
 function createBaseClusterMapping(): ClusterMapping {
-  return { state: '', detail: '', waiting: 0, unreadable: [] };
+  return { state: "", detail: "", waiting: 0, unreadable: [] };
 }
 
 export const ClusterMapping: MessageFns<ClusterMapping> = {
   encode(message: ClusterMapping, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(10).string(message.state);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(18).string(message.detail);
     }
     if (message.waiting !== 0) {
@@ -16154,7 +16117,7 @@ export const ClusterMapping: MessageFns<ClusterMapping> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16212,8 +16175,8 @@ export const ClusterMapping: MessageFns<ClusterMapping> = {
   },
   fromPartial(object: DeepPartial<ClusterMapping>): ClusterMapping {
     const message = createBaseClusterMapping();
-    message.state = object.state ?? '';
-    message.detail = object.detail ?? '';
+    message.state = object.state ?? "";
+    message.detail = object.detail ?? "";
     message.waiting = object.waiting ?? 0;
     message.unreadable = object.unreadable?.map((e) => e) || [];
     return message;
@@ -16233,7 +16196,7 @@ export const TransferLeaderRequest: MessageFns<TransferLeaderRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16264,15 +16227,15 @@ export const TransferLeaderRequest: MessageFns<TransferLeaderRequest> = {
 };
 
 function createBaseTransferLeaderResponse(): TransferLeaderResponse {
-  return { from: '', to: '' };
+  return { from: "", to: "" };
 }
 
 export const TransferLeaderResponse: MessageFns<TransferLeaderResponse> = {
   encode(message: TransferLeaderResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(10).string(message.from);
     }
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(18).string(message.to);
     }
     return writer;
@@ -16282,7 +16245,7 @@ export const TransferLeaderResponse: MessageFns<TransferLeaderResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16324,19 +16287,19 @@ export const TransferLeaderResponse: MessageFns<TransferLeaderResponse> = {
   },
   fromPartial(object: DeepPartial<TransferLeaderResponse>): TransferLeaderResponse {
     const message = createBaseTransferLeaderResponse();
-    message.from = object.from ?? '';
-    message.to = object.to ?? '';
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
     return message;
   },
 };
 
 function createBaseRemoveReplicaRequest(): RemoveReplicaRequest {
-  return { node: '', rejoin: false };
+  return { node: "", rejoin: false };
 }
 
 export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
   encode(message: RemoveReplicaRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(10).string(message.node);
     }
     if (message.rejoin !== false) {
@@ -16349,7 +16312,7 @@ export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16391,7 +16354,7 @@ export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
   },
   fromPartial(object: DeepPartial<RemoveReplicaRequest>): RemoveReplicaRequest {
     const message = createBaseRemoveReplicaRequest();
-    message.node = object.node ?? '';
+    message.node = object.node ?? "";
     message.rejoin = object.rejoin ?? false;
     return message;
   },
@@ -16410,7 +16373,7 @@ export const RemoveReplicaResponse: MessageFns<RemoveReplicaResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -16444,120 +16407,103 @@ export type ControlServiceService = typeof ControlServiceService;
 export const ControlServiceService = {
   /** The handshake: both sides say what they speak. */
   getVersion: {
-    path: '/syncer.control.v1.ControlService/GetVersion' as const,
+    path: "/syncer.control.v1.ControlService/GetVersion" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: VersionRequest): Buffer =>
-      Buffer.from(VersionRequest.encode(value).finish()),
+    requestSerialize: (value: VersionRequest): Buffer => Buffer.from(VersionRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): VersionRequest => VersionRequest.decode(value),
-    responseSerialize: (value: VersionResponse): Buffer =>
-      Buffer.from(VersionResponse.encode(value).finish()),
+    responseSerialize: (value: VersionResponse): Buffer => Buffer.from(VersionResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): VersionResponse => VersionResponse.decode(value),
   },
   /** Everything that the overview shows, once. */
   getState: {
-    path: '/syncer.control.v1.ControlService/GetState' as const,
+    path: "/syncer.control.v1.ControlService/GetState" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: StateRequest): Buffer =>
-      Buffer.from(StateRequest.encode(value).finish()),
+    requestSerialize: (value: StateRequest): Buffer => Buffer.from(StateRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): StateRequest => StateRequest.decode(value),
     responseSerialize: (value: State): Buffer => Buffer.from(State.encode(value).finish()),
     responseDeserialize: (value: Buffer): State => State.decode(value),
   },
   /** The whole state, then sections as they change: a section that is present replaces the last one. */
   watchState: {
-    path: '/syncer.control.v1.ControlService/WatchState' as const,
+    path: "/syncer.control.v1.ControlService/WatchState" as const,
     requestStream: false as const,
     responseStream: true as const,
-    requestSerialize: (value: WatchStateRequest): Buffer =>
-      Buffer.from(WatchStateRequest.encode(value).finish()),
+    requestSerialize: (value: WatchStateRequest): Buffer => Buffer.from(WatchStateRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): WatchStateRequest => WatchStateRequest.decode(value),
     responseSerialize: (value: State): Buffer => Buffer.from(State.encode(value).finish()),
     responseDeserialize: (value: Buffer): State => State.decode(value),
   },
   getTopology: {
-    path: '/syncer.control.v1.ControlService/GetTopology' as const,
+    path: "/syncer.control.v1.ControlService/GetTopology" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: TopologyRequest): Buffer =>
-      Buffer.from(TopologyRequest.encode(value).finish()),
+    requestSerialize: (value: TopologyRequest): Buffer => Buffer.from(TopologyRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): TopologyRequest => TopologyRequest.decode(value),
     responseSerialize: (value: Topology): Buffer => Buffer.from(Topology.encode(value).finish()),
     responseDeserialize: (value: Buffer): Topology => Topology.decode(value),
   },
   /** The states of one site for a month, and its delays and copies for a day. */
   getSiteHistory: {
-    path: '/syncer.control.v1.ControlService/GetSiteHistory' as const,
+    path: "/syncer.control.v1.ControlService/GetSiteHistory" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SiteHistoryRequest): Buffer =>
-      Buffer.from(SiteHistoryRequest.encode(value).finish()),
+    requestSerialize: (value: SiteHistoryRequest): Buffer => Buffer.from(SiteHistoryRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): SiteHistoryRequest => SiteHistoryRequest.decode(value),
-    responseSerialize: (value: SiteHistory): Buffer =>
-      Buffer.from(SiteHistory.encode(value).finish()),
+    responseSerialize: (value: SiteHistory): Buffer => Buffer.from(SiteHistory.encode(value).finish()),
     responseDeserialize: (value: Buffer): SiteHistory => SiteHistory.decode(value),
   },
   listServices: {
-    path: '/syncer.control.v1.ControlService/ListServices' as const,
+    path: "/syncer.control.v1.ControlService/ListServices" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListServicesRequest): Buffer =>
-      Buffer.from(ListServicesRequest.encode(value).finish()),
+    requestSerialize: (value: ListServicesRequest): Buffer => Buffer.from(ListServicesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListServicesRequest => ListServicesRequest.decode(value),
     responseSerialize: (value: ListServicesResponse): Buffer =>
       Buffer.from(ListServicesResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListServicesResponse =>
-      ListServicesResponse.decode(value),
+    responseDeserialize: (value: Buffer): ListServicesResponse => ListServicesResponse.decode(value),
   },
   getServiceMatrix: {
-    path: '/syncer.control.v1.ControlService/GetServiceMatrix' as const,
+    path: "/syncer.control.v1.ControlService/GetServiceMatrix" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ServiceMatrixRequest): Buffer =>
-      Buffer.from(ServiceMatrixRequest.encode(value).finish()),
+    requestSerialize: (value: ServiceMatrixRequest): Buffer => Buffer.from(ServiceMatrixRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ServiceMatrixRequest => ServiceMatrixRequest.decode(value),
-    responseSerialize: (value: ServiceMatrix): Buffer =>
-      Buffer.from(ServiceMatrix.encode(value).finish()),
+    responseSerialize: (value: ServiceMatrix): Buffer => Buffer.from(ServiceMatrix.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServiceMatrix => ServiceMatrix.decode(value),
   },
   listInstances: {
-    path: '/syncer.control.v1.ControlService/ListInstances' as const,
+    path: "/syncer.control.v1.ControlService/ListInstances" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListInstancesRequest): Buffer =>
-      Buffer.from(ListInstancesRequest.encode(value).finish()),
+    requestSerialize: (value: ListInstancesRequest): Buffer => Buffer.from(ListInstancesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListInstancesRequest => ListInstancesRequest.decode(value),
     responseSerialize: (value: ListInstancesResponse): Buffer =>
       Buffer.from(ListInstancesResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListInstancesResponse =>
-      ListInstancesResponse.decode(value),
+    responseDeserialize: (value: Buffer): ListInstancesResponse => ListInstancesResponse.decode(value),
   },
   getInstance: {
-    path: '/syncer.control.v1.ControlService/GetInstance' as const,
+    path: "/syncer.control.v1.ControlService/GetInstance" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: InstanceRequest): Buffer =>
-      Buffer.from(InstanceRequest.encode(value).finish()),
+    requestSerialize: (value: InstanceRequest): Buffer => Buffer.from(InstanceRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): InstanceRequest => InstanceRequest.decode(value),
-    responseSerialize: (value: InstanceDetail): Buffer =>
-      Buffer.from(InstanceDetail.encode(value).finish()),
+    responseSerialize: (value: InstanceDetail): Buffer => Buffer.from(InstanceDetail.encode(value).finish()),
     responseDeserialize: (value: Buffer): InstanceDetail => InstanceDetail.decode(value),
   },
   explain: {
-    path: '/syncer.control.v1.ControlService/Explain' as const,
+    path: "/syncer.control.v1.ControlService/Explain" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ExplainRequest): Buffer =>
-      Buffer.from(ExplainRequest.encode(value).finish()),
+    requestSerialize: (value: ExplainRequest): Buffer => Buffer.from(ExplainRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ExplainRequest => ExplainRequest.decode(value),
-    responseSerialize: (value: Explanation): Buffer =>
-      Buffer.from(Explanation.encode(value).finish()),
+    responseSerialize: (value: Explanation): Buffer => Buffer.from(Explanation.encode(value).finish()),
     responseDeserialize: (value: Buffer): Explanation => Explanation.decode(value),
   },
   /** Why can't I reach it? One sentence, one thing to do, and what they rest on. */
   why: {
-    path: '/syncer.control.v1.ControlService/Why' as const,
+    path: "/syncer.control.v1.ControlService/Why" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: WhyRequest): Buffer => Buffer.from(WhyRequest.encode(value).finish()),
@@ -16567,638 +16513,535 @@ export const ControlServiceService = {
   },
   /** Which services would have no instance left here if a site failed. */
   getImpact: {
-    path: '/syncer.control.v1.ControlService/GetImpact' as const,
+    path: "/syncer.control.v1.ControlService/GetImpact" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ImpactRequest): Buffer =>
-      Buffer.from(ImpactRequest.encode(value).finish()),
+    requestSerialize: (value: ImpactRequest): Buffer => Buffer.from(ImpactRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ImpactRequest => ImpactRequest.decode(value),
     responseSerialize: (value: Impact): Buffer => Buffer.from(Impact.encode(value).finish()),
     responseDeserialize: (value: Buffer): Impact => Impact.decode(value),
   },
   /** What can be asked about, by the beginning of its name or address. */
   suggest: {
-    path: '/syncer.control.v1.ControlService/Suggest' as const,
+    path: "/syncer.control.v1.ControlService/Suggest" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SuggestRequest): Buffer =>
-      Buffer.from(SuggestRequest.encode(value).finish()),
+    requestSerialize: (value: SuggestRequest): Buffer => Buffer.from(SuggestRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): SuggestRequest => SuggestRequest.decode(value),
-    responseSerialize: (value: SuggestResponse): Buffer =>
-      Buffer.from(SuggestResponse.encode(value).finish()),
+    responseSerialize: (value: SuggestResponse): Buffer => Buffer.from(SuggestResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SuggestResponse => SuggestResponse.decode(value),
   },
   plan: {
-    path: '/syncer.control.v1.ControlService/Plan' as const,
+    path: "/syncer.control.v1.ControlService/Plan" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PlanRequest): Buffer =>
-      Buffer.from(PlanRequest.encode(value).finish()),
+    requestSerialize: (value: PlanRequest): Buffer => Buffer.from(PlanRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PlanRequest => PlanRequest.decode(value),
-    responseSerialize: (value: PlanResponse): Buffer =>
-      Buffer.from(PlanResponse.encode(value).finish()),
+    responseSerialize: (value: PlanResponse): Buffer => Buffer.from(PlanResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PlanResponse => PlanResponse.decode(value),
   },
   getRules: {
-    path: '/syncer.control.v1.ControlService/GetRules' as const,
+    path: "/syncer.control.v1.ControlService/GetRules" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: RulesRequest): Buffer =>
-      Buffer.from(RulesRequest.encode(value).finish()),
+    requestSerialize: (value: RulesRequest): Buffer => Buffer.from(RulesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): RulesRequest => RulesRequest.decode(value),
-    responseSerialize: (value: RulesState): Buffer =>
-      Buffer.from(RulesState.encode(value).finish()),
+    responseSerialize: (value: RulesState): Buffer => Buffer.from(RulesState.encode(value).finish()),
     responseDeserialize: (value: Buffer): RulesState => RulesState.decode(value),
   },
   /** Like `Plan`, but by site and service instead of by write, and fast enough to follow typing. */
   previewRules: {
-    path: '/syncer.control.v1.ControlService/PreviewRules' as const,
+    path: "/syncer.control.v1.ControlService/PreviewRules" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PreviewRulesRequest): Buffer =>
-      Buffer.from(PreviewRulesRequest.encode(value).finish()),
+    requestSerialize: (value: PreviewRulesRequest): Buffer => Buffer.from(PreviewRulesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PreviewRulesRequest => PreviewRulesRequest.decode(value),
     responseSerialize: (value: PreviewRulesResponse): Buffer =>
       Buffer.from(PreviewRulesResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): PreviewRulesResponse =>
-      PreviewRulesResponse.decode(value),
+    responseDeserialize: (value: Buffer): PreviewRulesResponse => PreviewRulesResponse.decode(value),
   },
   /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
   applyRules: {
-    path: '/syncer.control.v1.ControlService/ApplyRules' as const,
+    path: "/syncer.control.v1.ControlService/ApplyRules" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ApplyRulesRequest): Buffer =>
-      Buffer.from(ApplyRulesRequest.encode(value).finish()),
+    requestSerialize: (value: ApplyRulesRequest): Buffer => Buffer.from(ApplyRulesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ApplyRulesRequest => ApplyRulesRequest.decode(value),
-    responseSerialize: (value: ApplyConfigResponse): Buffer =>
-      Buffer.from(ApplyConfigResponse.encode(value).finish()),
+    responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
   /** Where consumers here find something else than those at the origin. */
   listDifferences: {
-    path: '/syncer.control.v1.ControlService/ListDifferences' as const,
+    path: "/syncer.control.v1.ControlService/ListDifferences" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: DifferencesRequest): Buffer =>
-      Buffer.from(DifferencesRequest.encode(value).finish()),
+    requestSerialize: (value: DifferencesRequest): Buffer => Buffer.from(DifferencesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): DifferencesRequest => DifferencesRequest.decode(value),
-    responseSerialize: (value: DifferencesResponse): Buffer =>
-      Buffer.from(DifferencesResponse.encode(value).finish()),
+    responseSerialize: (value: DifferencesResponse): Buffer => Buffer.from(DifferencesResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DifferencesResponse => DifferencesResponse.decode(value),
   },
   listHeld: {
-    path: '/syncer.control.v1.ControlService/ListHeld' as const,
+    path: "/syncer.control.v1.ControlService/ListHeld" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListHeldRequest): Buffer =>
-      Buffer.from(ListHeldRequest.encode(value).finish()),
+    requestSerialize: (value: ListHeldRequest): Buffer => Buffer.from(ListHeldRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListHeldRequest => ListHeldRequest.decode(value),
-    responseSerialize: (value: ListHeldResponse): Buffer =>
-      Buffer.from(ListHeldResponse.encode(value).finish()),
+    responseSerialize: (value: ListHeldResponse): Buffer => Buffer.from(ListHeldResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListHeldResponse => ListHeldResponse.decode(value),
   },
   /** Cause and consequence of held removals, by site and by service. */
   reviewHeld: {
-    path: '/syncer.control.v1.ControlService/ReviewHeld' as const,
+    path: "/syncer.control.v1.ControlService/ReviewHeld" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ReviewHeldRequest): Buffer =>
-      Buffer.from(ReviewHeldRequest.encode(value).finish()),
+    requestSerialize: (value: ReviewHeldRequest): Buffer => Buffer.from(ReviewHeldRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ReviewHeldRequest => ReviewHeldRequest.decode(value),
-    responseSerialize: (value: ReviewHeldResponse): Buffer =>
-      Buffer.from(ReviewHeldResponse.encode(value).finish()),
+    responseSerialize: (value: ReviewHeldResponse): Buffer => Buffer.from(ReviewHeldResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReviewHeldResponse => ReviewHeldResponse.decode(value),
   },
   listHeldCopies: {
-    path: '/syncer.control.v1.ControlService/ListHeldCopies' as const,
+    path: "/syncer.control.v1.ControlService/ListHeldCopies" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: ListHeldCopiesRequest): Buffer =>
       Buffer.from(ListHeldCopiesRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListHeldCopiesRequest =>
-      ListHeldCopiesRequest.decode(value),
+    requestDeserialize: (value: Buffer): ListHeldCopiesRequest => ListHeldCopiesRequest.decode(value),
     responseSerialize: (value: ListHeldCopiesResponse): Buffer =>
       Buffer.from(ListHeldCopiesResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListHeldCopiesResponse =>
-      ListHeldCopiesResponse.decode(value),
+    responseDeserialize: (value: Buffer): ListHeldCopiesResponse => ListHeldCopiesResponse.decode(value),
   },
   approve: {
-    path: '/syncer.control.v1.ControlService/Approve' as const,
+    path: "/syncer.control.v1.ControlService/Approve" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: HeldSelection): Buffer =>
-      Buffer.from(HeldSelection.encode(value).finish()),
+    requestSerialize: (value: HeldSelection): Buffer => Buffer.from(HeldSelection.encode(value).finish()),
     requestDeserialize: (value: Buffer): HeldSelection => HeldSelection.decode(value),
-    responseSerialize: (value: CountResponse): Buffer =>
-      Buffer.from(CountResponse.encode(value).finish()),
+    responseSerialize: (value: CountResponse): Buffer => Buffer.from(CountResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CountResponse => CountResponse.decode(value),
   },
   keep: {
-    path: '/syncer.control.v1.ControlService/Keep' as const,
+    path: "/syncer.control.v1.ControlService/Keep" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: KeepRequest): Buffer =>
-      Buffer.from(KeepRequest.encode(value).finish()),
+    requestSerialize: (value: KeepRequest): Buffer => Buffer.from(KeepRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): KeepRequest => KeepRequest.decode(value),
-    responseSerialize: (value: CountResponse): Buffer =>
-      Buffer.from(CountResponse.encode(value).finish()),
+    responseSerialize: (value: CountResponse): Buffer => Buffer.from(CountResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CountResponse => CountResponse.decode(value),
   },
   /** Stops writing for one peer or for all; leases are renewed on. */
   pause: {
-    path: '/syncer.control.v1.ControlService/Pause' as const,
+    path: "/syncer.control.v1.ControlService/Pause" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PauseRequest): Buffer =>
-      Buffer.from(PauseRequest.encode(value).finish()),
+    requestSerialize: (value: PauseRequest): Buffer => Buffer.from(PauseRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PauseRequest => PauseRequest.decode(value),
-    responseSerialize: (value: PauseResponse): Buffer =>
-      Buffer.from(PauseResponse.encode(value).finish()),
+    responseSerialize: (value: PauseResponse): Buffer => Buffer.from(PauseResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PauseResponse => PauseResponse.decode(value),
   },
   resume: {
-    path: '/syncer.control.v1.ControlService/Resume' as const,
+    path: "/syncer.control.v1.ControlService/Resume" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PauseRequest): Buffer =>
-      Buffer.from(PauseRequest.encode(value).finish()),
+    requestSerialize: (value: PauseRequest): Buffer => Buffer.from(PauseRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PauseRequest => PauseRequest.decode(value),
-    responseSerialize: (value: PauseResponse): Buffer =>
-      Buffer.from(PauseResponse.encode(value).finish()),
+    responseSerialize: (value: PauseResponse): Buffer => Buffer.from(PauseResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PauseResponse => PauseResponse.decode(value),
   },
   /** Ends the wait for applications after the registry has lost instances. */
   stopWaiting: {
-    path: '/syncer.control.v1.ControlService/StopWaiting' as const,
+    path: "/syncer.control.v1.ControlService/StopWaiting" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: StopWaitingRequest): Buffer =>
-      Buffer.from(StopWaitingRequest.encode(value).finish()),
+    requestSerialize: (value: StopWaitingRequest): Buffer => Buffer.from(StopWaitingRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): StopWaitingRequest => StopWaitingRequest.decode(value),
-    responseSerialize: (value: StopWaitingResponse): Buffer =>
-      Buffer.from(StopWaitingResponse.encode(value).finish()),
+    responseSerialize: (value: StopWaitingResponse): Buffer => Buffer.from(StopWaitingResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StopWaitingResponse => StopWaitingResponse.decode(value),
   },
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
   closeSite: {
-    path: '/syncer.control.v1.ControlService/CloseSite' as const,
+    path: "/syncer.control.v1.ControlService/CloseSite" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: CloseSiteRequest): Buffer =>
-      Buffer.from(CloseSiteRequest.encode(value).finish()),
+    requestSerialize: (value: CloseSiteRequest): Buffer => Buffer.from(CloseSiteRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): CloseSiteRequest => CloseSiteRequest.decode(value),
-    responseSerialize: (value: CloseSiteResponse): Buffer =>
-      Buffer.from(CloseSiteResponse.encode(value).finish()),
+    responseSerialize: (value: CloseSiteResponse): Buffer => Buffer.from(CloseSiteResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CloseSiteResponse => CloseSiteResponse.decode(value),
   },
   /** The recorded moves from one registry to another, and the sites to choose from. */
   listMoves: {
-    path: '/syncer.control.v1.ControlService/ListMoves' as const,
+    path: "/syncer.control.v1.ControlService/ListMoves" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListMovesRequest): Buffer =>
-      Buffer.from(ListMovesRequest.encode(value).finish()),
+    requestSerialize: (value: ListMovesRequest): Buffer => Buffer.from(ListMovesRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListMovesRequest => ListMovesRequest.decode(value),
-    responseSerialize: (value: ListMovesResponse): Buffer =>
-      Buffer.from(ListMovesResponse.encode(value).finish()),
+    responseSerialize: (value: ListMovesResponse): Buffer => Buffer.from(ListMovesResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListMovesResponse => ListMovesResponse.decode(value),
   },
   /** How far a move is, and whether the old registry can be switched off. */
   getMove: {
-    path: '/syncer.control.v1.ControlService/GetMove' as const,
+    path: "/syncer.control.v1.ControlService/GetMove" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: MoveRequest): Buffer =>
-      Buffer.from(MoveRequest.encode(value).finish()),
+    requestSerialize: (value: MoveRequest): Buffer => Buffer.from(MoveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): MoveRequest => MoveRequest.decode(value),
-    responseSerialize: (value: MoveReport): Buffer =>
-      Buffer.from(MoveReport.encode(value).finish()),
+    responseSerialize: (value: MoveReport): Buffer => Buffer.from(MoveReport.encode(value).finish()),
     responseDeserialize: (value: Buffer): MoveReport => MoveReport.decode(value),
   },
   /** Records a move away from this site, and sets up the daemon of the new site if there is none. */
   startMove: {
-    path: '/syncer.control.v1.ControlService/StartMove' as const,
+    path: "/syncer.control.v1.ControlService/StartMove" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: StartMoveRequest): Buffer =>
-      Buffer.from(StartMoveRequest.encode(value).finish()),
+    requestSerialize: (value: StartMoveRequest): Buffer => Buffer.from(StartMoveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): StartMoveRequest => StartMoveRequest.decode(value),
-    responseSerialize: (value: StartMoveResponse): Buffer =>
-      Buffer.from(StartMoveResponse.encode(value).finish()),
+    responseSerialize: (value: StartMoveResponse): Buffer => Buffer.from(StartMoveResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StartMoveResponse => StartMoveResponse.decode(value),
   },
   /** Withdraws the copies from the old registry, and retires the old site. */
   finishMove: {
-    path: '/syncer.control.v1.ControlService/FinishMove' as const,
+    path: "/syncer.control.v1.ControlService/FinishMove" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: FinishMoveRequest): Buffer =>
-      Buffer.from(FinishMoveRequest.encode(value).finish()),
+    requestSerialize: (value: FinishMoveRequest): Buffer => Buffer.from(FinishMoveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): FinishMoveRequest => FinishMoveRequest.decode(value),
-    responseSerialize: (value: FinishMoveResponse): Buffer =>
-      Buffer.from(FinishMoveResponse.encode(value).finish()),
+    responseSerialize: (value: FinishMoveResponse): Buffer => Buffer.from(FinishMoveResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): FinishMoveResponse => FinishMoveResponse.decode(value),
   },
   /** Goes back to the old registry. */
   cancelMove: {
-    path: '/syncer.control.v1.ControlService/CancelMove' as const,
+    path: "/syncer.control.v1.ControlService/CancelMove" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: CancelMoveRequest): Buffer =>
-      Buffer.from(CancelMoveRequest.encode(value).finish()),
+    requestSerialize: (value: CancelMoveRequest): Buffer => Buffer.from(CancelMoveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): CancelMoveRequest => CancelMoveRequest.decode(value),
-    responseSerialize: (value: CancelMoveResponse): Buffer =>
-      Buffer.from(CancelMoveResponse.encode(value).finish()),
+    responseSerialize: (value: CancelMoveResponse): Buffer => Buffer.from(CancelMoveResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CancelMoveResponse => CancelMoveResponse.decode(value),
   },
   listMembers: {
-    path: '/syncer.control.v1.ControlService/ListMembers' as const,
+    path: "/syncer.control.v1.ControlService/ListMembers" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListMembersRequest): Buffer =>
-      Buffer.from(ListMembersRequest.encode(value).finish()),
+    requestSerialize: (value: ListMembersRequest): Buffer => Buffer.from(ListMembersRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListMembersRequest => ListMembersRequest.decode(value),
-    responseSerialize: (value: ListMembersResponse): Buffer =>
-      Buffer.from(ListMembersResponse.encode(value).finish()),
+    responseSerialize: (value: ListMembersResponse): Buffer => Buffer.from(ListMembersResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListMembersResponse => ListMembersResponse.decode(value),
   },
   /** Asks every cluster of the pool what it holds of a service (gossip query `syncer-lookup`). */
   query: {
-    path: '/syncer.control.v1.ControlService/Query' as const,
+    path: "/syncer.control.v1.ControlService/Query" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: QueryRequest): Buffer =>
-      Buffer.from(QueryRequest.encode(value).finish()),
+    requestSerialize: (value: QueryRequest): Buffer => Buffer.from(QueryRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): QueryRequest => QueryRequest.decode(value),
-    responseSerialize: (value: QueryResponse): Buffer =>
-      Buffer.from(QueryResponse.encode(value).finish()),
+    responseSerialize: (value: QueryResponse): Buffer => Buffer.from(QueryResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
   },
   /** This member leaves the pool and the daemon stops. Nothing is removed from its registry. */
   leave: {
-    path: '/syncer.control.v1.ControlService/Leave' as const,
+    path: "/syncer.control.v1.ControlService/Leave" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: LeaveRequest): Buffer =>
-      Buffer.from(LeaveRequest.encode(value).finish()),
+    requestSerialize: (value: LeaveRequest): Buffer => Buffer.from(LeaveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): LeaveRequest => LeaveRequest.decode(value),
-    responseSerialize: (value: LeaveResponse): Buffer =>
-      Buffer.from(LeaveResponse.encode(value).finish()),
+    responseSerialize: (value: LeaveResponse): Buffer => Buffer.from(LeaveResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): LeaveResponse => LeaveResponse.decode(value),
   },
   forceLeave: {
-    path: '/syncer.control.v1.ControlService/ForceLeave' as const,
+    path: "/syncer.control.v1.ControlService/ForceLeave" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ForceLeaveRequest): Buffer =>
-      Buffer.from(ForceLeaveRequest.encode(value).finish()),
+    requestSerialize: (value: ForceLeaveRequest): Buffer => Buffer.from(ForceLeaveRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ForceLeaveRequest => ForceLeaveRequest.decode(value),
-    responseSerialize: (value: ForceLeaveResponse): Buffer =>
-      Buffer.from(ForceLeaveResponse.encode(value).finish()),
+    responseSerialize: (value: ForceLeaveResponse): Buffer => Buffer.from(ForceLeaveResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ForceLeaveResponse => ForceLeaveResponse.decode(value),
   },
   keys: {
-    path: '/syncer.control.v1.ControlService/Keys' as const,
+    path: "/syncer.control.v1.ControlService/Keys" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: KeysRequest): Buffer =>
-      Buffer.from(KeysRequest.encode(value).finish()),
+    requestSerialize: (value: KeysRequest): Buffer => Buffer.from(KeysRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): KeysRequest => KeysRequest.decode(value),
-    responseSerialize: (value: KeysResponse): Buffer =>
-      Buffer.from(KeysResponse.encode(value).finish()),
+    responseSerialize: (value: KeysResponse): Buffer => Buffer.from(KeysResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): KeysResponse => KeysResponse.decode(value),
   },
   /** Makes an invitation into the pool, and begins a closed one where this syncer is in none. */
   invite: {
-    path: '/syncer.control.v1.ControlService/Invite' as const,
+    path: "/syncer.control.v1.ControlService/Invite" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: InviteRequest): Buffer =>
-      Buffer.from(InviteRequest.encode(value).finish()),
+    requestSerialize: (value: InviteRequest): Buffer => Buffer.from(InviteRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): InviteRequest => InviteRequest.decode(value),
-    responseSerialize: (value: InviteResponse): Buffer =>
-      Buffer.from(InviteResponse.encode(value).finish()),
+    responseSerialize: (value: InviteResponse): Buffer => Buffer.from(InviteResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): InviteResponse => InviteResponse.decode(value),
   },
   /** Takes this syncer into the pool that has invited it. */
   joinPool: {
-    path: '/syncer.control.v1.ControlService/JoinPool' as const,
+    path: "/syncer.control.v1.ControlService/JoinPool" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: JoinPoolRequest): Buffer =>
-      Buffer.from(JoinPoolRequest.encode(value).finish()),
+    requestSerialize: (value: JoinPoolRequest): Buffer => Buffer.from(JoinPoolRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): JoinPoolRequest => JoinPoolRequest.decode(value),
-    responseSerialize: (value: JoinPoolResponse): Buffer =>
-      Buffer.from(JoinPoolResponse.encode(value).finish()),
+    responseSerialize: (value: JoinPoolResponse): Buffer => Buffer.from(JoinPoolResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): JoinPoolResponse => JoinPoolResponse.decode(value),
   },
   /** Takes a site out of the pool for good. */
   expel: {
-    path: '/syncer.control.v1.ControlService/Expel' as const,
+    path: "/syncer.control.v1.ControlService/Expel" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ExpelRequest): Buffer =>
-      Buffer.from(ExpelRequest.encode(value).finish()),
+    requestSerialize: (value: ExpelRequest): Buffer => Buffer.from(ExpelRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ExpelRequest => ExpelRequest.decode(value),
-    responseSerialize: (value: ExpelResponse): Buffer =>
-      Buffer.from(ExpelResponse.encode(value).finish()),
+    responseSerialize: (value: ExpelResponse): Buffer => Buffer.from(ExpelResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExpelResponse => ExpelResponse.decode(value),
   },
   /** Begins to close the pool that this syncer is in. */
   secure: {
-    path: '/syncer.control.v1.ControlService/Secure' as const,
+    path: "/syncer.control.v1.ControlService/Secure" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SecureRequest): Buffer =>
-      Buffer.from(SecureRequest.encode(value).finish()),
+    requestSerialize: (value: SecureRequest): Buffer => Buffer.from(SecureRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): SecureRequest => SecureRequest.decode(value),
-    responseSerialize: (value: SecureResponse): Buffer =>
-      Buffer.from(SecureResponse.encode(value).finish()),
+    responseSerialize: (value: SecureResponse): Buffer => Buffer.from(SecureResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SecureResponse => SecureResponse.decode(value),
   },
   /** Cluster mode: the replicas of this cluster, who leads, and their etcd. */
   getCluster: {
-    path: '/syncer.control.v1.ControlService/GetCluster' as const,
+    path: "/syncer.control.v1.ControlService/GetCluster" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ClusterRequest): Buffer =>
-      Buffer.from(ClusterRequest.encode(value).finish()),
+    requestSerialize: (value: ClusterRequest): Buffer => Buffer.from(ClusterRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ClusterRequest => ClusterRequest.decode(value),
-    responseSerialize: (value: ClusterState): Buffer =>
-      Buffer.from(ClusterState.encode(value).finish()),
+    responseSerialize: (value: ClusterState): Buffer => Buffer.from(ClusterState.encode(value).finish()),
     responseDeserialize: (value: Buffer): ClusterState => ClusterState.decode(value),
   },
   /** The lead goes to another replica; answered when that one has it. */
   transferLeader: {
-    path: '/syncer.control.v1.ControlService/TransferLeader' as const,
+    path: "/syncer.control.v1.ControlService/TransferLeader" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: TransferLeaderRequest): Buffer =>
       Buffer.from(TransferLeaderRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): TransferLeaderRequest =>
-      TransferLeaderRequest.decode(value),
+    requestDeserialize: (value: Buffer): TransferLeaderRequest => TransferLeaderRequest.decode(value),
     responseSerialize: (value: TransferLeaderResponse): Buffer =>
       Buffer.from(TransferLeaderResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): TransferLeaderResponse =>
-      TransferLeaderResponse.decode(value),
+    responseDeserialize: (value: Buffer): TransferLeaderResponse => TransferLeaderResponse.decode(value),
   },
   /** Takes a replica's etcd member out, for good or to begin anew. */
   removeReplica: {
-    path: '/syncer.control.v1.ControlService/RemoveReplica' as const,
+    path: "/syncer.control.v1.ControlService/RemoveReplica" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: RemoveReplicaRequest): Buffer =>
-      Buffer.from(RemoveReplicaRequest.encode(value).finish()),
+    requestSerialize: (value: RemoveReplicaRequest): Buffer => Buffer.from(RemoveReplicaRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): RemoveReplicaRequest => RemoveReplicaRequest.decode(value),
     responseSerialize: (value: RemoveReplicaResponse): Buffer =>
       Buffer.from(RemoveReplicaResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RemoveReplicaResponse =>
-      RemoveReplicaResponse.decode(value),
+    responseDeserialize: (value: Buffer): RemoveReplicaResponse => RemoveReplicaResponse.decode(value),
   },
   /** From one syncer to three: who has arrived, and whether the switch can be made. Asks the new machines. */
   getReplicaSetup: {
-    path: '/syncer.control.v1.ControlService/GetReplicaSetup' as const,
+    path: "/syncer.control.v1.ControlService/GetReplicaSetup" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ReplicaSetupRequest): Buffer =>
-      Buffer.from(ReplicaSetupRequest.encode(value).finish()),
+    requestSerialize: (value: ReplicaSetupRequest): Buffer => Buffer.from(ReplicaSetupRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ReplicaSetupRequest => ReplicaSetupRequest.decode(value),
-    responseSerialize: (value: ReplicaSetup): Buffer =>
-      Buffer.from(ReplicaSetup.encode(value).finish()),
+    responseSerialize: (value: ReplicaSetup): Buffer => Buffer.from(ReplicaSetup.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReplicaSetup => ReplicaSetup.decode(value),
   },
   /** Makes invitations that give new machines the name, the settings and the rules of this site. */
   inviteReplicas: {
-    path: '/syncer.control.v1.ControlService/InviteReplicas' as const,
+    path: "/syncer.control.v1.ControlService/InviteReplicas" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: InviteReplicasRequest): Buffer =>
       Buffer.from(InviteReplicasRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): InviteReplicasRequest =>
-      InviteReplicasRequest.decode(value),
+    requestDeserialize: (value: Buffer): InviteReplicasRequest => InviteReplicasRequest.decode(value),
     responseSerialize: (value: InviteReplicasResponse): Buffer =>
       Buffer.from(InviteReplicasResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): InviteReplicasResponse =>
-      InviteReplicasResponse.decode(value),
+    responseDeserialize: (value: Buffer): InviteReplicasResponse => InviteReplicasResponse.decode(value),
   },
   /** Restarts this syncer as a replica, if all checks pass. If that fails, it becomes a single syncer again. */
   switchToCluster: {
-    path: '/syncer.control.v1.ControlService/SwitchToCluster' as const,
+    path: "/syncer.control.v1.ControlService/SwitchToCluster" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: SwitchToClusterRequest): Buffer =>
       Buffer.from(SwitchToClusterRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SwitchToClusterRequest =>
-      SwitchToClusterRequest.decode(value),
+    requestDeserialize: (value: Buffer): SwitchToClusterRequest => SwitchToClusterRequest.decode(value),
     responseSerialize: (value: SwitchToClusterResponse): Buffer =>
       Buffer.from(SwitchToClusterResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SwitchToClusterResponse =>
-      SwitchToClusterResponse.decode(value),
+    responseDeserialize: (value: Buffer): SwitchToClusterResponse => SwitchToClusterResponse.decode(value),
   },
   /** Withdraws the invitations, and dismisses the machines that have arrived. */
   cancelReplicas: {
-    path: '/syncer.control.v1.ControlService/CancelReplicas' as const,
+    path: "/syncer.control.v1.ControlService/CancelReplicas" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: CancelReplicasRequest): Buffer =>
       Buffer.from(CancelReplicasRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): CancelReplicasRequest =>
-      CancelReplicasRequest.decode(value),
+    requestDeserialize: (value: Buffer): CancelReplicasRequest => CancelReplicasRequest.decode(value),
     responseSerialize: (value: CancelReplicasResponse): Buffer =>
       Buffer.from(CancelReplicasResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): CancelReplicasResponse =>
-      CancelReplicasResponse.decode(value),
+    responseDeserialize: (value: Buffer): CancelReplicasResponse => CancelReplicasResponse.decode(value),
   },
   /** The audit log, newest first. */
   listActivity: {
-    path: '/syncer.control.v1.ControlService/ListActivity' as const,
+    path: "/syncer.control.v1.ControlService/ListActivity" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListActivityRequest): Buffer =>
-      Buffer.from(ListActivityRequest.encode(value).finish()),
+    requestSerialize: (value: ListActivityRequest): Buffer => Buffer.from(ListActivityRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListActivityRequest => ListActivityRequest.decode(value),
     responseSerialize: (value: ListActivityResponse): Buffer =>
       Buffer.from(ListActivityResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListActivityResponse =>
-      ListActivityResponse.decode(value),
+    responseDeserialize: (value: Buffer): ListActivityResponse => ListActivityResponse.decode(value),
   },
   /** What belongs together of it as one entry, newest first; kept longer than the log. */
   listIncidents: {
-    path: '/syncer.control.v1.ControlService/ListIncidents' as const,
+    path: "/syncer.control.v1.ControlService/ListIncidents" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListIncidentsRequest): Buffer =>
-      Buffer.from(ListIncidentsRequest.encode(value).finish()),
+    requestSerialize: (value: ListIncidentsRequest): Buffer => Buffer.from(ListIncidentsRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListIncidentsRequest => ListIncidentsRequest.decode(value),
     responseSerialize: (value: ListIncidentsResponse): Buffer =>
       Buffer.from(ListIncidentsResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListIncidentsResponse =>
-      ListIncidentsResponse.decode(value),
+    responseDeserialize: (value: Buffer): ListIncidentsResponse => ListIncidentsResponse.decode(value),
   },
   streamLogs: {
-    path: '/syncer.control.v1.ControlService/StreamLogs' as const,
+    path: "/syncer.control.v1.ControlService/StreamLogs" as const,
     requestStream: false as const,
     responseStream: true as const,
-    requestSerialize: (value: StreamLogsRequest): Buffer =>
-      Buffer.from(StreamLogsRequest.encode(value).finish()),
+    requestSerialize: (value: StreamLogsRequest): Buffer => Buffer.from(StreamLogsRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): StreamLogsRequest => StreamLogsRequest.decode(value),
     responseSerialize: (value: LogLine): Buffer => Buffer.from(LogLine.encode(value).finish()),
     responseDeserialize: (value: Buffer): LogLine => LogLine.decode(value),
   },
   /** Each check as it ends. */
   runDiagnostics: {
-    path: '/syncer.control.v1.ControlService/RunDiagnostics' as const,
+    path: "/syncer.control.v1.ControlService/RunDiagnostics" as const,
     requestStream: false as const,
     responseStream: true as const,
-    requestSerialize: (value: DiagnosticsRequest): Buffer =>
-      Buffer.from(DiagnosticsRequest.encode(value).finish()),
+    requestSerialize: (value: DiagnosticsRequest): Buffer => Buffer.from(DiagnosticsRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): DiagnosticsRequest => DiagnosticsRequest.decode(value),
-    responseSerialize: (value: DiagnosticResult): Buffer =>
-      Buffer.from(DiagnosticResult.encode(value).finish()),
+    responseSerialize: (value: DiagnosticResult): Buffer => Buffer.from(DiagnosticResult.encode(value).finish()),
     responseDeserialize: (value: Buffer): DiagnosticResult => DiagnosticResult.decode(value),
   },
   getConfig: {
-    path: '/syncer.control.v1.ControlService/GetConfig' as const,
+    path: "/syncer.control.v1.ControlService/GetConfig" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ConfigRequest): Buffer =>
-      Buffer.from(ConfigRequest.encode(value).finish()),
+    requestSerialize: (value: ConfigRequest): Buffer => Buffer.from(ConfigRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ConfigRequest => ConfigRequest.decode(value),
-    responseSerialize: (value: ConfigState): Buffer =>
-      Buffer.from(ConfigState.encode(value).finish()),
+    responseSerialize: (value: ConfigState): Buffer => Buffer.from(ConfigState.encode(value).finish()),
     responseDeserialize: (value: Buffer): ConfigState => ConfigState.decode(value),
   },
   validateConfig: {
-    path: '/syncer.control.v1.ControlService/ValidateConfig' as const,
+    path: "/syncer.control.v1.ControlService/ValidateConfig" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: ValidateConfigRequest): Buffer =>
       Buffer.from(ValidateConfigRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ValidateConfigRequest =>
-      ValidateConfigRequest.decode(value),
+    requestDeserialize: (value: Buffer): ValidateConfigRequest => ValidateConfigRequest.decode(value),
     responseSerialize: (value: ValidateConfigResponse): Buffer =>
       Buffer.from(ValidateConfigResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ValidateConfigResponse =>
-      ValidateConfigResponse.decode(value),
+    responseDeserialize: (value: Buffer): ValidateConfigResponse => ValidateConfigResponse.decode(value),
   },
   /** Refused with ABORTED when `expected_version` is not the present one. */
   applyConfig: {
-    path: '/syncer.control.v1.ControlService/ApplyConfig' as const,
+    path: "/syncer.control.v1.ControlService/ApplyConfig" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ApplyConfigRequest): Buffer =>
-      Buffer.from(ApplyConfigRequest.encode(value).finish()),
+    requestSerialize: (value: ApplyConfigRequest): Buffer => Buffer.from(ApplyConfigRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ApplyConfigRequest => ApplyConfigRequest.decode(value),
-    responseSerialize: (value: ApplyConfigResponse): Buffer =>
-      Buffer.from(ApplyConfigResponse.encode(value).finish()),
+    responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
   rollBackConfig: {
-    path: '/syncer.control.v1.ControlService/RollBackConfig' as const,
+    path: "/syncer.control.v1.ControlService/RollBackConfig" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: RollBackConfigRequest): Buffer =>
       Buffer.from(RollBackConfigRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RollBackConfigRequest =>
-      RollBackConfigRequest.decode(value),
-    responseSerialize: (value: ApplyConfigResponse): Buffer =>
-      Buffer.from(ApplyConfigResponse.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RollBackConfigRequest => RollBackConfigRequest.decode(value),
+    responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
   /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
   planCompatibility: {
-    path: '/syncer.control.v1.ControlService/PlanCompatibility' as const,
+    path: "/syncer.control.v1.ControlService/PlanCompatibility" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: CompatibilityRequest): Buffer =>
-      Buffer.from(CompatibilityRequest.encode(value).finish()),
+    requestSerialize: (value: CompatibilityRequest): Buffer => Buffer.from(CompatibilityRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): CompatibilityRequest => CompatibilityRequest.decode(value),
-    responseSerialize: (value: CompatibilityPlan): Buffer =>
-      Buffer.from(CompatibilityPlan.encode(value).finish()),
+    responseSerialize: (value: CompatibilityPlan): Buffer => Buffer.from(CompatibilityPlan.encode(value).finish()),
     responseDeserialize: (value: Buffer): CompatibilityPlan => CompatibilityPlan.decode(value),
   },
   /** As whom the daemon knows the caller. */
   whoAmI: {
-    path: '/syncer.control.v1.ControlService/WhoAmI' as const,
+    path: "/syncer.control.v1.ControlService/WhoAmI" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: WhoAmIRequest): Buffer =>
-      Buffer.from(WhoAmIRequest.encode(value).finish()),
+    requestSerialize: (value: WhoAmIRequest): Buffer => Buffer.from(WhoAmIRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): WhoAmIRequest => WhoAmIRequest.decode(value),
     responseSerialize: (value: Person): Buffer => Buffer.from(Person.encode(value).finish()),
     responseDeserialize: (value: Buffer): Person => Person.decode(value),
   },
   /** Tokens by which scripts and people are known where they are not on the daemon's machine. */
   listTokens: {
-    path: '/syncer.control.v1.ControlService/ListTokens' as const,
+    path: "/syncer.control.v1.ControlService/ListTokens" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListTokensRequest): Buffer =>
-      Buffer.from(ListTokensRequest.encode(value).finish()),
+    requestSerialize: (value: ListTokensRequest): Buffer => Buffer.from(ListTokensRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ListTokensRequest => ListTokensRequest.decode(value),
-    responseSerialize: (value: ListTokensResponse): Buffer =>
-      Buffer.from(ListTokensResponse.encode(value).finish()),
+    responseSerialize: (value: ListTokensResponse): Buffer => Buffer.from(ListTokensResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListTokensResponse => ListTokensResponse.decode(value),
   },
   /** The only answer that ever holds the secret. */
   createToken: {
-    path: '/syncer.control.v1.ControlService/CreateToken' as const,
+    path: "/syncer.control.v1.ControlService/CreateToken" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: CreateTokenRequest): Buffer =>
-      Buffer.from(CreateTokenRequest.encode(value).finish()),
+    requestSerialize: (value: CreateTokenRequest): Buffer => Buffer.from(CreateTokenRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): CreateTokenRequest => CreateTokenRequest.decode(value),
-    responseSerialize: (value: CreateTokenResponse): Buffer =>
-      Buffer.from(CreateTokenResponse.encode(value).finish()),
+    responseSerialize: (value: CreateTokenResponse): Buffer => Buffer.from(CreateTokenResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CreateTokenResponse => CreateTokenResponse.decode(value),
   },
   /** Counts at once, for open connections too. */
   withdrawToken: {
-    path: '/syncer.control.v1.ControlService/WithdrawToken' as const,
+    path: "/syncer.control.v1.ControlService/WithdrawToken" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: WithdrawTokenRequest): Buffer =>
-      Buffer.from(WithdrawTokenRequest.encode(value).finish()),
+    requestSerialize: (value: WithdrawTokenRequest): Buffer => Buffer.from(WithdrawTokenRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): WithdrawTokenRequest => WithdrawTokenRequest.decode(value),
     responseSerialize: (value: WithdrawTokenResponse): Buffer =>
       Buffer.from(WithdrawTokenResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): WithdrawTokenResponse =>
-      WithdrawTokenResponse.decode(value),
+    responseDeserialize: (value: Buffer): WithdrawTokenResponse => WithdrawTokenResponse.decode(value),
   },
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink: {
-    path: '/syncer.control.v1.ControlService/MakeUiLink' as const,
+    path: "/syncer.control.v1.ControlService/MakeUiLink" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: UiLinkRequest): Buffer =>
-      Buffer.from(UiLinkRequest.encode(value).finish()),
+    requestSerialize: (value: UiLinkRequest): Buffer => Buffer.from(UiLinkRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): UiLinkRequest => UiLinkRequest.decode(value),
-    responseSerialize: (value: UiLinkResponse): Buffer =>
-      Buffer.from(UiLinkResponse.encode(value).finish()),
+    responseSerialize: (value: UiLinkResponse): Buffer => Buffer.from(UiLinkResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): UiLinkResponse => UiLinkResponse.decode(value),
   },
   shutdown: {
-    path: '/syncer.control.v1.ControlService/Shutdown' as const,
+    path: "/syncer.control.v1.ControlService/Shutdown" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ShutdownRequest): Buffer =>
-      Buffer.from(ShutdownRequest.encode(value).finish()),
+    requestSerialize: (value: ShutdownRequest): Buffer => Buffer.from(ShutdownRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ShutdownRequest => ShutdownRequest.decode(value),
-    responseSerialize: (value: ShutdownResponse): Buffer =>
-      Buffer.from(ShutdownResponse.encode(value).finish()),
+    responseSerialize: (value: ShutdownResponse): Buffer => Buffer.from(ShutdownResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ShutdownResponse => ShutdownResponse.decode(value),
   },
   /** Starts the daemon anew with the configuration as it is written now. */
   restart: {
-    path: '/syncer.control.v1.ControlService/Restart' as const,
+    path: "/syncer.control.v1.ControlService/Restart" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: RestartRequest): Buffer =>
-      Buffer.from(RestartRequest.encode(value).finish()),
+    requestSerialize: (value: RestartRequest): Buffer => Buffer.from(RestartRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): RestartRequest => RestartRequest.decode(value),
-    responseSerialize: (value: RestartResponse): Buffer =>
-      Buffer.from(RestartResponse.encode(value).finish()),
+    responseSerialize: (value: RestartResponse): Buffer => Buffer.from(RestartResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RestartResponse => RestartResponse.decode(value),
   },
   /**
@@ -17206,28 +17049,24 @@ export const ControlServiceService = {
    * one although it is another one than before. The daemon restarts if there was anything to accept.
    */
   accept: {
-    path: '/syncer.control.v1.ControlService/Accept' as const,
+    path: "/syncer.control.v1.ControlService/Accept" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: AcceptRequest): Buffer =>
-      Buffer.from(AcceptRequest.encode(value).finish()),
+    requestSerialize: (value: AcceptRequest): Buffer => Buffer.from(AcceptRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): AcceptRequest => AcceptRequest.decode(value),
-    responseSerialize: (value: AcceptResponse): Buffer =>
-      Buffer.from(AcceptResponse.encode(value).finish()),
+    responseSerialize: (value: AcceptResponse): Buffer => Buffer.from(AcceptResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): AcceptResponse => AcceptResponse.decode(value),
   },
   /** Tries an address as a person has typed it, before it is written anywhere. */
   probeAddress: {
-    path: '/syncer.control.v1.ControlService/ProbeAddress' as const,
+    path: "/syncer.control.v1.ControlService/ProbeAddress" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ProbeAddressRequest): Buffer =>
-      Buffer.from(ProbeAddressRequest.encode(value).finish()),
+    requestSerialize: (value: ProbeAddressRequest): Buffer => Buffer.from(ProbeAddressRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ProbeAddressRequest => ProbeAddressRequest.decode(value),
     responseSerialize: (value: ProbeAddressResponse): Buffer =>
       Buffer.from(ProbeAddressResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ProbeAddressResponse =>
-      ProbeAddressResponse.decode(value),
+    responseDeserialize: (value: Buffer): ProbeAddressResponse => ProbeAddressResponse.decode(value),
   },
 } as const;
 
@@ -17366,10 +17205,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: VersionResponse) => void,
   ): ClientUnaryCall;
   /** Everything that the overview shows, once. */
-  getState(
-    request: StateRequest,
-    callback: (error: ServiceError | null, response: State) => void,
-  ): ClientUnaryCall;
+  getState(request: StateRequest, callback: (error: ServiceError | null, response: State) => void): ClientUnaryCall;
   getState(
     request: StateRequest,
     metadata: Metadata,
@@ -17382,10 +17218,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: State) => void,
   ): ClientUnaryCall;
   /** The whole state, then sections as they change: a section that is present replaces the last one. */
-  watchState(
-    request: WatchStateRequest,
-    options?: Partial<CallOptions>,
-  ): ClientReadableStream<State>;
+  watchState(request: WatchStateRequest, options?: Partial<CallOptions>): ClientReadableStream<State>;
   watchState(
     request: WatchStateRequest,
     metadata?: Metadata,
@@ -17498,10 +17331,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: Explanation) => void,
   ): ClientUnaryCall;
   /** Why can't I reach it? One sentence, one thing to do, and what they rest on. */
-  why(
-    request: WhyRequest,
-    callback: (error: ServiceError | null, response: WhyAnswer) => void,
-  ): ClientUnaryCall;
+  why(request: WhyRequest, callback: (error: ServiceError | null, response: WhyAnswer) => void): ClientUnaryCall;
   why(
     request: WhyRequest,
     metadata: Metadata,
@@ -17514,10 +17344,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: WhyAnswer) => void,
   ): ClientUnaryCall;
   /** Which services would have no instance left here if a site failed. */
-  getImpact(
-    request: ImpactRequest,
-    callback: (error: ServiceError | null, response: Impact) => void,
-  ): ClientUnaryCall;
+  getImpact(request: ImpactRequest, callback: (error: ServiceError | null, response: Impact) => void): ClientUnaryCall;
   getImpact(
     request: ImpactRequest,
     metadata: Metadata,
@@ -17545,10 +17372,7 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SuggestResponse) => void,
   ): ClientUnaryCall;
-  plan(
-    request: PlanRequest,
-    callback: (error: ServiceError | null, response: PlanResponse) => void,
-  ): ClientUnaryCall;
+  plan(request: PlanRequest, callback: (error: ServiceError | null, response: PlanResponse) => void): ClientUnaryCall;
   plan(
     request: PlanRequest,
     metadata: Metadata,
@@ -17684,10 +17508,7 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: CountResponse) => void,
   ): ClientUnaryCall;
-  keep(
-    request: KeepRequest,
-    callback: (error: ServiceError | null, response: CountResponse) => void,
-  ): ClientUnaryCall;
+  keep(request: KeepRequest, callback: (error: ServiceError | null, response: CountResponse) => void): ClientUnaryCall;
   keep(
     request: KeepRequest,
     metadata: Metadata,
@@ -17779,10 +17600,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: ListMovesResponse) => void,
   ): ClientUnaryCall;
   /** How far a move is, and whether the old registry can be switched off. */
-  getMove(
-    request: MoveRequest,
-    callback: (error: ServiceError | null, response: MoveReport) => void,
-  ): ClientUnaryCall;
+  getMove(request: MoveRequest, callback: (error: ServiceError | null, response: MoveReport) => void): ClientUnaryCall;
   getMove(
     request: MoveRequest,
     metadata: Metadata,
@@ -17904,10 +17722,7 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ForceLeaveResponse) => void,
   ): ClientUnaryCall;
-  keys(
-    request: KeysRequest,
-    callback: (error: ServiceError | null, response: KeysResponse) => void,
-  ): ClientUnaryCall;
+  keys(request: KeysRequest, callback: (error: ServiceError | null, response: KeysResponse) => void): ClientUnaryCall;
   keys(
     request: KeysRequest,
     metadata: Metadata,
@@ -18127,20 +17942,14 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListIncidentsResponse) => void,
   ): ClientUnaryCall;
-  streamLogs(
-    request: StreamLogsRequest,
-    options?: Partial<CallOptions>,
-  ): ClientReadableStream<LogLine>;
+  streamLogs(request: StreamLogsRequest, options?: Partial<CallOptions>): ClientReadableStream<LogLine>;
   streamLogs(
     request: StreamLogsRequest,
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<LogLine>;
   /** Each check as it ends. */
-  runDiagnostics(
-    request: DiagnosticsRequest,
-    options?: Partial<CallOptions>,
-  ): ClientReadableStream<DiagnosticResult>;
+  runDiagnostics(request: DiagnosticsRequest, options?: Partial<CallOptions>): ClientReadableStream<DiagnosticResult>;
   runDiagnostics(
     request: DiagnosticsRequest,
     metadata?: Metadata,
@@ -18224,10 +18033,7 @@ export interface ControlServiceClient extends Client {
     callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
   ): ClientUnaryCall;
   /** As whom the daemon knows the caller. */
-  whoAmI(
-    request: WhoAmIRequest,
-    callback: (error: ServiceError | null, response: Person) => void,
-  ): ClientUnaryCall;
+  whoAmI(request: WhoAmIRequest, callback: (error: ServiceError | null, response: Person) => void): ClientUnaryCall;
   whoAmI(
     request: WhoAmIRequest,
     metadata: Metadata,
@@ -18373,38 +18179,29 @@ export interface ControlServiceClient extends Client {
 
 export const ControlServiceClient = makeGenericClientConstructor(
   ControlServiceService,
-  'syncer.control.v1.ControlService',
+  "syncer.control.v1.ControlService",
 ) as unknown as {
-  new (
-    address: string,
-    credentials: ChannelCredentials,
-    options?: Partial<ClientOptions>,
-  ): ControlServiceClient;
+  new (address: string, credentials: ChannelCredentials, options?: Partial<ClientOptions>): ControlServiceClient;
   service: typeof ControlServiceService;
   serviceName: string;
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

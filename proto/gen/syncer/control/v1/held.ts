@@ -5,11 +5,11 @@
 // source: syncer/control/v1/held.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/held.proto';
+export const protobufFileName = "syncer/control/v1/held.proto";
 
 export interface ReviewHeldRequest {
   /** Empty: all. */
@@ -49,7 +49,9 @@ export interface HeldCounts {
 
 export interface HeldSite {
   cluster: string;
-  counts: HeldCounts | undefined;
+  counts:
+    | HeldCounts
+    | undefined;
   /** All of its copies here, held or not. */
   copies: number;
   /** Services with waiting removals, and those of them that would have no instance up here afterwards. */
@@ -74,7 +76,9 @@ export interface HeldService {
   name: string;
   app: string;
   version: string;
-  counts: HeldCounts | undefined;
+  counts:
+    | HeldCounts
+    | undefined;
   /** Instances of the service that would still be up here after the waiting removals of this site. */
   leftUp: number;
 }
@@ -113,7 +117,9 @@ export interface HeldCopy {
   /** `waiting`, `keep`, `approved`. */
   decision: string;
   heldSinceMs: number;
-  keepUntilMs?: number | undefined;
+  keepUntilMs?:
+    | number
+    | undefined;
   /** As in `HeldService`. */
   leftUp: number;
   /** No other instance of its service is up here, held or not. */
@@ -130,15 +136,15 @@ export interface HeldGroup {
 }
 
 function createBaseReviewHeldRequest(): ReviewHeldRequest {
-  return { cluster: '', text: '', offset: 0, limit: 0 };
+  return { cluster: "", text: "", offset: 0, limit: 0 };
 }
 
 export const ReviewHeldRequest: MessageFns<ReviewHeldRequest> = {
   encode(message: ReviewHeldRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(18).string(message.text);
     }
     if (message.offset !== 0) {
@@ -154,7 +160,7 @@ export const ReviewHeldRequest: MessageFns<ReviewHeldRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -212,8 +218,8 @@ export const ReviewHeldRequest: MessageFns<ReviewHeldRequest> = {
   },
   fromPartial(object: DeepPartial<ReviewHeldRequest>): ReviewHeldRequest {
     const message = createBaseReviewHeldRequest();
-    message.cluster = object.cluster ?? '';
-    message.text = object.text ?? '';
+    message.cluster = object.cluster ?? "";
+    message.text = object.text ?? "";
     message.offset = object.offset ?? 0;
     message.limit = object.limit ?? 0;
     return message;
@@ -248,7 +254,7 @@ export const ReviewHeldResponse: MessageFns<ReviewHeldResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -351,7 +357,7 @@ export const HeldCounts: MessageFns<HeldCounts> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -428,14 +434,14 @@ export const HeldCounts: MessageFns<HeldCounts> = {
 
 function createBaseHeldSite(): HeldSite {
   return {
-    cluster: '',
+    cluster: "",
     counts: undefined,
     copies: 0,
     services: 0,
     losing: 0,
     firstHeldMs: 0,
     lastHeldMs: 0,
-    cause: '',
+    cause: "",
     causeFromMs: undefined,
     causeToMs: undefined,
   };
@@ -443,7 +449,7 @@ function createBaseHeldSite(): HeldSite {
 
 export const HeldSite: MessageFns<HeldSite> = {
   encode(message: HeldSite, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.counts !== undefined) {
@@ -464,7 +470,7 @@ export const HeldSite: MessageFns<HeldSite> = {
     if (message.lastHeldMs !== 0) {
       writer.uint32(57).double(message.lastHeldMs);
     }
-    if (message.cause !== '') {
+    if (message.cause !== "") {
       writer.uint32(66).string(message.cause);
     }
     if (message.causeFromMs !== undefined) {
@@ -480,7 +486,7 @@ export const HeldSite: MessageFns<HeldSite> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -586,17 +592,16 @@ export const HeldSite: MessageFns<HeldSite> = {
   },
   fromPartial(object: DeepPartial<HeldSite>): HeldSite {
     const message = createBaseHeldSite();
-    message.cluster = object.cluster ?? '';
-    message.counts =
-      object.counts !== undefined && object.counts !== null
-        ? HeldCounts.fromPartial(object.counts)
-        : undefined;
+    message.cluster = object.cluster ?? "";
+    message.counts = (object.counts !== undefined && object.counts !== null)
+      ? HeldCounts.fromPartial(object.counts)
+      : undefined;
     message.copies = object.copies ?? 0;
     message.services = object.services ?? 0;
     message.losing = object.losing ?? 0;
     message.firstHeldMs = object.firstHeldMs ?? 0;
     message.lastHeldMs = object.lastHeldMs ?? 0;
-    message.cause = object.cause ?? '';
+    message.cause = object.cause ?? "";
     message.causeFromMs = object.causeFromMs ?? undefined;
     message.causeToMs = object.causeToMs ?? undefined;
     return message;
@@ -604,32 +609,24 @@ export const HeldSite: MessageFns<HeldSite> = {
 };
 
 function createBaseHeldService(): HeldService {
-  return {
-    cluster: '',
-    originServiceId: '',
-    name: '',
-    app: '',
-    version: '',
-    counts: undefined,
-    leftUp: 0,
-  };
+  return { cluster: "", originServiceId: "", name: "", app: "", version: "", counts: undefined, leftUp: 0 };
 }
 
 export const HeldService: MessageFns<HeldService> = {
   encode(message: HeldService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.originServiceId !== '') {
+    if (message.originServiceId !== "") {
       writer.uint32(18).string(message.originServiceId);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(26).string(message.name);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(34).string(message.app);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(42).string(message.version);
     }
     if (message.counts !== undefined) {
@@ -645,7 +642,7 @@ export const HeldService: MessageFns<HeldService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -727,30 +724,29 @@ export const HeldService: MessageFns<HeldService> = {
   },
   fromPartial(object: DeepPartial<HeldService>): HeldService {
     const message = createBaseHeldService();
-    message.cluster = object.cluster ?? '';
-    message.originServiceId = object.originServiceId ?? '';
-    message.name = object.name ?? '';
-    message.app = object.app ?? '';
-    message.version = object.version ?? '';
-    message.counts =
-      object.counts !== undefined && object.counts !== null
-        ? HeldCounts.fromPartial(object.counts)
-        : undefined;
+    message.cluster = object.cluster ?? "";
+    message.originServiceId = object.originServiceId ?? "";
+    message.name = object.name ?? "";
+    message.app = object.app ?? "";
+    message.version = object.version ?? "";
+    message.counts = (object.counts !== undefined && object.counts !== null)
+      ? HeldCounts.fromPartial(object.counts)
+      : undefined;
     message.leftUp = object.leftUp ?? 0;
     return message;
   },
 };
 
 function createBaseHeldElsewhere(): HeldElsewhere {
-  return { site: '', cluster: '', waiting: 0 };
+  return { site: "", cluster: "", waiting: 0 };
 }
 
 export const HeldElsewhere: MessageFns<HeldElsewhere> = {
   encode(message: HeldElsewhere, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
     if (message.waiting !== 0) {
@@ -763,7 +759,7 @@ export const HeldElsewhere: MessageFns<HeldElsewhere> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -813,26 +809,26 @@ export const HeldElsewhere: MessageFns<HeldElsewhere> = {
   },
   fromPartial(object: DeepPartial<HeldElsewhere>): HeldElsewhere {
     const message = createBaseHeldElsewhere();
-    message.site = object.site ?? '';
-    message.cluster = object.cluster ?? '';
+    message.site = object.site ?? "";
+    message.cluster = object.cluster ?? "";
     message.waiting = object.waiting ?? 0;
     return message;
   },
 };
 
 function createBaseListHeldCopiesRequest(): ListHeldCopiesRequest {
-  return { cluster: '', originServiceId: '', text: '', offset: 0, limit: 0 };
+  return { cluster: "", originServiceId: "", text: "", offset: 0, limit: 0 };
 }
 
 export const ListHeldCopiesRequest: MessageFns<ListHeldCopiesRequest> = {
   encode(message: ListHeldCopiesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.originServiceId !== '') {
+    if (message.originServiceId !== "") {
       writer.uint32(18).string(message.originServiceId);
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(26).string(message.text);
     }
     if (message.offset !== 0) {
@@ -848,7 +844,7 @@ export const ListHeldCopiesRequest: MessageFns<ListHeldCopiesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -914,9 +910,9 @@ export const ListHeldCopiesRequest: MessageFns<ListHeldCopiesRequest> = {
   },
   fromPartial(object: DeepPartial<ListHeldCopiesRequest>): ListHeldCopiesRequest {
     const message = createBaseListHeldCopiesRequest();
-    message.cluster = object.cluster ?? '';
-    message.originServiceId = object.originServiceId ?? '';
-    message.text = object.text ?? '';
+    message.cluster = object.cluster ?? "";
+    message.originServiceId = object.originServiceId ?? "";
+    message.text = object.text ?? "";
     message.offset = object.offset ?? 0;
     message.limit = object.limit ?? 0;
     return message;
@@ -942,7 +938,7 @@ export const ListHeldCopiesResponse: MessageFns<ListHeldCopiesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -992,12 +988,12 @@ export const ListHeldCopiesResponse: MessageFns<ListHeldCopiesResponse> = {
 
 function createBaseHeldCopy(): HeldCopy {
   return {
-    id: '',
-    cluster: '',
-    service: '',
-    endpoint: '',
-    answer: '',
-    decision: '',
+    id: "",
+    cluster: "",
+    service: "",
+    endpoint: "",
+    answer: "",
+    decision: "",
     heldSinceMs: 0,
     keepUntilMs: undefined,
     leftUp: 0,
@@ -1007,22 +1003,22 @@ function createBaseHeldCopy(): HeldCopy {
 
 export const HeldCopy: MessageFns<HeldCopy> = {
   encode(message: HeldCopy, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(18).string(message.cluster);
     }
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(26).string(message.service);
     }
-    if (message.endpoint !== '') {
+    if (message.endpoint !== "") {
       writer.uint32(34).string(message.endpoint);
     }
-    if (message.answer !== '') {
+    if (message.answer !== "") {
       writer.uint32(42).string(message.answer);
     }
-    if (message.decision !== '') {
+    if (message.decision !== "") {
       writer.uint32(50).string(message.decision);
     }
     if (message.heldSinceMs !== 0) {
@@ -1044,7 +1040,7 @@ export const HeldCopy: MessageFns<HeldCopy> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1150,12 +1146,12 @@ export const HeldCopy: MessageFns<HeldCopy> = {
   },
   fromPartial(object: DeepPartial<HeldCopy>): HeldCopy {
     const message = createBaseHeldCopy();
-    message.id = object.id ?? '';
-    message.cluster = object.cluster ?? '';
-    message.service = object.service ?? '';
-    message.endpoint = object.endpoint ?? '';
-    message.answer = object.answer ?? '';
-    message.decision = object.decision ?? '';
+    message.id = object.id ?? "";
+    message.cluster = object.cluster ?? "";
+    message.service = object.service ?? "";
+    message.endpoint = object.endpoint ?? "";
+    message.answer = object.answer ?? "";
+    message.decision = object.decision ?? "";
     message.heldSinceMs = object.heldSinceMs ?? 0;
     message.keepUntilMs = object.keepUntilMs ?? undefined;
     message.leftUp = object.leftUp ?? 0;
@@ -1165,12 +1161,12 @@ export const HeldCopy: MessageFns<HeldCopy> = {
 };
 
 function createBaseHeldGroup(): HeldGroup {
-  return { cluster: '', originServiceIds: [], heldUntilMs: 0 };
+  return { cluster: "", originServiceIds: [], heldUntilMs: 0 };
 }
 
 export const HeldGroup: MessageFns<HeldGroup> = {
   encode(message: HeldGroup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     for (const v of message.originServiceIds) {
@@ -1186,7 +1182,7 @@ export const HeldGroup: MessageFns<HeldGroup> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1236,7 +1232,7 @@ export const HeldGroup: MessageFns<HeldGroup> = {
   },
   fromPartial(object: DeepPartial<HeldGroup>): HeldGroup {
     const message = createBaseHeldGroup();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.originServiceIds = object.originServiceIds?.map((e) => e) || [];
     message.heldUntilMs = object.heldUntilMs ?? 0;
     return message;
@@ -1245,25 +1241,20 @@ export const HeldGroup: MessageFns<HeldGroup> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

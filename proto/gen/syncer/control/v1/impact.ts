@@ -5,11 +5,11 @@
 // source: syncer/control/v1/impact.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/impact.proto';
+export const protobufFileName = "syncer/control/v1/impact.proto";
 
 export interface ImpactRequest {
   cluster: string;
@@ -58,12 +58,12 @@ export interface Callers {
 }
 
 function createBaseImpactRequest(): ImpactRequest {
-  return { cluster: '', limit: 0 };
+  return { cluster: "", limit: 0 };
 }
 
 export const ImpactRequest: MessageFns<ImpactRequest> = {
   encode(message: ImpactRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.limit !== 0) {
@@ -76,7 +76,7 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -118,7 +118,7 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
   },
   fromPartial(object: DeepPartial<ImpactRequest>): ImpactRequest {
     const message = createBaseImpactRequest();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.limit = object.limit ?? 0;
     return message;
   },
@@ -126,7 +126,7 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
 
 function createBaseImpact(): Impact {
   return {
-    cluster: '',
+    cluster: "",
     own: false,
     current: false,
     services: [],
@@ -139,7 +139,7 @@ function createBaseImpact(): Impact {
 
 export const Impact: MessageFns<Impact> = {
   encode(message: Impact, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.own !== false) {
@@ -170,7 +170,7 @@ export const Impact: MessageFns<Impact> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -260,7 +260,7 @@ export const Impact: MessageFns<Impact> = {
   },
   fromPartial(object: DeepPartial<Impact>): Impact {
     const message = createBaseImpact();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.own = object.own ?? false;
     message.current = object.current ?? false;
     message.services = object.services?.map((e) => ImpactedService.fromPartial(e)) || [];
@@ -274,10 +274,10 @@ export const Impact: MessageFns<Impact> = {
 
 function createBaseImpactedService(): ImpactedService {
   return {
-    name: '',
-    app: '',
-    environment: '',
-    outcome: '',
+    name: "",
+    app: "",
+    environment: "",
+    outcome: "",
     instances: 0,
     versions: [],
     remainingAt: [],
@@ -287,16 +287,16 @@ function createBaseImpactedService(): ImpactedService {
 
 export const ImpactedService: MessageFns<ImpactedService> = {
   encode(message: ImpactedService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(18).string(message.app);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(26).string(message.environment);
     }
-    if (message.outcome !== '') {
+    if (message.outcome !== "") {
       writer.uint32(34).string(message.outcome);
     }
     if (message.instances !== 0) {
@@ -318,7 +318,7 @@ export const ImpactedService: MessageFns<ImpactedService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -408,17 +408,16 @@ export const ImpactedService: MessageFns<ImpactedService> = {
   },
   fromPartial(object: DeepPartial<ImpactedService>): ImpactedService {
     const message = createBaseImpactedService();
-    message.name = object.name ?? '';
-    message.app = object.app ?? '';
-    message.environment = object.environment ?? '';
-    message.outcome = object.outcome ?? '';
+    message.name = object.name ?? "";
+    message.app = object.app ?? "";
+    message.environment = object.environment ?? "";
+    message.outcome = object.outcome ?? "";
     message.instances = object.instances ?? 0;
     message.versions = object.versions?.map((e) => e) || [];
     message.remainingAt = object.remainingAt?.map((e) => e) || [];
-    message.callers =
-      object.callers !== undefined && object.callers !== null
-        ? Callers.fromPartial(object.callers)
-        : undefined;
+    message.callers = (object.callers !== undefined && object.callers !== null)
+      ? Callers.fromPartial(object.callers)
+      : undefined;
     return message;
   },
 };
@@ -439,7 +438,7 @@ export const Callers: MessageFns<Callers> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -480,17 +479,12 @@ export const Callers: MessageFns<Callers> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

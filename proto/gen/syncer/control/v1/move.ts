@@ -5,13 +5,14 @@
 // source: syncer/control/v1/move.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/move.proto';
+export const protobufFileName = "syncer/control/v1/move.proto";
 
-export interface ListMovesRequest {}
+export interface ListMovesRequest {
+}
 
 export interface ListMovesResponse {
   /** What this site and the others have recorded. Those of this site come first. */
@@ -19,7 +20,9 @@ export interface ListMovesResponse {
   /** The sites that a report can be made for. This site comes first. */
   sites: MoveSite[];
   /** Set if this daemon runs the daemon of the new site. */
-  secondDaemon: SecondDaemon | undefined;
+  secondDaemon:
+    | SecondDaemon
+    | undefined;
   /** The last move that was finished with this daemon. */
   finished: FinishedMove | undefined;
 }
@@ -74,7 +77,9 @@ export interface MoveRequest {
 
 export interface MoveReport {
   from: MoveSide | undefined;
-  to: MoveSide | undefined;
+  to:
+    | MoveSide
+    | undefined;
   /** The move is recorded, so that an application that registers at both registries is no conflict. */
   recorded: boolean;
   sinceMs?: number | undefined;
@@ -83,7 +88,9 @@ export interface MoveReport {
   verdict: string;
   /** What speaks against it, the worst first. Empty with `yes`. */
   obstacles: MoveObstacle[];
-  counts: MoveCounts | undefined;
+  counts:
+    | MoveCounts
+    | undefined;
   /** Those with most left to do come first. */
   services: MoveService[];
   /** Services that the filters let through. */
@@ -95,7 +102,9 @@ export interface MoveReport {
 }
 
 export interface MoveSide {
-  site: MoveSite | undefined;
+  site:
+    | MoveSite
+    | undefined;
   /**
    * current. Otherwise the figures are the last that are known: silent (its syncer is not connected), registry-away (its
    * registry does not answer, or may have lost instances), incomplete (its export has not arrived whole).
@@ -104,29 +113,37 @@ export interface MoveSide {
   /** Instances that applications have registered there. */
   instances: number;
   /** More of them, which its rules do not show to this site. Absent if it does not say. */
-  hidden?: number | undefined;
+  hidden?:
+    | number
+    | undefined;
   /**
    * Whether its registry tells who asks it. told. partly: only for Dubbo services. never: this kind cannot. failed: it
    * did not answer for every service. not-asked: its syncer does not tell this site.
    */
   callers: string;
   /** Instances of the other side that consumers do not find here. Absent if that is not known. */
-  missingCopies?: number | undefined;
+  missingCopies?:
+    | number
+    | undefined;
   /** When it was last proven that the copies here equal their originals. */
   provenEqualMs?: number | undefined;
 }
 
 export interface MoveObstacle {
   /**
-   * Makes the verdict `no`: only-old (instances), asked (applications and addresses).
+   * Makes the verdict `no`: only-old (instances), asked (applications and addresses), lacking (services of third
+   * sites), unreached (sites), renamed (services), own-group (services).
    * Makes it `unknown`: silent, registry-away, incomplete, hidden (instances), hidden-unknown,
    * maybe-hidden (instances), blind-spots, no-facts,
-   * callers-failed, callers-not-asked, may-ask (services), empty.
+   * callers-failed, callers-not-asked, may-ask (services), empty, other-instances, other-configuration,
+   * other-unreadable (places), uncompared.
    */
   code: string;
   /** The site that it is about. */
   site: string;
   count: number;
+  /** What is counted, as far as it is known here. At most 20. */
+  names: string[];
 }
 
 export interface MoveCounts {
@@ -177,11 +194,19 @@ export interface MoveService {
    */
   asksBasis: string;
   /** Who asks the old registry for this service. Absent if it does not tell. */
-  callers: MoveCallers | undefined;
-  /** point, restart, bring-up, look-up, turn-off, move-callers, none. */
+  callers:
+    | MoveCallers
+    | undefined;
+  /** point, restart, bring-up, look-up, turn-off, move-callers, name, group, remove-dead, none. */
   nextStep: string;
   /** Unique in the report. */
   id: string;
+  /** What a caller that has moved asks for. Empty if the new site does not tell, or does not have the service. */
+  newNames: string[];
+  /** Addresses of entries at the old registry that are down, and do not count as `at_old`. At most 3. */
+  deadAddresses: string[];
+  /** For the step `name`: what its callers may ask for. For `group`: its group. */
+  stepNames: string[];
 }
 
 export interface MoveCallers {
@@ -210,7 +235,9 @@ export interface MoveSetting {
 }
 
 export interface StartMoveResponse {
-  move: RecordedMove | undefined;
+  move:
+    | RecordedMove
+    | undefined;
   /** Absent if the move is only recorded. */
   secondDaemon: SecondDaemon | undefined;
   steps: MoveStep[];
@@ -258,7 +285,9 @@ export interface CancelMoveRequest {
 export interface CancelMoveResponse {
   steps: MoveStep[];
   /** Instances that register only at the new registry, which consumers at the old one would lose. Absent if unknown. */
-  onlyNew?: number | undefined;
+  onlyNew?:
+    | number
+    | undefined;
   /** Set if it needs `force`. Its code is that of an error. */
   refusal?: MoveStep | undefined;
 }
@@ -276,7 +305,7 @@ export const ListMovesRequest: MessageFns<ListMovesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -331,7 +360,7 @@ export const ListMovesResponse: MessageFns<ListMovesResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -391,20 +420,18 @@ export const ListMovesResponse: MessageFns<ListMovesResponse> = {
     const message = createBaseListMovesResponse();
     message.moves = object.moves?.map((e) => RecordedMove.fromPartial(e)) || [];
     message.sites = object.sites?.map((e) => MoveSite.fromPartial(e)) || [];
-    message.secondDaemon =
-      object.secondDaemon !== undefined && object.secondDaemon !== null
-        ? SecondDaemon.fromPartial(object.secondDaemon)
-        : undefined;
-    message.finished =
-      object.finished !== undefined && object.finished !== null
-        ? FinishedMove.fromPartial(object.finished)
-        : undefined;
+    message.secondDaemon = (object.secondDaemon !== undefined && object.secondDaemon !== null)
+      ? SecondDaemon.fromPartial(object.secondDaemon)
+      : undefined;
+    message.finished = (object.finished !== undefined && object.finished !== null)
+      ? FinishedMove.fromPartial(object.finished)
+      : undefined;
     return message;
   },
 };
 
 function createBaseFinishedMove(): FinishedMove {
-  return { from: undefined, to: undefined, finishedMs: 0, backup: '' };
+  return { from: undefined, to: undefined, finishedMs: 0, backup: "" };
 }
 
 export const FinishedMove: MessageFns<FinishedMove> = {
@@ -418,7 +445,7 @@ export const FinishedMove: MessageFns<FinishedMove> = {
     if (message.finishedMs !== 0) {
       writer.uint32(25).double(message.finishedMs);
     }
-    if (message.backup !== '') {
+    if (message.backup !== "") {
       writer.uint32(34).string(message.backup);
     }
     return writer;
@@ -428,7 +455,7 @@ export const FinishedMove: MessageFns<FinishedMove> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -486,28 +513,24 @@ export const FinishedMove: MessageFns<FinishedMove> = {
   },
   fromPartial(object: DeepPartial<FinishedMove>): FinishedMove {
     const message = createBaseFinishedMove();
-    message.from =
-      object.from !== undefined && object.from !== null
-        ? MoveSite.fromPartial(object.from)
-        : undefined;
-    message.to =
-      object.to !== undefined && object.to !== null ? MoveSite.fromPartial(object.to) : undefined;
+    message.from = (object.from !== undefined && object.from !== null) ? MoveSite.fromPartial(object.from) : undefined;
+    message.to = (object.to !== undefined && object.to !== null) ? MoveSite.fromPartial(object.to) : undefined;
     message.finishedMs = object.finishedMs ?? 0;
-    message.backup = object.backup ?? '';
+    message.backup = object.backup ?? "";
     return message;
   },
 };
 
 function createBaseRecordedMove(): RecordedMove {
-  return { from: '', to: '', sinceMs: undefined };
+  return { from: "", to: "", sinceMs: undefined };
 }
 
 export const RecordedMove: MessageFns<RecordedMove> = {
   encode(message: RecordedMove, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(10).string(message.from);
     }
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(18).string(message.to);
     }
     if (message.sinceMs !== undefined) {
@@ -520,7 +543,7 @@ export const RecordedMove: MessageFns<RecordedMove> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -570,23 +593,23 @@ export const RecordedMove: MessageFns<RecordedMove> = {
   },
   fromPartial(object: DeepPartial<RecordedMove>): RecordedMove {
     const message = createBaseRecordedMove();
-    message.from = object.from ?? '';
-    message.to = object.to ?? '';
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
     message.sinceMs = object.sinceMs ?? undefined;
     return message;
   },
 };
 
 function createBaseMoveSite(): MoveSite {
-  return { name: '', kind: '', own: false };
+  return { name: "", kind: "", own: false };
 }
 
 export const MoveSite: MessageFns<MoveSite> = {
   encode(message: MoveSite, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(18).string(message.kind);
     }
     if (message.own !== false) {
@@ -599,7 +622,7 @@ export const MoveSite: MessageFns<MoveSite> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -649,29 +672,29 @@ export const MoveSite: MessageFns<MoveSite> = {
   },
   fromPartial(object: DeepPartial<MoveSite>): MoveSite {
     const message = createBaseMoveSite();
-    message.name = object.name ?? '';
-    message.kind = object.kind ?? '';
+    message.name = object.name ?? "";
+    message.kind = object.kind ?? "";
     message.own = object.own ?? false;
     return message;
   },
 };
 
 function createBaseSecondDaemon(): SecondDaemon {
-  return { site: '', state: '', problem: '', dataDirectory: '' };
+  return { site: "", state: "", problem: "", dataDirectory: "" };
 }
 
 export const SecondDaemon: MessageFns<SecondDaemon> = {
   encode(message: SecondDaemon, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(18).string(message.state);
     }
-    if (message.problem !== '') {
+    if (message.problem !== "") {
       writer.uint32(26).string(message.problem);
     }
-    if (message.dataDirectory !== '') {
+    if (message.dataDirectory !== "") {
       writer.uint32(34).string(message.dataDirectory);
     }
     return writer;
@@ -681,7 +704,7 @@ export const SecondDaemon: MessageFns<SecondDaemon> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -739,27 +762,27 @@ export const SecondDaemon: MessageFns<SecondDaemon> = {
   },
   fromPartial(object: DeepPartial<SecondDaemon>): SecondDaemon {
     const message = createBaseSecondDaemon();
-    message.site = object.site ?? '';
-    message.state = object.state ?? '';
-    message.problem = object.problem ?? '';
-    message.dataDirectory = object.dataDirectory ?? '';
+    message.site = object.site ?? "";
+    message.state = object.state ?? "";
+    message.problem = object.problem ?? "";
+    message.dataDirectory = object.dataDirectory ?? "";
     return message;
   },
 };
 
 function createBaseMoveRequest(): MoveRequest {
-  return { from: '', to: '', text: '', states: [], offset: 0, limit: 0, except: [] };
+  return { from: "", to: "", text: "", states: [], offset: 0, limit: 0, except: [] };
 }
 
 export const MoveRequest: MessageFns<MoveRequest> = {
   encode(message: MoveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(10).string(message.from);
     }
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(18).string(message.to);
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(26).string(message.text);
     }
     for (const v of message.states) {
@@ -781,7 +804,7 @@ export const MoveRequest: MessageFns<MoveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -863,9 +886,9 @@ export const MoveRequest: MessageFns<MoveRequest> = {
   },
   fromPartial(object: DeepPartial<MoveRequest>): MoveRequest {
     const message = createBaseMoveRequest();
-    message.from = object.from ?? '';
-    message.to = object.to ?? '';
-    message.text = object.text ?? '';
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
+    message.text = object.text ?? "";
     message.states = object.states?.map((e) => e) || [];
     message.offset = object.offset ?? 0;
     message.limit = object.limit ?? 0;
@@ -881,7 +904,7 @@ function createBaseMoveReport(): MoveReport {
     recorded: false,
     sinceMs: undefined,
     measuredMs: 0,
-    verdict: '',
+    verdict: "",
     obstacles: [],
     counts: undefined,
     services: [],
@@ -908,7 +931,7 @@ export const MoveReport: MessageFns<MoveReport> = {
     if (message.measuredMs !== 0) {
       writer.uint32(41).double(message.measuredMs);
     }
-    if (message.verdict !== '') {
+    if (message.verdict !== "") {
       writer.uint32(50).string(message.verdict);
     }
     for (const v of message.obstacles) {
@@ -936,7 +959,7 @@ export const MoveReport: MessageFns<MoveReport> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1058,21 +1081,16 @@ export const MoveReport: MessageFns<MoveReport> = {
   },
   fromPartial(object: DeepPartial<MoveReport>): MoveReport {
     const message = createBaseMoveReport();
-    message.from =
-      object.from !== undefined && object.from !== null
-        ? MoveSide.fromPartial(object.from)
-        : undefined;
-    message.to =
-      object.to !== undefined && object.to !== null ? MoveSide.fromPartial(object.to) : undefined;
+    message.from = (object.from !== undefined && object.from !== null) ? MoveSide.fromPartial(object.from) : undefined;
+    message.to = (object.to !== undefined && object.to !== null) ? MoveSide.fromPartial(object.to) : undefined;
     message.recorded = object.recorded ?? false;
     message.sinceMs = object.sinceMs ?? undefined;
     message.measuredMs = object.measuredMs ?? 0;
-    message.verdict = object.verdict ?? '';
+    message.verdict = object.verdict ?? "";
     message.obstacles = object.obstacles?.map((e) => MoveObstacle.fromPartial(e)) || [];
-    message.counts =
-      object.counts !== undefined && object.counts !== null
-        ? MoveCounts.fromPartial(object.counts)
-        : undefined;
+    message.counts = (object.counts !== undefined && object.counts !== null)
+      ? MoveCounts.fromPartial(object.counts)
+      : undefined;
     message.services = object.services?.map((e) => MoveService.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.otherCallers = object.otherCallers?.map((e) => e) || [];
@@ -1084,10 +1102,10 @@ export const MoveReport: MessageFns<MoveReport> = {
 function createBaseMoveSide(): MoveSide {
   return {
     site: undefined,
-    state: '',
+    state: "",
     instances: 0,
     hidden: undefined,
-    callers: '',
+    callers: "",
     missingCopies: undefined,
     provenEqualMs: undefined,
   };
@@ -1098,7 +1116,7 @@ export const MoveSide: MessageFns<MoveSide> = {
     if (message.site !== undefined) {
       MoveSite.encode(message.site, writer.uint32(10).fork()).join();
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(18).string(message.state);
     }
     if (message.instances !== 0) {
@@ -1107,7 +1125,7 @@ export const MoveSide: MessageFns<MoveSide> = {
     if (message.hidden !== undefined) {
       writer.uint32(32).uint32(message.hidden);
     }
-    if (message.callers !== '') {
+    if (message.callers !== "") {
       writer.uint32(42).string(message.callers);
     }
     if (message.missingCopies !== undefined) {
@@ -1123,7 +1141,7 @@ export const MoveSide: MessageFns<MoveSide> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1205,14 +1223,11 @@ export const MoveSide: MessageFns<MoveSide> = {
   },
   fromPartial(object: DeepPartial<MoveSide>): MoveSide {
     const message = createBaseMoveSide();
-    message.site =
-      object.site !== undefined && object.site !== null
-        ? MoveSite.fromPartial(object.site)
-        : undefined;
-    message.state = object.state ?? '';
+    message.site = (object.site !== undefined && object.site !== null) ? MoveSite.fromPartial(object.site) : undefined;
+    message.state = object.state ?? "";
     message.instances = object.instances ?? 0;
     message.hidden = object.hidden ?? undefined;
-    message.callers = object.callers ?? '';
+    message.callers = object.callers ?? "";
     message.missingCopies = object.missingCopies ?? undefined;
     message.provenEqualMs = object.provenEqualMs ?? undefined;
     return message;
@@ -1220,19 +1235,22 @@ export const MoveSide: MessageFns<MoveSide> = {
 };
 
 function createBaseMoveObstacle(): MoveObstacle {
-  return { code: '', site: '', count: 0 };
+  return { code: "", site: "", count: 0, names: [] };
 }
 
 export const MoveObstacle: MessageFns<MoveObstacle> = {
   encode(message: MoveObstacle, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
     if (message.count !== 0) {
       writer.uint32(24).uint32(message.count);
+    }
+    for (const v of message.names) {
+      writer.uint32(34).string(v!);
     }
     return writer;
   },
@@ -1241,7 +1259,7 @@ export const MoveObstacle: MessageFns<MoveObstacle> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1274,6 +1292,14 @@ export const MoveObstacle: MessageFns<MoveObstacle> = {
             message.count = reader.uint32();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1291,9 +1317,10 @@ export const MoveObstacle: MessageFns<MoveObstacle> = {
   },
   fromPartial(object: DeepPartial<MoveObstacle>): MoveObstacle {
     const message = createBaseMoveObstacle();
-    message.code = object.code ?? '';
-    message.site = object.site ?? '';
+    message.code = object.code ?? "";
+    message.site = object.site ?? "";
     message.count = object.count ?? 0;
+    message.names = object.names?.map((e) => e) || [];
     return message;
   },
 };
@@ -1364,7 +1391,7 @@ export const MoveCounts: MessageFns<MoveCounts> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1513,35 +1540,38 @@ export const MoveCounts: MessageFns<MoveCounts> = {
 
 function createBaseMoveService(): MoveService {
   return {
-    name: '',
-    app: '',
-    environment: '',
-    state: '',
+    name: "",
+    app: "",
+    environment: "",
+    state: "",
     atOld: 0,
     atNew: 0,
     onlyOld: 0,
     onlyOldAddresses: [],
     notUpAtNew: 0,
-    asks: '',
-    asksBasis: '',
+    asks: "",
+    asksBasis: "",
     callers: undefined,
-    nextStep: '',
-    id: '',
+    nextStep: "",
+    id: "",
+    newNames: [],
+    deadAddresses: [],
+    stepNames: [],
   };
 }
 
 export const MoveService: MessageFns<MoveService> = {
   encode(message: MoveService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(18).string(message.app);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(26).string(message.environment);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(34).string(message.state);
     }
     if (message.atOld !== 0) {
@@ -1559,20 +1589,29 @@ export const MoveService: MessageFns<MoveService> = {
     if (message.notUpAtNew !== 0) {
       writer.uint32(72).uint32(message.notUpAtNew);
     }
-    if (message.asks !== '') {
+    if (message.asks !== "") {
       writer.uint32(82).string(message.asks);
     }
-    if (message.asksBasis !== '') {
+    if (message.asksBasis !== "") {
       writer.uint32(90).string(message.asksBasis);
     }
     if (message.callers !== undefined) {
       MoveCallers.encode(message.callers, writer.uint32(98).fork()).join();
     }
-    if (message.nextStep !== '') {
+    if (message.nextStep !== "") {
       writer.uint32(106).string(message.nextStep);
     }
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(114).string(message.id);
+    }
+    for (const v of message.newNames) {
+      writer.uint32(122).string(v!);
+    }
+    for (const v of message.deadAddresses) {
+      writer.uint32(130).string(v!);
+    }
+    for (const v of message.stepNames) {
+      writer.uint32(138).string(v!);
     }
     return writer;
   },
@@ -1581,7 +1620,7 @@ export const MoveService: MessageFns<MoveService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1702,6 +1741,30 @@ export const MoveService: MessageFns<MoveService> = {
             message.id = reader.string();
             continue;
           }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.newNames.push(reader.string());
+            continue;
+          }
+          case 16: {
+            if (tag !== 130) {
+              break;
+            }
+
+            message.deadAddresses.push(reader.string());
+            continue;
+          }
+          case 17: {
+            if (tag !== 138) {
+              break;
+            }
+
+            message.stepNames.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1719,23 +1782,25 @@ export const MoveService: MessageFns<MoveService> = {
   },
   fromPartial(object: DeepPartial<MoveService>): MoveService {
     const message = createBaseMoveService();
-    message.name = object.name ?? '';
-    message.app = object.app ?? '';
-    message.environment = object.environment ?? '';
-    message.state = object.state ?? '';
+    message.name = object.name ?? "";
+    message.app = object.app ?? "";
+    message.environment = object.environment ?? "";
+    message.state = object.state ?? "";
     message.atOld = object.atOld ?? 0;
     message.atNew = object.atNew ?? 0;
     message.onlyOld = object.onlyOld ?? 0;
     message.onlyOldAddresses = object.onlyOldAddresses?.map((e) => e) || [];
     message.notUpAtNew = object.notUpAtNew ?? 0;
-    message.asks = object.asks ?? '';
-    message.asksBasis = object.asksBasis ?? '';
-    message.callers =
-      object.callers !== undefined && object.callers !== null
-        ? MoveCallers.fromPartial(object.callers)
-        : undefined;
-    message.nextStep = object.nextStep ?? '';
-    message.id = object.id ?? '';
+    message.asks = object.asks ?? "";
+    message.asksBasis = object.asksBasis ?? "";
+    message.callers = (object.callers !== undefined && object.callers !== null)
+      ? MoveCallers.fromPartial(object.callers)
+      : undefined;
+    message.nextStep = object.nextStep ?? "";
+    message.id = object.id ?? "";
+    message.newNames = object.newNames?.map((e) => e) || [];
+    message.deadAddresses = object.deadAddresses?.map((e) => e) || [];
+    message.stepNames = object.stepNames?.map((e) => e) || [];
     return message;
   },
 };
@@ -1759,7 +1824,7 @@ export const MoveCallers: MessageFns<MoveCallers> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1808,18 +1873,18 @@ export const MoveCallers: MessageFns<MoveCallers> = {
 };
 
 function createBaseStartMoveRequest(): StartMoveRequest {
-  return { to: '', registry: '', kind: '', settings: [], dryRun: false, from: '' };
+  return { to: "", registry: "", kind: "", settings: [], dryRun: false, from: "" };
 }
 
 export const StartMoveRequest: MessageFns<StartMoveRequest> = {
   encode(message: StartMoveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(10).string(message.to);
     }
-    if (message.registry !== '') {
+    if (message.registry !== "") {
       writer.uint32(18).string(message.registry);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(26).string(message.kind);
     }
     for (const v of message.settings) {
@@ -1828,7 +1893,7 @@ export const StartMoveRequest: MessageFns<StartMoveRequest> = {
     if (message.dryRun !== false) {
       writer.uint32(40).bool(message.dryRun);
     }
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(50).string(message.from);
     }
     return writer;
@@ -1838,7 +1903,7 @@ export const StartMoveRequest: MessageFns<StartMoveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1912,26 +1977,26 @@ export const StartMoveRequest: MessageFns<StartMoveRequest> = {
   },
   fromPartial(object: DeepPartial<StartMoveRequest>): StartMoveRequest {
     const message = createBaseStartMoveRequest();
-    message.to = object.to ?? '';
-    message.registry = object.registry ?? '';
-    message.kind = object.kind ?? '';
+    message.to = object.to ?? "";
+    message.registry = object.registry ?? "";
+    message.kind = object.kind ?? "";
     message.settings = object.settings?.map((e) => MoveSetting.fromPartial(e)) || [];
     message.dryRun = object.dryRun ?? false;
-    message.from = object.from ?? '';
+    message.from = object.from ?? "";
     return message;
   },
 };
 
 function createBaseMoveSetting(): MoveSetting {
-  return { key: '', valueJson: '' };
+  return { key: "", valueJson: "" };
 }
 
 export const MoveSetting: MessageFns<MoveSetting> = {
   encode(message: MoveSetting, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.valueJson !== '') {
+    if (message.valueJson !== "") {
       writer.uint32(18).string(message.valueJson);
     }
     return writer;
@@ -1941,7 +2006,7 @@ export const MoveSetting: MessageFns<MoveSetting> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1983,8 +2048,8 @@ export const MoveSetting: MessageFns<MoveSetting> = {
   },
   fromPartial(object: DeepPartial<MoveSetting>): MoveSetting {
     const message = createBaseMoveSetting();
-    message.key = object.key ?? '';
-    message.valueJson = object.valueJson ?? '';
+    message.key = object.key ?? "";
+    message.valueJson = object.valueJson ?? "";
     return message;
   },
 };
@@ -2011,7 +2076,7 @@ export const StartMoveResponse: MessageFns<StartMoveResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2061,26 +2126,24 @@ export const StartMoveResponse: MessageFns<StartMoveResponse> = {
   },
   fromPartial(object: DeepPartial<StartMoveResponse>): StartMoveResponse {
     const message = createBaseStartMoveResponse();
-    message.move =
-      object.move !== undefined && object.move !== null
-        ? RecordedMove.fromPartial(object.move)
-        : undefined;
-    message.secondDaemon =
-      object.secondDaemon !== undefined && object.secondDaemon !== null
-        ? SecondDaemon.fromPartial(object.secondDaemon)
-        : undefined;
+    message.move = (object.move !== undefined && object.move !== null)
+      ? RecordedMove.fromPartial(object.move)
+      : undefined;
+    message.secondDaemon = (object.secondDaemon !== undefined && object.secondDaemon !== null)
+      ? SecondDaemon.fromPartial(object.secondDaemon)
+      : undefined;
     message.steps = object.steps?.map((e) => MoveStep.fromPartial(e)) || [];
     return message;
   },
 };
 
 function createBaseMoveStep(): MoveStep {
-  return { code: '', texts: {}, numbers: {} };
+  return { code: "", texts: {}, numbers: {} };
 }
 
 export const MoveStep: MessageFns<MoveStep> = {
   encode(message: MoveStep, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== '') {
+    if (message.code !== "") {
       writer.uint32(10).string(message.code);
     }
     globalThis.Object.entries(message.texts).forEach(([key, value]: [string, string]) => {
@@ -2096,7 +2159,7 @@ export const MoveStep: MessageFns<MoveStep> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2152,7 +2215,7 @@ export const MoveStep: MessageFns<MoveStep> = {
   },
   fromPartial(object: DeepPartial<MoveStep>): MoveStep {
     const message = createBaseMoveStep();
-    message.code = object.code ?? '';
+    message.code = object.code ?? "";
     message.texts = (globalThis.Object.entries(object.texts ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {
@@ -2162,28 +2225,29 @@ export const MoveStep: MessageFns<MoveStep> = {
       },
       {},
     );
-    message.numbers = (
-      globalThis.Object.entries(object.numbers ?? {}) as [string, number][]
-    ).reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.Number(value);
-      }
-      return acc;
-    }, {});
+    message.numbers = (globalThis.Object.entries(object.numbers ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
 
 function createBaseMoveStep_TextsEntry(): MoveStep_TextsEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const MoveStep_TextsEntry: MessageFns<MoveStep_TextsEntry> = {
   encode(message: MoveStep_TextsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -2193,7 +2257,7 @@ export const MoveStep_TextsEntry: MessageFns<MoveStep_TextsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2235,19 +2299,19 @@ export const MoveStep_TextsEntry: MessageFns<MoveStep_TextsEntry> = {
   },
   fromPartial(object: DeepPartial<MoveStep_TextsEntry>): MoveStep_TextsEntry {
     const message = createBaseMoveStep_TextsEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseMoveStep_NumbersEntry(): MoveStep_NumbersEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const MoveStep_NumbersEntry: MessageFns<MoveStep_NumbersEntry> = {
   encode(message: MoveStep_NumbersEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -2260,7 +2324,7 @@ export const MoveStep_NumbersEntry: MessageFns<MoveStep_NumbersEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2302,7 +2366,7 @@ export const MoveStep_NumbersEntry: MessageFns<MoveStep_NumbersEntry> = {
   },
   fromPartial(object: DeepPartial<MoveStep_NumbersEntry>): MoveStep_NumbersEntry {
     const message = createBaseMoveStep_NumbersEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
@@ -2327,7 +2391,7 @@ export const FinishMoveRequest: MessageFns<FinishMoveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2397,7 +2461,7 @@ export const FinishMoveResponse: MessageFns<FinishMoveResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2447,15 +2511,13 @@ export const FinishMoveResponse: MessageFns<FinishMoveResponse> = {
   },
   fromPartial(object: DeepPartial<FinishMoveResponse>): FinishMoveResponse {
     const message = createBaseFinishMoveResponse();
-    message.report =
-      object.report !== undefined && object.report !== null
-        ? MoveReport.fromPartial(object.report)
-        : undefined;
+    message.report = (object.report !== undefined && object.report !== null)
+      ? MoveReport.fromPartial(object.report)
+      : undefined;
     message.steps = object.steps?.map((e) => MoveStep.fromPartial(e)) || [];
-    message.refusal =
-      object.refusal !== undefined && object.refusal !== null
-        ? MoveStep.fromPartial(object.refusal)
-        : undefined;
+    message.refusal = (object.refusal !== undefined && object.refusal !== null)
+      ? MoveStep.fromPartial(object.refusal)
+      : undefined;
     return message;
   },
 };
@@ -2479,7 +2541,7 @@ export const CancelMoveRequest: MessageFns<CancelMoveRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2549,7 +2611,7 @@ export const CancelMoveResponse: MessageFns<CancelMoveResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2601,27 +2663,21 @@ export const CancelMoveResponse: MessageFns<CancelMoveResponse> = {
     const message = createBaseCancelMoveResponse();
     message.steps = object.steps?.map((e) => MoveStep.fromPartial(e)) || [];
     message.onlyNew = object.onlyNew ?? undefined;
-    message.refusal =
-      object.refusal !== undefined && object.refusal !== null
-        ? MoveStep.fromPartial(object.refusal)
-        : undefined;
+    message.refusal = (object.refusal !== undefined && object.refusal !== null)
+      ? MoveStep.fromPartial(object.refusal)
+      : undefined;
     return message;
   },
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -5,13 +5,14 @@
 // source: syncer/control/v1/replicas.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/replicas.proto';
+export const protobufFileName = "syncer/control/v1/replicas.proto";
 
-export interface ReplicaSetupRequest {}
+export interface ReplicaSetupRequest {
+}
 
 export interface ReplicaSetup {
   /**
@@ -26,7 +27,9 @@ export interface ReplicaSetup {
   /** What the switch depends on. Empty unless the phase is `preparing` or `ready`. */
   checks: SwitchCheck[];
   /** Why the last switch was undone; absent: none was. */
-  failure?: SwitchFailure | undefined;
+  failure?:
+    | SwitchFailure
+    | undefined;
   /** Why no invitation can be made: `open` pool with other members, or `own` certificates. Empty: nothing. */
   obstacle: string;
   /** This replica has never met another syncer of its site, so nobody leads. Cancelling makes it a single syncer. */
@@ -48,7 +51,7 @@ export interface SwitchCheck {
   name: string;
   /** `ok`, `failed`; `waiting`: not known yet, or expected to pass by itself. */
   state: string;
-  /** Why it is not `ok`: see proto/replica-checks.ts. */
+  /** Why it is not `ok`: see proto/status/replica-checks.ts. */
   reason: string;
   /** The machine that the reason is about. */
   node: string;
@@ -80,11 +83,14 @@ export interface InviteReplicasResponse {
   ids: string[];
 }
 
-export interface SwitchToClusterRequest {}
+export interface SwitchToClusterRequest {
+}
 
-export interface SwitchToClusterResponse {}
+export interface SwitchToClusterResponse {
+}
 
-export interface CancelReplicasRequest {}
+export interface CancelReplicasRequest {
+}
 
 export interface CancelReplicasResponse {
   /** Machines that have left the site and deleted its credentials. */
@@ -108,7 +114,7 @@ export const ReplicaSetupRequest: MessageFns<ReplicaSetupRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -140,19 +146,19 @@ export const ReplicaSetupRequest: MessageFns<ReplicaSetupRequest> = {
 
 function createBaseReplicaSetup(): ReplicaSetup {
   return {
-    phase: '',
+    phase: "",
     machines: [],
     openInvitations: [],
     checks: [],
     failure: undefined,
-    obstacle: '',
+    obstacle: "",
     stranded: undefined,
   };
 }
 
 export const ReplicaSetup: MessageFns<ReplicaSetup> = {
   encode(message: ReplicaSetup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.phase !== '') {
+    if (message.phase !== "") {
       writer.uint32(10).string(message.phase);
     }
     for (const v of message.machines) {
@@ -167,7 +173,7 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
     if (message.failure !== undefined) {
       SwitchFailure.encode(message.failure, writer.uint32(42).fork()).join();
     }
-    if (message.obstacle !== '') {
+    if (message.obstacle !== "") {
       writer.uint32(50).string(message.obstacle);
     }
     if (message.stranded !== undefined) {
@@ -180,7 +186,7 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -262,36 +268,35 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
   },
   fromPartial(object: DeepPartial<ReplicaSetup>): ReplicaSetup {
     const message = createBaseReplicaSetup();
-    message.phase = object.phase ?? '';
+    message.phase = object.phase ?? "";
     message.machines = object.machines?.map((e) => NewMachine.fromPartial(e)) || [];
     message.openInvitations = object.openInvitations?.map((e) => e) || [];
     message.checks = object.checks?.map((e) => SwitchCheck.fromPartial(e)) || [];
-    message.failure =
-      object.failure !== undefined && object.failure !== null
-        ? SwitchFailure.fromPartial(object.failure)
-        : undefined;
-    message.obstacle = object.obstacle ?? '';
+    message.failure = (object.failure !== undefined && object.failure !== null)
+      ? SwitchFailure.fromPartial(object.failure)
+      : undefined;
+    message.obstacle = object.obstacle ?? "";
     message.stranded = object.stranded ?? undefined;
     return message;
   },
 };
 
 function createBaseNewMachine(): NewMachine {
-  return { node: '', address: '', state: '', version: '' };
+  return { node: "", address: "", state: "", version: "" };
 }
 
 export const NewMachine: MessageFns<NewMachine> = {
   encode(message: NewMachine, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(10).string(message.node);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(26).string(message.state);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(34).string(message.version);
     }
     return writer;
@@ -301,7 +306,7 @@ export const NewMachine: MessageFns<NewMachine> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -359,33 +364,33 @@ export const NewMachine: MessageFns<NewMachine> = {
   },
   fromPartial(object: DeepPartial<NewMachine>): NewMachine {
     const message = createBaseNewMachine();
-    message.node = object.node ?? '';
-    message.address = object.address ?? '';
-    message.state = object.state ?? '';
-    message.version = object.version ?? '';
+    message.node = object.node ?? "";
+    message.address = object.address ?? "";
+    message.state = object.state ?? "";
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseSwitchCheck(): SwitchCheck {
-  return { name: '', state: '', reason: '', node: '', detail: '' };
+  return { name: "", state: "", reason: "", node: "", detail: "" };
 }
 
 export const SwitchCheck: MessageFns<SwitchCheck> = {
   encode(message: SwitchCheck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(18).string(message.state);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(26).string(message.reason);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(34).string(message.node);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(42).string(message.detail);
     }
     return writer;
@@ -395,7 +400,7 @@ export const SwitchCheck: MessageFns<SwitchCheck> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -461,17 +466,17 @@ export const SwitchCheck: MessageFns<SwitchCheck> = {
   },
   fromPartial(object: DeepPartial<SwitchCheck>): SwitchCheck {
     const message = createBaseSwitchCheck();
-    message.name = object.name ?? '';
-    message.state = object.state ?? '';
-    message.reason = object.reason ?? '';
-    message.node = object.node ?? '';
-    message.detail = object.detail ?? '';
+    message.name = object.name ?? "";
+    message.state = object.state ?? "";
+    message.reason = object.reason ?? "";
+    message.node = object.node ?? "";
+    message.detail = object.detail ?? "";
     return message;
   },
 };
 
 function createBaseSwitchFailure(): SwitchFailure {
-  return { atMs: 0, reason: '', detail: '' };
+  return { atMs: 0, reason: "", detail: "" };
 }
 
 export const SwitchFailure: MessageFns<SwitchFailure> = {
@@ -479,10 +484,10 @@ export const SwitchFailure: MessageFns<SwitchFailure> = {
     if (message.atMs !== 0) {
       writer.uint32(9).double(message.atMs);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(18).string(message.reason);
     }
-    if (message.detail !== '') {
+    if (message.detail !== "") {
       writer.uint32(26).string(message.detail);
     }
     return writer;
@@ -492,7 +497,7 @@ export const SwitchFailure: MessageFns<SwitchFailure> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -543,8 +548,8 @@ export const SwitchFailure: MessageFns<SwitchFailure> = {
   fromPartial(object: DeepPartial<SwitchFailure>): SwitchFailure {
     const message = createBaseSwitchFailure();
     message.atMs = object.atMs ?? 0;
-    message.reason = object.reason ?? '';
-    message.detail = object.detail ?? '';
+    message.reason = object.reason ?? "";
+    message.detail = object.detail ?? "";
     return message;
   },
 };
@@ -568,7 +573,7 @@ export const InviteReplicasRequest: MessageFns<InviteReplicasRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -644,7 +649,7 @@ export const InviteReplicasResponse: MessageFns<InviteReplicasResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -732,7 +737,7 @@ export const SwitchToClusterRequest: MessageFns<SwitchToClusterRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -775,7 +780,7 @@ export const SwitchToClusterResponse: MessageFns<SwitchToClusterResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -818,7 +823,7 @@ export const CancelReplicasRequest: MessageFns<CancelReplicasRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -870,7 +875,7 @@ export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -929,17 +934,12 @@ export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

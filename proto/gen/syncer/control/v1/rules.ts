@@ -5,13 +5,14 @@
 // source: syncer/control/v1/rules.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/rules.proto';
+export const protobufFileName = "syncer/control/v1/rules.proto";
 
-export interface RulesRequest {}
+export interface RulesRequest {
+}
 
 export interface RulesState {
   /** Changes with the rules and their comments, but not with other settings. */
@@ -155,7 +156,7 @@ export const RulesRequest: MessageFns<RulesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -186,18 +187,18 @@ export const RulesRequest: MessageFns<RulesRequest> = {
 };
 
 function createBaseRulesState(): RulesState {
-  return { version: '', rules: '', lockedBy: '', shared: false };
+  return { version: "", rules: "", lockedBy: "", shared: false };
 }
 
 export const RulesState: MessageFns<RulesState> = {
   encode(message: RulesState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(10).string(message.version);
     }
-    if (message.rules !== '') {
+    if (message.rules !== "") {
       writer.uint32(18).string(message.rules);
     }
-    if (message.lockedBy !== '') {
+    if (message.lockedBy !== "") {
       writer.uint32(26).string(message.lockedBy);
     }
     if (message.shared !== false) {
@@ -210,7 +211,7 @@ export const RulesState: MessageFns<RulesState> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -268,21 +269,21 @@ export const RulesState: MessageFns<RulesState> = {
   },
   fromPartial(object: DeepPartial<RulesState>): RulesState {
     const message = createBaseRulesState();
-    message.version = object.version ?? '';
-    message.rules = object.rules ?? '';
-    message.lockedBy = object.lockedBy ?? '';
+    message.version = object.version ?? "";
+    message.rules = object.rules ?? "";
+    message.lockedBy = object.lockedBy ?? "";
     message.shared = object.shared ?? false;
     return message;
   },
 };
 
 function createBasePreviewRulesRequest(): PreviewRulesRequest {
-  return { rules: '', sharing: undefined };
+  return { rules: "", sharing: undefined };
 }
 
 export const PreviewRulesRequest: MessageFns<PreviewRulesRequest> = {
   encode(message: PreviewRulesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.rules !== '') {
+    if (message.rules !== "") {
       writer.uint32(10).string(message.rules);
     }
     if (message.sharing !== undefined) {
@@ -295,7 +296,7 @@ export const PreviewRulesRequest: MessageFns<PreviewRulesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -337,21 +338,20 @@ export const PreviewRulesRequest: MessageFns<PreviewRulesRequest> = {
   },
   fromPartial(object: DeepPartial<PreviewRulesRequest>): PreviewRulesRequest {
     const message = createBasePreviewRulesRequest();
-    message.rules = object.rules ?? '';
-    message.sharing =
-      object.sharing !== undefined && object.sharing !== null
-        ? Sharing.fromPartial(object.sharing)
-        : undefined;
+    message.rules = object.rules ?? "";
+    message.sharing = (object.sharing !== undefined && object.sharing !== null)
+      ? Sharing.fromPartial(object.sharing)
+      : undefined;
     return message;
   },
 };
 
 function createBaseSharing(): Sharing {
   return {
-    direction: '',
-    site: '',
+    direction: "",
+    site: "",
     share: false,
-    name: '',
+    name: "",
     app: undefined,
     environment: undefined,
     version: undefined,
@@ -360,16 +360,16 @@ function createBaseSharing(): Sharing {
 
 export const Sharing: MessageFns<Sharing> = {
   encode(message: Sharing, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.direction !== '') {
+    if (message.direction !== "") {
       writer.uint32(10).string(message.direction);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
     if (message.share !== false) {
       writer.uint32(24).bool(message.share);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(34).string(message.name);
     }
     if (message.app !== undefined) {
@@ -388,7 +388,7 @@ export const Sharing: MessageFns<Sharing> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -470,10 +470,10 @@ export const Sharing: MessageFns<Sharing> = {
   },
   fromPartial(object: DeepPartial<Sharing>): Sharing {
     const message = createBaseSharing();
-    message.direction = object.direction ?? '';
-    message.site = object.site ?? '';
+    message.direction = object.direction ?? "";
+    message.site = object.site ?? "";
     message.share = object.share ?? false;
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     message.app = object.app ?? undefined;
     message.environment = object.environment ?? undefined;
     message.version = object.version ?? undefined;
@@ -482,15 +482,15 @@ export const Sharing: MessageFns<Sharing> = {
 };
 
 function createBaseApplyRulesRequest(): ApplyRulesRequest {
-  return { expectedVersion: '', rules: '' };
+  return { expectedVersion: "", rules: "" };
 }
 
 export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
   encode(message: ApplyRulesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.expectedVersion !== '') {
+    if (message.expectedVersion !== "") {
       writer.uint32(10).string(message.expectedVersion);
     }
-    if (message.rules !== '') {
+    if (message.rules !== "") {
       writer.uint32(18).string(message.rules);
     }
     return writer;
@@ -500,7 +500,7 @@ export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -542,8 +542,8 @@ export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
   },
   fromPartial(object: DeepPartial<ApplyRulesRequest>): ApplyRulesRequest {
     const message = createBaseApplyRulesRequest();
-    message.expectedVersion = object.expectedVersion ?? '';
-    message.rules = object.rules ?? '';
+    message.expectedVersion = object.expectedVersion ?? "";
+    message.rules = object.rules ?? "";
     return message;
   },
 };
@@ -586,7 +586,7 @@ export const RuleEffects: MessageFns<RuleEffects> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -662,14 +662,12 @@ export const RuleEffects: MessageFns<RuleEffects> = {
     const message = createBaseRuleEffects();
     message.changes = object.changes?.map((e) => SiteEffect.fromPartial(e)) || [];
     message.unchangedSites = object.unchangedSites?.map((e) => e) || [];
-    message.exportUses =
-      object.exportUses !== undefined && object.exportUses !== null
-        ? RuleUses.fromPartial(object.exportUses)
-        : undefined;
-    message.importUses =
-      object.importUses !== undefined && object.importUses !== null
-        ? RuleUses.fromPartial(object.importUses)
-        : undefined;
+    message.exportUses = (object.exportUses !== undefined && object.exportUses !== null)
+      ? RuleUses.fromPartial(object.exportUses)
+      : undefined;
+    message.importUses = (object.importUses !== undefined && object.importUses !== null)
+      ? RuleUses.fromPartial(object.importUses)
+      : undefined;
     message.warnings = object.warnings?.map((e) => RuleWarning.fromPartial(e)) || [];
     message.unknownSites = object.unknownSites?.map((e) => e) || [];
     return message;
@@ -726,7 +724,7 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -827,14 +825,12 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     message.sites = object.sites?.map((e) => e) || [];
     message.here = object.here ?? false;
     message.laterSites = object.laterSites ?? false;
-    message.losses =
-      object.losses !== undefined && object.losses !== null
-        ? ServiceChanges.fromPartial(object.losses)
-        : undefined;
-    message.gains =
-      object.gains !== undefined && object.gains !== null
-        ? ServiceChanges.fromPartial(object.gains)
-        : undefined;
+    message.losses = (object.losses !== undefined && object.losses !== null)
+      ? ServiceChanges.fromPartial(object.losses)
+      : undefined;
+    message.gains = (object.gains !== undefined && object.gains !== null)
+      ? ServiceChanges.fromPartial(object.gains)
+      : undefined;
     message.addresses = object.addresses?.map((e) => AddressChange.fromPartial(e)) || [];
     message.addressCount = object.addressCount ?? 0;
     message.marked = object.marked ?? 0;
@@ -865,7 +861,7 @@ export const ServiceChanges: MessageFns<ServiceChanges> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -923,15 +919,15 @@ export const ServiceChanges: MessageFns<ServiceChanges> = {
 };
 
 function createBaseServiceChange(): ServiceChange {
-  return { name: '', title: '', before: 0, after: 0, noneLeft: false };
+  return { name: "", title: "", before: 0, after: 0, noneLeft: false };
 }
 
 export const ServiceChange: MessageFns<ServiceChange> = {
   encode(message: ServiceChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.title !== '') {
+    if (message.title !== "") {
       writer.uint32(18).string(message.title);
     }
     if (message.before !== 0) {
@@ -950,7 +946,7 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1016,8 +1012,8 @@ export const ServiceChange: MessageFns<ServiceChange> = {
   },
   fromPartial(object: DeepPartial<ServiceChange>): ServiceChange {
     const message = createBaseServiceChange();
-    message.name = object.name ?? '';
-    message.title = object.title ?? '';
+    message.name = object.name ?? "";
+    message.title = object.title ?? "";
     message.before = object.before ?? 0;
     message.after = object.after ?? 0;
     message.noneLeft = object.noneLeft ?? false;
@@ -1026,15 +1022,15 @@ export const ServiceChange: MessageFns<ServiceChange> = {
 };
 
 function createBaseAddressChange(): AddressChange {
-  return { name: '', origin: '', before: [], after: [] };
+  return { name: "", origin: "", before: [], after: [] };
 }
 
 export const AddressChange: MessageFns<AddressChange> = {
   encode(message: AddressChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.origin !== '') {
+    if (message.origin !== "") {
       writer.uint32(18).string(message.origin);
     }
     for (const v of message.before) {
@@ -1050,7 +1046,7 @@ export const AddressChange: MessageFns<AddressChange> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1108,8 +1104,8 @@ export const AddressChange: MessageFns<AddressChange> = {
   },
   fromPartial(object: DeepPartial<AddressChange>): AddressChange {
     const message = createBaseAddressChange();
-    message.name = object.name ?? '';
-    message.origin = object.origin ?? '';
+    message.name = object.name ?? "";
+    message.origin = object.origin ?? "";
     message.before = object.before?.map((e) => e) || [];
     message.after = object.after?.map((e) => e) || [];
     return message;
@@ -1135,7 +1131,7 @@ export const RuleUses: MessageFns<RuleUses> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1178,10 +1174,7 @@ export const RuleUses: MessageFns<RuleUses> = {
   fromPartial(object: DeepPartial<RuleUses>): RuleUses {
     const message = createBaseRuleUses();
     message.rules = object.rules?.map((e) => RuleUse.fromPartial(e)) || [];
-    message.rest =
-      object.rest !== undefined && object.rest !== null
-        ? RuleUse.fromPartial(object.rest)
-        : undefined;
+    message.rest = (object.rest !== undefined && object.rest !== null) ? RuleUse.fromPartial(object.rest) : undefined;
     return message;
   },
 };
@@ -1208,7 +1201,7 @@ export const RuleUse: MessageFns<RuleUse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1266,35 +1259,27 @@ export const RuleUse: MessageFns<RuleUse> = {
 };
 
 function createBaseRuleWarning(): RuleWarning {
-  return {
-    direction: '',
-    index: 0,
-    kind: '',
-    field: '',
-    value: '',
-    suggestion: '',
-    earlier: undefined,
-  };
+  return { direction: "", index: 0, kind: "", field: "", value: "", suggestion: "", earlier: undefined };
 }
 
 export const RuleWarning: MessageFns<RuleWarning> = {
   encode(message: RuleWarning, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.direction !== '') {
+    if (message.direction !== "") {
       writer.uint32(10).string(message.direction);
     }
     if (message.index !== 0) {
       writer.uint32(16).uint32(message.index);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(26).string(message.kind);
     }
-    if (message.field !== '') {
+    if (message.field !== "") {
       writer.uint32(34).string(message.field);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(42).string(message.value);
     }
-    if (message.suggestion !== '') {
+    if (message.suggestion !== "") {
       writer.uint32(50).string(message.suggestion);
     }
     if (message.earlier !== undefined) {
@@ -1307,7 +1292,7 @@ export const RuleWarning: MessageFns<RuleWarning> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1389,27 +1374,27 @@ export const RuleWarning: MessageFns<RuleWarning> = {
   },
   fromPartial(object: DeepPartial<RuleWarning>): RuleWarning {
     const message = createBaseRuleWarning();
-    message.direction = object.direction ?? '';
+    message.direction = object.direction ?? "";
     message.index = object.index ?? 0;
-    message.kind = object.kind ?? '';
-    message.field = object.field ?? '';
-    message.value = object.value ?? '';
-    message.suggestion = object.suggestion ?? '';
+    message.kind = object.kind ?? "";
+    message.field = object.field ?? "";
+    message.value = object.value ?? "";
+    message.suggestion = object.suggestion ?? "";
     message.earlier = object.earlier ?? undefined;
     return message;
   },
 };
 
 function createBaseKnownNames(): KnownNames {
-  return { direction: '', field: '', names: [] };
+  return { direction: "", field: "", names: [] };
 }
 
 export const KnownNames: MessageFns<KnownNames> = {
   encode(message: KnownNames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.direction !== '') {
+    if (message.direction !== "") {
       writer.uint32(10).string(message.direction);
     }
-    if (message.field !== '') {
+    if (message.field !== "") {
       writer.uint32(18).string(message.field);
     }
     for (const v of message.names) {
@@ -1422,7 +1407,7 @@ export const KnownNames: MessageFns<KnownNames> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1472,8 +1457,8 @@ export const KnownNames: MessageFns<KnownNames> = {
   },
   fromPartial(object: DeepPartial<KnownNames>): KnownNames {
     const message = createBaseKnownNames();
-    message.direction = object.direction ?? '';
-    message.field = object.field ?? '';
+    message.direction = object.direction ?? "";
+    message.field = object.field ?? "";
     message.names = object.names?.map((e) => e) || [];
     return message;
   },
@@ -1481,17 +1466,12 @@ export const KnownNames: MessageFns<KnownNames> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -5,11 +5,11 @@
 // source: syncer/control/v1/service_matrix.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/service_matrix.proto';
+export const protobufFileName = "syncer/control/v1/service_matrix.proto";
 
 export interface ServiceMatrixRequest {
   offset: number;
@@ -126,7 +126,7 @@ export interface MatrixSource {
 }
 
 function createBaseServiceMatrixRequest(): ServiceMatrixRequest {
-  return { offset: 0, limit: 0, text: '', app: '', site: '', view: '', id: '', compact: undefined };
+  return { offset: 0, limit: 0, text: "", app: "", site: "", view: "", id: "", compact: undefined };
 }
 
 export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
@@ -137,19 +137,19 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     if (message.limit !== 0) {
       writer.uint32(16).uint32(message.limit);
     }
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(26).string(message.text);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(34).string(message.app);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(42).string(message.site);
     }
-    if (message.view !== '') {
+    if (message.view !== "") {
       writer.uint32(50).string(message.view);
     }
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(58).string(message.id);
     }
     if (message.compact !== undefined) {
@@ -162,7 +162,7 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -254,27 +254,18 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     const message = createBaseServiceMatrixRequest();
     message.offset = object.offset ?? 0;
     message.limit = object.limit ?? 0;
-    message.text = object.text ?? '';
-    message.app = object.app ?? '';
-    message.site = object.site ?? '';
-    message.view = object.view ?? '';
-    message.id = object.id ?? '';
+    message.text = object.text ?? "";
+    message.app = object.app ?? "";
+    message.site = object.site ?? "";
+    message.view = object.view ?? "";
+    message.id = object.id ?? "";
     message.compact = object.compact ?? undefined;
     return message;
   },
 };
 
 function createBaseServiceMatrix(): ServiceMatrix {
-  return {
-    rows: [],
-    total: 0,
-    groups: [],
-    views: {},
-    healths: [],
-    sites: [],
-    apps: [],
-    hasEnvironments: false,
-  };
+  return { rows: [], total: 0, groups: [], views: {}, healths: [], sites: [], apps: [], hasEnvironments: false };
 }
 
 export const ServiceMatrix: MessageFns<ServiceMatrix> = {
@@ -310,7 +301,7 @@ export const ServiceMatrix: MessageFns<ServiceMatrix> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -424,15 +415,12 @@ export const ServiceMatrix: MessageFns<ServiceMatrix> = {
 };
 
 function createBaseServiceMatrix_ViewsEntry(): ServiceMatrix_ViewsEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const ServiceMatrix_ViewsEntry: MessageFns<ServiceMatrix_ViewsEntry> = {
-  encode(
-    message: ServiceMatrix_ViewsEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: ServiceMatrix_ViewsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -445,7 +433,7 @@ export const ServiceMatrix_ViewsEntry: MessageFns<ServiceMatrix_ViewsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -487,19 +475,19 @@ export const ServiceMatrix_ViewsEntry: MessageFns<ServiceMatrix_ViewsEntry> = {
   },
   fromPartial(object: DeepPartial<ServiceMatrix_ViewsEntry>): ServiceMatrix_ViewsEntry {
     const message = createBaseServiceMatrix_ViewsEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
 };
 
 function createBaseHealthCount(): HealthCount {
-  return { health: '', count: 0, names: [], sites: [] };
+  return { health: "", count: 0, names: [], sites: [] };
 }
 
 export const HealthCount: MessageFns<HealthCount> = {
   encode(message: HealthCount, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.health !== '') {
+    if (message.health !== "") {
       writer.uint32(10).string(message.health);
     }
     if (message.count !== 0) {
@@ -518,7 +506,7 @@ export const HealthCount: MessageFns<HealthCount> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -576,7 +564,7 @@ export const HealthCount: MessageFns<HealthCount> = {
   },
   fromPartial(object: DeepPartial<HealthCount>): HealthCount {
     const message = createBaseHealthCount();
-    message.health = object.health ?? '';
+    message.health = object.health ?? "";
     message.count = object.count ?? 0;
     message.names = object.names?.map((e) => e) || [];
     message.sites = object.sites?.map((e) => e) || [];
@@ -586,14 +574,14 @@ export const HealthCount: MessageFns<HealthCount> = {
 
 function createBaseMatrixRow(): MatrixRow {
   return {
-    id: '',
-    domain: '',
-    project: '',
-    environment: '',
-    app: '',
-    name: '',
+    id: "",
+    domain: "",
+    project: "",
+    environment: "",
+    app: "",
+    name: "",
     versions: [],
-    health: '',
+    health: "",
     instances: 0,
     up: 0,
     kept: 0,
@@ -605,28 +593,28 @@ function createBaseMatrixRow(): MatrixRow {
 
 export const MatrixRow: MessageFns<MatrixRow> = {
   encode(message: MatrixRow, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.domain !== '') {
+    if (message.domain !== "") {
       writer.uint32(18).string(message.domain);
     }
-    if (message.project !== '') {
+    if (message.project !== "") {
       writer.uint32(26).string(message.project);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(34).string(message.environment);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(42).string(message.app);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(50).string(message.name);
     }
     for (const v of message.versions) {
       MatrixVersion.encode(v!, writer.uint32(58).fork()).join();
     }
-    if (message.health !== '') {
+    if (message.health !== "") {
       writer.uint32(66).string(message.health);
     }
     if (message.instances !== 0) {
@@ -654,7 +642,7 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -795,41 +783,41 @@ export const MatrixRow: MessageFns<MatrixRow> = {
   },
   fromPartial(object: DeepPartial<MatrixRow>): MatrixRow {
     const message = createBaseMatrixRow();
-    message.id = object.id ?? '';
-    message.domain = object.domain ?? '';
-    message.project = object.project ?? '';
-    message.environment = object.environment ?? '';
-    message.app = object.app ?? '';
-    message.name = object.name ?? '';
+    message.id = object.id ?? "";
+    message.domain = object.domain ?? "";
+    message.project = object.project ?? "";
+    message.environment = object.environment ?? "";
+    message.app = object.app ?? "";
+    message.name = object.name ?? "";
     message.versions = object.versions?.map((e) => MatrixVersion.fromPartial(e)) || [];
-    message.health = object.health ?? '';
+    message.health = object.health ?? "";
     message.instances = object.instances ?? 0;
     message.up = object.up ?? 0;
     message.kept = object.kept ?? 0;
     message.homes = object.homes?.map((e) => e) || [];
-    message.cells = (
-      globalThis.Object.entries(object.cells ?? {}) as [string, MatrixCell][]
-    ).reduce((acc: { [key: string]: MatrixCell }, [key, value]: [string, MatrixCell]) => {
-      if (value !== undefined) {
-        acc[key] = MatrixCell.fromPartial(value);
-      }
-      return acc;
-    }, {});
-    message.usual =
-      object.usual !== undefined && object.usual !== null
-        ? MatrixCell.fromPartial(object.usual)
-        : undefined;
+    message.cells = (globalThis.Object.entries(object.cells ?? {}) as [string, MatrixCell][]).reduce(
+      (acc: { [key: string]: MatrixCell }, [key, value]: [string, MatrixCell]) => {
+        if (value !== undefined) {
+          acc[key] = MatrixCell.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.usual = (object.usual !== undefined && object.usual !== null)
+      ? MatrixCell.fromPartial(object.usual)
+      : undefined;
     return message;
   },
 };
 
 function createBaseMatrixRow_CellsEntry(): MatrixRow_CellsEntry {
-  return { key: '', value: undefined };
+  return { key: "", value: undefined };
 }
 
 export const MatrixRow_CellsEntry: MessageFns<MatrixRow_CellsEntry> = {
   encode(message: MatrixRow_CellsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== undefined) {
@@ -842,7 +830,7 @@ export const MatrixRow_CellsEntry: MessageFns<MatrixRow_CellsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -884,25 +872,24 @@ export const MatrixRow_CellsEntry: MessageFns<MatrixRow_CellsEntry> = {
   },
   fromPartial(object: DeepPartial<MatrixRow_CellsEntry>): MatrixRow_CellsEntry {
     const message = createBaseMatrixRow_CellsEntry();
-    message.key = object.key ?? '';
-    message.value =
-      object.value !== undefined && object.value !== null
-        ? MatrixCell.fromPartial(object.value)
-        : undefined;
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? MatrixCell.fromPartial(object.value)
+      : undefined;
     return message;
   },
 };
 
 function createBaseMatrixVersion(): MatrixVersion {
-  return { version: '', serviceId: '' };
+  return { version: "", serviceId: "" };
 }
 
 export const MatrixVersion: MessageFns<MatrixVersion> = {
   encode(message: MatrixVersion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(10).string(message.version);
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
     return writer;
@@ -912,7 +899,7 @@ export const MatrixVersion: MessageFns<MatrixVersion> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -954,19 +941,19 @@ export const MatrixVersion: MessageFns<MatrixVersion> = {
   },
   fromPartial(object: DeepPartial<MatrixVersion>): MatrixVersion {
     const message = createBaseMatrixVersion();
-    message.version = object.version ?? '';
-    message.serviceId = object.serviceId ?? '';
+    message.version = object.version ?? "";
+    message.serviceId = object.serviceId ?? "";
     return message;
   },
 };
 
 function createBaseMatrixCell(): MatrixCell {
-  return { kind: '', instances: 0, up: 0, sources: [] };
+  return { kind: "", instances: 0, up: 0, sources: [] };
 }
 
 export const MatrixCell: MessageFns<MatrixCell> = {
   encode(message: MatrixCell, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
     if (message.instances !== 0) {
@@ -985,7 +972,7 @@ export const MatrixCell: MessageFns<MatrixCell> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1043,7 +1030,7 @@ export const MatrixCell: MessageFns<MatrixCell> = {
   },
   fromPartial(object: DeepPartial<MatrixCell>): MatrixCell {
     const message = createBaseMatrixCell();
-    message.kind = object.kind ?? '';
+    message.kind = object.kind ?? "";
     message.instances = object.instances ?? 0;
     message.up = object.up ?? 0;
     message.sources = object.sources?.map((e) => MatrixSource.fromPartial(e)) || [];
@@ -1052,15 +1039,15 @@ export const MatrixCell: MessageFns<MatrixCell> = {
 };
 
 function createBaseMatrixSource(): MatrixSource {
-  return { site: '', kind: '', instances: 0, up: 0, rule: '' };
+  return { site: "", kind: "", instances: 0, up: 0, rule: "" };
 }
 
 export const MatrixSource: MessageFns<MatrixSource> = {
   encode(message: MatrixSource, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(18).string(message.kind);
     }
     if (message.instances !== 0) {
@@ -1069,7 +1056,7 @@ export const MatrixSource: MessageFns<MatrixSource> = {
     if (message.up !== 0) {
       writer.uint32(32).uint64(message.up);
     }
-    if (message.rule !== '') {
+    if (message.rule !== "") {
       writer.uint32(42).string(message.rule);
     }
     return writer;
@@ -1079,7 +1066,7 @@ export const MatrixSource: MessageFns<MatrixSource> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1145,36 +1132,31 @@ export const MatrixSource: MessageFns<MatrixSource> = {
   },
   fromPartial(object: DeepPartial<MatrixSource>): MatrixSource {
     const message = createBaseMatrixSource();
-    message.site = object.site ?? '';
-    message.kind = object.kind ?? '';
+    message.site = object.site ?? "";
+    message.kind = object.kind ?? "";
     message.instances = object.instances ?? 0;
     message.up = object.up ?? 0;
-    message.rule = object.rule ?? '';
+    message.rule = object.rule ?? "";
     return message;
   },
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

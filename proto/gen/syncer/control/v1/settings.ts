@@ -5,11 +5,11 @@
 // source: syncer/control/v1/settings.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/settings.proto';
+export const protobufFileName = "syncer/control/v1/settings.proto";
 
 /** The values that a key takes, from the schema. */
 export interface ConfigField {
@@ -27,12 +27,12 @@ export interface ConfigField {
 }
 
 function createBaseConfigField(): ConfigField {
-  return { type: '', secret: false, choices: [], open: false, unit: '', defaultJson: undefined };
+  return { type: "", secret: false, choices: [], open: false, unit: "", defaultJson: undefined };
 }
 
 export const ConfigField: MessageFns<ConfigField> = {
   encode(message: ConfigField, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.type !== '') {
+    if (message.type !== "") {
       writer.uint32(10).string(message.type);
     }
     if (message.secret !== false) {
@@ -44,7 +44,7 @@ export const ConfigField: MessageFns<ConfigField> = {
     if (message.open !== false) {
       writer.uint32(32).bool(message.open);
     }
-    if (message.unit !== '') {
+    if (message.unit !== "") {
       writer.uint32(42).string(message.unit);
     }
     if (message.defaultJson !== undefined) {
@@ -57,7 +57,7 @@ export const ConfigField: MessageFns<ConfigField> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -131,11 +131,11 @@ export const ConfigField: MessageFns<ConfigField> = {
   },
   fromPartial(object: DeepPartial<ConfigField>): ConfigField {
     const message = createBaseConfigField();
-    message.type = object.type ?? '';
+    message.type = object.type ?? "";
     message.secret = object.secret ?? false;
     message.choices = object.choices?.map((e) => e) || [];
     message.open = object.open ?? false;
-    message.unit = object.unit ?? '';
+    message.unit = object.unit ?? "";
     message.defaultJson = object.defaultJson ?? undefined;
     return message;
   },
@@ -143,17 +143,12 @@ export const ConfigField: MessageFns<ConfigField> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

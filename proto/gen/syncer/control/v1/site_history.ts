@@ -5,11 +5,11 @@
 // source: syncer/control/v1/site_history.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.control.v1';
+export const protobufPackage = "syncer.control.v1";
 
-export const protobufFileName = 'syncer/control/v1/site_history.proto';
+export const protobufFileName = "syncer/control/v1/site_history.proto";
 
 export interface SiteHistoryRequest {
   /** Another site, or this one. */
@@ -54,12 +54,12 @@ export interface SiteSample {
 }
 
 function createBaseSiteHistoryRequest(): SiteHistoryRequest {
-  return { site: '' };
+  return { site: "" };
 }
 
 export const SiteHistoryRequest: MessageFns<SiteHistoryRequest> = {
   encode(message: SiteHistoryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
     return writer;
@@ -69,7 +69,7 @@ export const SiteHistoryRequest: MessageFns<SiteHistoryRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -103,7 +103,7 @@ export const SiteHistoryRequest: MessageFns<SiteHistoryRequest> = {
   },
   fromPartial(object: DeepPartial<SiteHistoryRequest>): SiteHistoryRequest {
     const message = createBaseSiteHistoryRequest();
-    message.site = object.site ?? '';
+    message.site = object.site ?? "";
     return message;
   },
 };
@@ -133,7 +133,7 @@ export const SiteHistory: MessageFns<SiteHistory> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -200,12 +200,12 @@ export const SiteHistory: MessageFns<SiteHistory> = {
 };
 
 function createBaseStateSpan(): StateSpan {
-  return { state: '', fromMs: 0, toMs: 0, durationMs: 0, count: 0 };
+  return { state: "", fromMs: 0, toMs: 0, durationMs: 0, count: 0 };
 }
 
 export const StateSpan: MessageFns<StateSpan> = {
   encode(message: StateSpan, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(10).string(message.state);
     }
     if (message.fromMs !== 0) {
@@ -227,7 +227,7 @@ export const StateSpan: MessageFns<StateSpan> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -293,7 +293,7 @@ export const StateSpan: MessageFns<StateSpan> = {
   },
   fromPartial(object: DeepPartial<StateSpan>): StateSpan {
     const message = createBaseStateSpan();
-    message.state = object.state ?? '';
+    message.state = object.state ?? "";
     message.fromMs = object.fromMs ?? 0;
     message.toMs = object.toMs ?? 0;
     message.durationMs = object.durationMs ?? 0;
@@ -303,13 +303,7 @@ export const StateSpan: MessageFns<StateSpan> = {
 };
 
 function createBaseSiteSample(): SiteSample {
-  return {
-    timeMs: 0,
-    delayInMs: undefined,
-    delayOutMs: undefined,
-    copiesIn: undefined,
-    copiesOut: undefined,
-  };
+  return { timeMs: 0, delayInMs: undefined, delayOutMs: undefined, copiesIn: undefined, copiesOut: undefined };
 }
 
 export const SiteSample: MessageFns<SiteSample> = {
@@ -336,7 +330,7 @@ export const SiteSample: MessageFns<SiteSample> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -413,25 +407,20 @@ export const SiteSample: MessageFns<SiteSample> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

@@ -5,11 +5,11 @@
 // source: syncer/go/v1/sync.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.go.v1';
+export const protobufPackage = "syncer.go.v1";
 
-export const protobufFileName = 'syncer/go/v1/sync.proto';
+export const protobufFileName = "syncer/go/v1/sync.proto";
 
 export interface SyncData {
   services: SyncService[];
@@ -152,7 +152,7 @@ export const SyncData: MessageFns<SyncData> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -202,42 +202,42 @@ export const SyncData: MessageFns<SyncData> = {
 
 function createBaseSyncService(): SyncService {
   return {
-    serviceId: '',
-    app: '',
-    name: '',
-    version: '',
+    serviceId: "",
+    app: "",
+    name: "",
+    version: "",
     status: 0,
-    domainProject: '',
-    environment: '',
-    pluginName: '',
+    domainProject: "",
+    environment: "",
+    pluginName: "",
     expansions: [],
   };
 }
 
 export const SyncService: MessageFns<SyncService> = {
   encode(message: SyncService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(10).string(message.serviceId);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(18).string(message.app);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(26).string(message.name);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(34).string(message.version);
     }
     if (message.status !== 0) {
       writer.uint32(40).int32(message.status);
     }
-    if (message.domainProject !== '') {
+    if (message.domainProject !== "") {
       writer.uint32(50).string(message.domainProject);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(58).string(message.environment);
     }
-    if (message.pluginName !== '') {
+    if (message.pluginName !== "") {
       writer.uint32(66).string(message.pluginName);
     }
     for (const v of message.expansions) {
@@ -250,7 +250,7 @@ export const SyncService: MessageFns<SyncService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -348,14 +348,14 @@ export const SyncService: MessageFns<SyncService> = {
   },
   fromPartial(object: DeepPartial<SyncService>): SyncService {
     const message = createBaseSyncService();
-    message.serviceId = object.serviceId ?? '';
-    message.app = object.app ?? '';
-    message.name = object.name ?? '';
-    message.version = object.version ?? '';
+    message.serviceId = object.serviceId ?? "";
+    message.app = object.app ?? "";
+    message.name = object.name ?? "";
+    message.version = object.version ?? "";
     message.status = object.status ?? 0;
-    message.domainProject = object.domainProject ?? '';
-    message.environment = object.environment ?? '';
-    message.pluginName = object.pluginName ?? '';
+    message.domainProject = object.domainProject ?? "";
+    message.environment = object.environment ?? "";
+    message.pluginName = object.pluginName ?? "";
     message.expansions = object.expansions?.map((e) => e) || [];
     return message;
   },
@@ -363,30 +363,30 @@ export const SyncService: MessageFns<SyncService> = {
 
 function createBaseSyncInstance(): SyncInstance {
   return {
-    instanceId: '',
-    serviceId: '',
+    instanceId: "",
+    serviceId: "",
     endpoints: [],
-    hostName: '',
+    hostName: "",
     status: 0,
     healthCheck: undefined,
-    version: '',
-    pluginName: '',
+    version: "",
+    pluginName: "",
     expansions: [],
   };
 }
 
 export const SyncInstance: MessageFns<SyncInstance> = {
   encode(message: SyncInstance, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(10).string(message.instanceId);
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
     for (const v of message.endpoints) {
       writer.uint32(26).string(v!);
     }
-    if (message.hostName !== '') {
+    if (message.hostName !== "") {
       writer.uint32(34).string(message.hostName);
     }
     if (message.status !== 0) {
@@ -395,10 +395,10 @@ export const SyncInstance: MessageFns<SyncInstance> = {
     if (message.healthCheck !== undefined) {
       SyncHealthCheck.encode(message.healthCheck, writer.uint32(50).fork()).join();
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(58).string(message.version);
     }
-    if (message.pluginName !== '') {
+    if (message.pluginName !== "") {
       writer.uint32(66).string(message.pluginName);
     }
     for (const v of message.expansions) {
@@ -411,7 +411,7 @@ export const SyncInstance: MessageFns<SyncInstance> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -509,24 +509,23 @@ export const SyncInstance: MessageFns<SyncInstance> = {
   },
   fromPartial(object: DeepPartial<SyncInstance>): SyncInstance {
     const message = createBaseSyncInstance();
-    message.instanceId = object.instanceId ?? '';
-    message.serviceId = object.serviceId ?? '';
+    message.instanceId = object.instanceId ?? "";
+    message.serviceId = object.serviceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.hostName = object.hostName ?? '';
+    message.hostName = object.hostName ?? "";
     message.status = object.status ?? 0;
-    message.healthCheck =
-      object.healthCheck !== undefined && object.healthCheck !== null
-        ? SyncHealthCheck.fromPartial(object.healthCheck)
-        : undefined;
-    message.version = object.version ?? '';
-    message.pluginName = object.pluginName ?? '';
+    message.healthCheck = (object.healthCheck !== undefined && object.healthCheck !== null)
+      ? SyncHealthCheck.fromPartial(object.healthCheck)
+      : undefined;
+    message.version = object.version ?? "";
+    message.pluginName = object.pluginName ?? "";
     message.expansions = object.expansions?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseSyncHealthCheck(): SyncHealthCheck {
-  return { port: 0, interval: 0, times: 0, url: '' };
+  return { port: 0, interval: 0, times: 0, url: "" };
 }
 
 export const SyncHealthCheck: MessageFns<SyncHealthCheck> = {
@@ -540,7 +539,7 @@ export const SyncHealthCheck: MessageFns<SyncHealthCheck> = {
     if (message.times !== 0) {
       writer.uint32(32).int32(message.times);
     }
-    if (message.url !== '') {
+    if (message.url !== "") {
       writer.uint32(42).string(message.url);
     }
     return writer;
@@ -550,7 +549,7 @@ export const SyncHealthCheck: MessageFns<SyncHealthCheck> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -611,18 +610,18 @@ export const SyncHealthCheck: MessageFns<SyncHealthCheck> = {
     message.port = object.port ?? 0;
     message.interval = object.interval ?? 0;
     message.times = object.times ?? 0;
-    message.url = object.url ?? '';
+    message.url = object.url ?? "";
     return message;
   },
 };
 
 function createBaseExpansion(): Expansion {
-  return { kind: '', content: Buffer.alloc(0) };
+  return { kind: "", content: Buffer.alloc(0) };
 }
 
 export const Expansion: MessageFns<Expansion> = {
   encode(message: Expansion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
     if (message.content.length !== 0) {
@@ -635,7 +634,7 @@ export const Expansion: MessageFns<Expansion> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -677,7 +676,7 @@ export const Expansion: MessageFns<Expansion> = {
   },
   fromPartial(object: DeepPartial<Expansion>): Expansion {
     const message = createBaseExpansion();
-    message.kind = object.kind ?? '';
+    message.kind = object.kind ?? "";
     message.content = object.content ?? Buffer.alloc(0);
     return message;
   },
@@ -685,65 +684,62 @@ export const Expansion: MessageFns<Expansion> = {
 
 function createBaseMicroService(): MicroService {
   return {
-    serviceId: '',
-    appId: '',
-    serviceName: '',
-    version: '',
-    description: '',
-    level: '',
+    serviceId: "",
+    appId: "",
+    serviceName: "",
+    version: "",
+    description: "",
+    level: "",
     schemas: [],
-    status: '',
+    status: "",
     properties: {},
     paths: [],
-    alias: '',
-    environment: '',
-    registerBy: '',
+    alias: "",
+    environment: "",
+    registerBy: "",
     framework: undefined,
   };
 }
 
 export const MicroService: MessageFns<MicroService> = {
   encode(message: MicroService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(10).string(message.serviceId);
     }
-    if (message.appId !== '') {
+    if (message.appId !== "") {
       writer.uint32(18).string(message.appId);
     }
-    if (message.serviceName !== '') {
+    if (message.serviceName !== "") {
       writer.uint32(26).string(message.serviceName);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(34).string(message.version);
     }
-    if (message.description !== '') {
+    if (message.description !== "") {
       writer.uint32(42).string(message.description);
     }
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(50).string(message.level);
     }
     for (const v of message.schemas) {
       writer.uint32(58).string(v!);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(66).string(message.status);
     }
     globalThis.Object.entries(message.properties).forEach(([key, value]: [string, string]) => {
-      MicroService_PropertiesEntry.encode(
-        { key: key as any, value },
-        writer.uint32(74).fork(),
-      ).join();
+      MicroService_PropertiesEntry.encode({ key: key as any, value }, writer.uint32(74).fork()).join();
     });
     for (const v of message.paths) {
       MicroServicePath.encode(v!, writer.uint32(82).fork()).join();
     }
-    if (message.alias !== '') {
+    if (message.alias !== "") {
       writer.uint32(106).string(message.alias);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(130).string(message.environment);
     }
-    if (message.registerBy !== '') {
+    if (message.registerBy !== "") {
       writer.uint32(138).string(message.registerBy);
     }
     if (message.framework !== undefined) {
@@ -756,7 +752,7 @@ export const MicroService: MessageFns<MicroService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -897,47 +893,44 @@ export const MicroService: MessageFns<MicroService> = {
   },
   fromPartial(object: DeepPartial<MicroService>): MicroService {
     const message = createBaseMicroService();
-    message.serviceId = object.serviceId ?? '';
-    message.appId = object.appId ?? '';
-    message.serviceName = object.serviceName ?? '';
-    message.version = object.version ?? '';
-    message.description = object.description ?? '';
-    message.level = object.level ?? '';
+    message.serviceId = object.serviceId ?? "";
+    message.appId = object.appId ?? "";
+    message.serviceName = object.serviceName ?? "";
+    message.version = object.version ?? "";
+    message.description = object.description ?? "";
+    message.level = object.level ?? "";
     message.schemas = object.schemas?.map((e) => e) || [];
-    message.status = object.status ?? '';
-    message.properties = (
-      globalThis.Object.entries(object.properties ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
+    message.status = object.status ?? "";
+    message.properties = (globalThis.Object.entries(object.properties ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
     message.paths = object.paths?.map((e) => MicroServicePath.fromPartial(e)) || [];
-    message.alias = object.alias ?? '';
-    message.environment = object.environment ?? '';
-    message.registerBy = object.registerBy ?? '';
-    message.framework =
-      object.framework !== undefined && object.framework !== null
-        ? MicroServiceFramework.fromPartial(object.framework)
-        : undefined;
+    message.alias = object.alias ?? "";
+    message.environment = object.environment ?? "";
+    message.registerBy = object.registerBy ?? "";
+    message.framework = (object.framework !== undefined && object.framework !== null)
+      ? MicroServiceFramework.fromPartial(object.framework)
+      : undefined;
     return message;
   },
 };
 
 function createBaseMicroService_PropertiesEntry(): MicroService_PropertiesEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const MicroService_PropertiesEntry: MessageFns<MicroService_PropertiesEntry> = {
-  encode(
-    message: MicroService_PropertiesEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: MicroService_PropertiesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -947,7 +940,7 @@ export const MicroService_PropertiesEntry: MessageFns<MicroService_PropertiesEnt
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -989,26 +982,23 @@ export const MicroService_PropertiesEntry: MessageFns<MicroService_PropertiesEnt
   },
   fromPartial(object: DeepPartial<MicroService_PropertiesEntry>): MicroService_PropertiesEntry {
     const message = createBaseMicroService_PropertiesEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseMicroServicePath(): MicroServicePath {
-  return { path: '', property: {} };
+  return { path: "", property: {} };
 }
 
 export const MicroServicePath: MessageFns<MicroServicePath> = {
   encode(message: MicroServicePath, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.path !== '') {
+    if (message.path !== "") {
       writer.uint32(10).string(message.path);
     }
     globalThis.Object.entries(message.property).forEach(([key, value]: [string, string]) => {
-      MicroServicePath_PropertyEntry.encode(
-        { key: key as any, value },
-        writer.uint32(18).fork(),
-      ).join();
+      MicroServicePath_PropertyEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
     });
     return writer;
   },
@@ -1017,7 +1007,7 @@ export const MicroServicePath: MessageFns<MicroServicePath> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1062,32 +1052,30 @@ export const MicroServicePath: MessageFns<MicroServicePath> = {
   },
   fromPartial(object: DeepPartial<MicroServicePath>): MicroServicePath {
     const message = createBaseMicroServicePath();
-    message.path = object.path ?? '';
-    message.property = (
-      globalThis.Object.entries(object.property ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
+    message.path = object.path ?? "";
+    message.property = (globalThis.Object.entries(object.property ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
 
 function createBaseMicroServicePath_PropertyEntry(): MicroServicePath_PropertyEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const MicroServicePath_PropertyEntry: MessageFns<MicroServicePath_PropertyEntry> = {
-  encode(
-    message: MicroServicePath_PropertyEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: MicroServicePath_PropertyEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -1097,7 +1085,7 @@ export const MicroServicePath_PropertyEntry: MessageFns<MicroServicePath_Propert
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1139,22 +1127,22 @@ export const MicroServicePath_PropertyEntry: MessageFns<MicroServicePath_Propert
   },
   fromPartial(object: DeepPartial<MicroServicePath_PropertyEntry>): MicroServicePath_PropertyEntry {
     const message = createBaseMicroServicePath_PropertyEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseMicroServiceFramework(): MicroServiceFramework {
-  return { name: '', version: '' };
+  return { name: "", version: "" };
 }
 
 export const MicroServiceFramework: MessageFns<MicroServiceFramework> = {
   encode(message: MicroServiceFramework, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(18).string(message.version);
     }
     return writer;
@@ -1164,7 +1152,7 @@ export const MicroServiceFramework: MessageFns<MicroServiceFramework> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1206,25 +1194,25 @@ export const MicroServiceFramework: MessageFns<MicroServiceFramework> = {
   },
   fromPartial(object: DeepPartial<MicroServiceFramework>): MicroServiceFramework {
     const message = createBaseMicroServiceFramework();
-    message.name = object.name ?? '';
-    message.version = object.version ?? '';
+    message.name = object.name ?? "";
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseMicroServiceSchema(): MicroServiceSchema {
-  return { schemaId: '', summary: '', schema: '' };
+  return { schemaId: "", summary: "", schema: "" };
 }
 
 export const MicroServiceSchema: MessageFns<MicroServiceSchema> = {
   encode(message: MicroServiceSchema, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.schemaId !== '') {
+    if (message.schemaId !== "") {
       writer.uint32(10).string(message.schemaId);
     }
-    if (message.summary !== '') {
+    if (message.summary !== "") {
       writer.uint32(18).string(message.summary);
     }
-    if (message.schema !== '') {
+    if (message.schema !== "") {
       writer.uint32(26).string(message.schema);
     }
     return writer;
@@ -1234,7 +1222,7 @@ export const MicroServiceSchema: MessageFns<MicroServiceSchema> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1284,49 +1272,46 @@ export const MicroServiceSchema: MessageFns<MicroServiceSchema> = {
   },
   fromPartial(object: DeepPartial<MicroServiceSchema>): MicroServiceSchema {
     const message = createBaseMicroServiceSchema();
-    message.schemaId = object.schemaId ?? '';
-    message.summary = object.summary ?? '';
-    message.schema = object.schema ?? '';
+    message.schemaId = object.schemaId ?? "";
+    message.summary = object.summary ?? "";
+    message.schema = object.schema ?? "";
     return message;
   },
 };
 
 function createBaseMicroServiceInstance(): MicroServiceInstance {
   return {
-    instanceId: '',
-    serviceId: '',
+    instanceId: "",
+    serviceId: "",
     endpoints: [],
-    hostName: '',
-    status: '',
+    hostName: "",
+    status: "",
     properties: {},
     healthCheck: undefined,
     dataCenterInfo: undefined,
-    version: '',
+    version: "",
   };
 }
 
 export const MicroServiceInstance: MessageFns<MicroServiceInstance> = {
   encode(message: MicroServiceInstance, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(10).string(message.instanceId);
     }
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(18).string(message.serviceId);
     }
     for (const v of message.endpoints) {
       writer.uint32(26).string(v!);
     }
-    if (message.hostName !== '') {
+    if (message.hostName !== "") {
       writer.uint32(34).string(message.hostName);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(42).string(message.status);
     }
     globalThis.Object.entries(message.properties).forEach(([key, value]: [string, string]) => {
-      MicroServiceInstance_PropertiesEntry.encode(
-        { key: key as any, value },
-        writer.uint32(50).fork(),
-      ).join();
+      MicroServiceInstance_PropertiesEntry.encode({ key: key as any, value }, writer.uint32(50).fork()).join();
     });
     if (message.healthCheck !== undefined) {
       InstanceHealthCheck.encode(message.healthCheck, writer.uint32(58).fork()).join();
@@ -1334,7 +1319,7 @@ export const MicroServiceInstance: MessageFns<MicroServiceInstance> = {
     if (message.dataCenterInfo !== undefined) {
       InstanceDataCenter.encode(message.dataCenterInfo, writer.uint32(74).fork()).join();
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(90).string(message.version);
     }
     return writer;
@@ -1344,7 +1329,7 @@ export const MicroServiceInstance: MessageFns<MicroServiceInstance> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1445,117 +1430,105 @@ export const MicroServiceInstance: MessageFns<MicroServiceInstance> = {
   },
   fromPartial(object: DeepPartial<MicroServiceInstance>): MicroServiceInstance {
     const message = createBaseMicroServiceInstance();
-    message.instanceId = object.instanceId ?? '';
-    message.serviceId = object.serviceId ?? '';
+    message.instanceId = object.instanceId ?? "";
+    message.serviceId = object.serviceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.hostName = object.hostName ?? '';
-    message.status = object.status ?? '';
-    message.properties = (
-      globalThis.Object.entries(object.properties ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
-    message.healthCheck =
-      object.healthCheck !== undefined && object.healthCheck !== null
-        ? InstanceHealthCheck.fromPartial(object.healthCheck)
-        : undefined;
-    message.dataCenterInfo =
-      object.dataCenterInfo !== undefined && object.dataCenterInfo !== null
-        ? InstanceDataCenter.fromPartial(object.dataCenterInfo)
-        : undefined;
-    message.version = object.version ?? '';
+    message.hostName = object.hostName ?? "";
+    message.status = object.status ?? "";
+    message.properties = (globalThis.Object.entries(object.properties ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.healthCheck = (object.healthCheck !== undefined && object.healthCheck !== null)
+      ? InstanceHealthCheck.fromPartial(object.healthCheck)
+      : undefined;
+    message.dataCenterInfo = (object.dataCenterInfo !== undefined && object.dataCenterInfo !== null)
+      ? InstanceDataCenter.fromPartial(object.dataCenterInfo)
+      : undefined;
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseMicroServiceInstance_PropertiesEntry(): MicroServiceInstance_PropertiesEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
-export const MicroServiceInstance_PropertiesEntry: MessageFns<MicroServiceInstance_PropertiesEntry> =
-  {
-    encode(
-      message: MicroServiceInstance_PropertiesEntry,
-      writer: BinaryWriter = new BinaryWriter(),
-    ): BinaryWriter {
-      if (message.key !== '') {
-        writer.uint32(10).string(message.key);
-      }
-      if (message.value !== '') {
-        writer.uint32(18).string(message.value);
-      }
-      return writer;
-    },
+export const MicroServiceInstance_PropertiesEntry: MessageFns<MicroServiceInstance_PropertiesEntry> = {
+  encode(message: MicroServiceInstance_PropertiesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
 
-    decode(
-      input: BinaryReader | Uint8Array,
-      length?: number,
-    ): MicroServiceInstance_PropertiesEntry {
-      const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-      const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-      if (previousRecursionDepth >= 100) {
-        throw new globalThis.Error('protobuf decode recursion limit exceeded');
-      }
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-      try {
-        const end = length === undefined ? reader.len : reader.pos + length;
-        const message = createBaseMicroServiceInstance_PropertiesEntry();
-        while (reader.pos < end) {
-          const tag = reader.uint32();
-          switch (tag >>> 3) {
-            case 1: {
-              if (tag !== 10) {
-                break;
-              }
-
-              message.key = reader.string();
-              continue;
-            }
-            case 2: {
-              if (tag !== 18) {
-                break;
-              }
-
-              message.value = reader.string();
-              continue;
-            }
-          }
-          if ((tag & 7) === 4 || tag === 0) {
-            break;
-          }
-          reader.skip(tag & 7);
-        }
-        return message;
-      } finally {
-        (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-      }
-    },
-
-    create(
-      base?: DeepPartial<MicroServiceInstance_PropertiesEntry>,
-    ): MicroServiceInstance_PropertiesEntry {
-      return MicroServiceInstance_PropertiesEntry.fromPartial(base ?? {});
-    },
-    fromPartial(
-      object: DeepPartial<MicroServiceInstance_PropertiesEntry>,
-    ): MicroServiceInstance_PropertiesEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): MicroServiceInstance_PropertiesEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseMicroServiceInstance_PropertiesEntry();
-      message.key = object.key ?? '';
-      message.value = object.value ?? '';
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
       return message;
-    },
-  };
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MicroServiceInstance_PropertiesEntry>): MicroServiceInstance_PropertiesEntry {
+    return MicroServiceInstance_PropertiesEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MicroServiceInstance_PropertiesEntry>): MicroServiceInstance_PropertiesEntry {
+    const message = createBaseMicroServiceInstance_PropertiesEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
 
 function createBaseInstanceHealthCheck(): InstanceHealthCheck {
-  return { mode: '', port: 0, interval: 0, times: 0, url: '' };
+  return { mode: "", port: 0, interval: 0, times: 0, url: "" };
 }
 
 export const InstanceHealthCheck: MessageFns<InstanceHealthCheck> = {
   encode(message: InstanceHealthCheck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.mode !== '') {
+    if (message.mode !== "") {
       writer.uint32(10).string(message.mode);
     }
     if (message.port !== 0) {
@@ -1567,7 +1540,7 @@ export const InstanceHealthCheck: MessageFns<InstanceHealthCheck> = {
     if (message.times !== 0) {
       writer.uint32(32).int32(message.times);
     }
-    if (message.url !== '') {
+    if (message.url !== "") {
       writer.uint32(42).string(message.url);
     }
     return writer;
@@ -1577,7 +1550,7 @@ export const InstanceHealthCheck: MessageFns<InstanceHealthCheck> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1643,28 +1616,28 @@ export const InstanceHealthCheck: MessageFns<InstanceHealthCheck> = {
   },
   fromPartial(object: DeepPartial<InstanceHealthCheck>): InstanceHealthCheck {
     const message = createBaseInstanceHealthCheck();
-    message.mode = object.mode ?? '';
+    message.mode = object.mode ?? "";
     message.port = object.port ?? 0;
     message.interval = object.interval ?? 0;
     message.times = object.times ?? 0;
-    message.url = object.url ?? '';
+    message.url = object.url ?? "";
     return message;
   },
 };
 
 function createBaseInstanceDataCenter(): InstanceDataCenter {
-  return { name: '', region: '', availableZone: '' };
+  return { name: "", region: "", availableZone: "" };
 }
 
 export const InstanceDataCenter: MessageFns<InstanceDataCenter> = {
   encode(message: InstanceDataCenter, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.region !== '') {
+    if (message.region !== "") {
       writer.uint32(18).string(message.region);
     }
-    if (message.availableZone !== '') {
+    if (message.availableZone !== "") {
       writer.uint32(26).string(message.availableZone);
     }
     return writer;
@@ -1674,7 +1647,7 @@ export const InstanceDataCenter: MessageFns<InstanceDataCenter> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1724,26 +1697,21 @@ export const InstanceDataCenter: MessageFns<InstanceDataCenter> = {
   },
   fromPartial(object: DeepPartial<InstanceDataCenter>): InstanceDataCenter {
     const message = createBaseInstanceDataCenter();
-    message.name = object.name ?? '';
-    message.region = object.region ?? '';
-    message.availableZone = object.availableZone ?? '';
+    message.name = object.name ?? "";
+    message.region = object.region ?? "";
+    message.availableZone = object.availableZone ?? "";
     return message;
   },
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

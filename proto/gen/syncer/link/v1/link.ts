@@ -5,12 +5,12 @@
 // source: syncer/link/v1/link.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import { Knowledge } from '../../pool/v1/pool.ts';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Knowledge } from "../../pool/v1/pool.ts";
 
-export const protobufPackage = 'syncer.link.v1';
+export const protobufPackage = "syncer.link.v1";
 
-export const protobufFileName = 'syncer/link/v1/link.proto';
+export const protobufFileName = "syncer/link/v1/link.proto";
 
 export interface Frame {
   /**
@@ -19,23 +19,28 @@ export interface Frame {
    */
   content:
     | //
-      /** The next heartbeat follows within this time. */
-      { $case: 'heartbeatSeconds'; heartbeatSeconds: number }
-    | { $case: 'hello'; hello: Hello } //
+    /** The next heartbeat follows within this time. */
+    { $case: "heartbeatSeconds"; heartbeatSeconds: number }
+    | { $case: "hello"; hello: Hello }
+    | //
     /** Why the link ends. */
-    | { $case: 'goodbye'; goodbye: string }
-    | { $case: 'routes'; routes: Routes } //
+    { $case: "goodbye"; goodbye: string }
+    | { $case: "routes"; routes: Routes }
+    | //
     /** With only a digest, it asks for everything if the receiver's digest differs. Without a digest, it has only news. */
-    | { $case: 'knowledge'; knowledge: Knowledge } //
+    { $case: "knowledge"; knowledge: Knowledge }
+    | //
     /** From the side that was dialled: whether it can connect to the other side's RPC address. */
-    | { $case: 'reachable'; reachable: boolean }
-    | { $case: 'open'; open: Open }
-    | { $case: 'data'; data: Buffer } //
+    { $case: "reachable"; reachable: boolean }
+    | { $case: "open"; open: Open }
+    | { $case: "data"; data: Buffer }
+    | //
     /** The receiver may send this many more bytes. */
-    | { $case: 'credit'; credit: number } //
+    { $case: "credit"; credit: number }
+    | //
     /** Why the tunnel ends. Empty if one of its ends has closed it. */
-    | { $case: 'close'; close: string }
-    | { $case: 'introductions'; introductions: Introductions }
+    { $case: "close"; close: string }
+    | { $case: "introductions"; introductions: Introductions }
     | undefined;
   /** Odd if the side that has dialled the link opened it, and even otherwise. 0 for frames of the link itself. */
   tunnel: number;
@@ -45,7 +50,9 @@ export interface Frame {
 
 /** The first frame of each side. The side that has dialled begins. */
 export interface Hello {
-  member: Member | undefined;
+  member:
+    | Member
+    | undefined;
   /** From the side that has dialled: the link that it wants to resume, if any. The answer has the same id, or a new one. */
   link: string;
   /** How many counted frames of that link the sender has received. */
@@ -92,7 +99,9 @@ export interface Routes {
 }
 
 export interface Route {
-  member: Member | undefined;
+  member:
+    | Member
+    | undefined;
   /** Between the sender and the member, the nearest to the sender first. */
   relays: Relay[];
 }
@@ -132,37 +141,37 @@ function createBaseFrame(): Frame {
 export const Frame: MessageFns<Frame> = {
   encode(message: Frame, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     switch (message.content?.$case) {
-      case 'heartbeatSeconds':
+      case "heartbeatSeconds":
         writer.uint32(8).uint32(message.content.heartbeatSeconds);
         break;
-      case 'hello':
+      case "hello":
         Hello.encode(message.content.hello, writer.uint32(18).fork()).join();
         break;
-      case 'goodbye':
+      case "goodbye":
         writer.uint32(26).string(message.content.goodbye);
         break;
-      case 'routes':
+      case "routes":
         Routes.encode(message.content.routes, writer.uint32(34).fork()).join();
         break;
-      case 'knowledge':
+      case "knowledge":
         Knowledge.encode(message.content.knowledge, writer.uint32(42).fork()).join();
         break;
-      case 'reachable':
+      case "reachable":
         writer.uint32(48).bool(message.content.reachable);
         break;
-      case 'open':
+      case "open":
         Open.encode(message.content.open, writer.uint32(58).fork()).join();
         break;
-      case 'data':
+      case "data":
         writer.uint32(66).bytes(message.content.data);
         break;
-      case 'credit':
+      case "credit":
         writer.uint32(72).uint32(message.content.credit);
         break;
-      case 'close':
+      case "close":
         writer.uint32(82).string(message.content.close);
         break;
-      case 'introductions':
+      case "introductions":
         Introductions.encode(message.content.introductions, writer.uint32(106).fork()).join();
         break;
     }
@@ -179,7 +188,7 @@ export const Frame: MessageFns<Frame> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -193,7 +202,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'heartbeatSeconds', heartbeatSeconds: reader.uint32() };
+            message.content = { $case: "heartbeatSeconds", heartbeatSeconds: reader.uint32() };
             continue;
           }
           case 2: {
@@ -201,7 +210,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'hello', hello: Hello.decode(reader, reader.uint32()) };
+            message.content = { $case: "hello", hello: Hello.decode(reader, reader.uint32()) };
             continue;
           }
           case 3: {
@@ -209,7 +218,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'goodbye', goodbye: reader.string() };
+            message.content = { $case: "goodbye", goodbye: reader.string() };
             continue;
           }
           case 4: {
@@ -217,7 +226,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'routes', routes: Routes.decode(reader, reader.uint32()) };
+            message.content = { $case: "routes", routes: Routes.decode(reader, reader.uint32()) };
             continue;
           }
           case 5: {
@@ -225,10 +234,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = {
-              $case: 'knowledge',
-              knowledge: Knowledge.decode(reader, reader.uint32()),
-            };
+            message.content = { $case: "knowledge", knowledge: Knowledge.decode(reader, reader.uint32()) };
             continue;
           }
           case 6: {
@@ -236,7 +242,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'reachable', reachable: reader.bool() };
+            message.content = { $case: "reachable", reachable: reader.bool() };
             continue;
           }
           case 7: {
@@ -244,7 +250,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'open', open: Open.decode(reader, reader.uint32()) };
+            message.content = { $case: "open", open: Open.decode(reader, reader.uint32()) };
             continue;
           }
           case 8: {
@@ -252,7 +258,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'data', data: Buffer.from(reader.bytes()) };
+            message.content = { $case: "data", data: Buffer.from(reader.bytes()) };
             continue;
           }
           case 9: {
@@ -260,7 +266,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'credit', credit: reader.uint32() };
+            message.content = { $case: "credit", credit: reader.uint32() };
             continue;
           }
           case 10: {
@@ -268,7 +274,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = { $case: 'close', close: reader.string() };
+            message.content = { $case: "close", close: reader.string() };
             continue;
           }
           case 13: {
@@ -276,10 +282,7 @@ export const Frame: MessageFns<Frame> = {
               break;
             }
 
-            message.content = {
-              $case: 'introductions',
-              introductions: Introductions.decode(reader, reader.uint32()),
-            };
+            message.content = { $case: "introductions", introductions: Introductions.decode(reader, reader.uint32()) };
             continue;
           }
           case 11: {
@@ -316,79 +319,70 @@ export const Frame: MessageFns<Frame> = {
   fromPartial(object: DeepPartial<Frame>): Frame {
     const message = createBaseFrame();
     switch (object.content?.$case) {
-      case 'heartbeatSeconds': {
-        if (
-          object.content?.heartbeatSeconds !== undefined &&
-          object.content?.heartbeatSeconds !== null
-        ) {
-          message.content = {
-            $case: 'heartbeatSeconds',
-            heartbeatSeconds: object.content.heartbeatSeconds,
-          };
+      case "heartbeatSeconds": {
+        if (object.content?.heartbeatSeconds !== undefined && object.content?.heartbeatSeconds !== null) {
+          message.content = { $case: "heartbeatSeconds", heartbeatSeconds: object.content.heartbeatSeconds };
         }
         break;
       }
-      case 'hello': {
+      case "hello": {
         if (object.content?.hello !== undefined && object.content?.hello !== null) {
-          message.content = { $case: 'hello', hello: Hello.fromPartial(object.content.hello) };
+          message.content = { $case: "hello", hello: Hello.fromPartial(object.content.hello) };
         }
         break;
       }
-      case 'goodbye': {
+      case "goodbye": {
         if (object.content?.goodbye !== undefined && object.content?.goodbye !== null) {
-          message.content = { $case: 'goodbye', goodbye: object.content.goodbye };
+          message.content = { $case: "goodbye", goodbye: object.content.goodbye };
         }
         break;
       }
-      case 'routes': {
+      case "routes": {
         if (object.content?.routes !== undefined && object.content?.routes !== null) {
-          message.content = { $case: 'routes', routes: Routes.fromPartial(object.content.routes) };
+          message.content = { $case: "routes", routes: Routes.fromPartial(object.content.routes) };
         }
         break;
       }
-      case 'knowledge': {
+      case "knowledge": {
         if (object.content?.knowledge !== undefined && object.content?.knowledge !== null) {
-          message.content = {
-            $case: 'knowledge',
-            knowledge: Knowledge.fromPartial(object.content.knowledge),
-          };
+          message.content = { $case: "knowledge", knowledge: Knowledge.fromPartial(object.content.knowledge) };
         }
         break;
       }
-      case 'reachable': {
+      case "reachable": {
         if (object.content?.reachable !== undefined && object.content?.reachable !== null) {
-          message.content = { $case: 'reachable', reachable: object.content.reachable };
+          message.content = { $case: "reachable", reachable: object.content.reachable };
         }
         break;
       }
-      case 'open': {
+      case "open": {
         if (object.content?.open !== undefined && object.content?.open !== null) {
-          message.content = { $case: 'open', open: Open.fromPartial(object.content.open) };
+          message.content = { $case: "open", open: Open.fromPartial(object.content.open) };
         }
         break;
       }
-      case 'data': {
+      case "data": {
         if (object.content?.data !== undefined && object.content?.data !== null) {
-          message.content = { $case: 'data', data: object.content.data };
+          message.content = { $case: "data", data: object.content.data };
         }
         break;
       }
-      case 'credit': {
+      case "credit": {
         if (object.content?.credit !== undefined && object.content?.credit !== null) {
-          message.content = { $case: 'credit', credit: object.content.credit };
+          message.content = { $case: "credit", credit: object.content.credit };
         }
         break;
       }
-      case 'close': {
+      case "close": {
         if (object.content?.close !== undefined && object.content?.close !== null) {
-          message.content = { $case: 'close', close: object.content.close };
+          message.content = { $case: "close", close: object.content.close };
         }
         break;
       }
-      case 'introductions': {
+      case "introductions": {
         if (object.content?.introductions !== undefined && object.content?.introductions !== null) {
           message.content = {
-            $case: 'introductions',
+            $case: "introductions",
             introductions: Introductions.fromPartial(object.content.introductions),
           };
         }
@@ -402,7 +396,7 @@ export const Frame: MessageFns<Frame> = {
 };
 
 function createBaseHello(): Hello {
-  return { member: undefined, link: '', received: 0, reachable: false };
+  return { member: undefined, link: "", received: 0, reachable: false };
 }
 
 export const Hello: MessageFns<Hello> = {
@@ -410,7 +404,7 @@ export const Hello: MessageFns<Hello> = {
     if (message.member !== undefined) {
       Member.encode(message.member, writer.uint32(10).fork()).join();
     }
-    if (message.link !== '') {
+    if (message.link !== "") {
       writer.uint32(18).string(message.link);
     }
     if (message.received !== 0) {
@@ -426,7 +420,7 @@ export const Hello: MessageFns<Hello> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -484,11 +478,10 @@ export const Hello: MessageFns<Hello> = {
   },
   fromPartial(object: DeepPartial<Hello>): Hello {
     const message = createBaseHello();
-    message.member =
-      object.member !== undefined && object.member !== null
-        ? Member.fromPartial(object.member)
-        : undefined;
-    message.link = object.link ?? '';
+    message.member = (object.member !== undefined && object.member !== null)
+      ? Member.fromPartial(object.member)
+      : undefined;
+    message.link = object.link ?? "";
     message.received = object.received ?? 0;
     message.reachable = object.reachable ?? false;
     return message;
@@ -497,34 +490,34 @@ export const Hello: MessageFns<Hello> = {
 
 function createBaseMember(): Member {
   return {
-    id: '',
-    site: '',
-    node: '',
-    host: '',
+    id: "",
+    site: "",
+    node: "",
+    host: "",
     port: 0,
     tags: {},
-    rpc: '',
+    rpc: "",
     dialsOut: false,
     relays: false,
     hasLeft: false,
     seesOlder: false,
-    root: '',
-    signature: '',
+    root: "",
+    signature: "",
   };
 }
 
 export const Member: MessageFns<Member> = {
   encode(message: Member, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(26).string(message.node);
     }
-    if (message.host !== '') {
+    if (message.host !== "") {
       writer.uint32(34).string(message.host);
     }
     if (message.port !== 0) {
@@ -533,7 +526,7 @@ export const Member: MessageFns<Member> = {
     globalThis.Object.entries(message.tags).forEach(([key, value]: [string, string]) => {
       Member_TagsEntry.encode({ key: key as any, value }, writer.uint32(50).fork()).join();
     });
-    if (message.rpc !== '') {
+    if (message.rpc !== "") {
       writer.uint32(58).string(message.rpc);
     }
     if (message.dialsOut !== false) {
@@ -548,10 +541,10 @@ export const Member: MessageFns<Member> = {
     if (message.seesOlder !== false) {
       writer.uint32(88).bool(message.seesOlder);
     }
-    if (message.root !== '') {
+    if (message.root !== "") {
       writer.uint32(98).string(message.root);
     }
-    if (message.signature !== '') {
+    if (message.signature !== "") {
       writer.uint32(106).string(message.signature);
     }
     return writer;
@@ -561,7 +554,7 @@ export const Member: MessageFns<Member> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -694,10 +687,10 @@ export const Member: MessageFns<Member> = {
   },
   fromPartial(object: DeepPartial<Member>): Member {
     const message = createBaseMember();
-    message.id = object.id ?? '';
-    message.site = object.site ?? '';
-    message.node = object.node ?? '';
-    message.host = object.host ?? '';
+    message.id = object.id ?? "";
+    message.site = object.site ?? "";
+    message.node = object.node ?? "";
+    message.host = object.host ?? "";
     message.port = object.port ?? 0;
     message.tags = (globalThis.Object.entries(object.tags ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -708,27 +701,27 @@ export const Member: MessageFns<Member> = {
       },
       {},
     );
-    message.rpc = object.rpc ?? '';
+    message.rpc = object.rpc ?? "";
     message.dialsOut = object.dialsOut ?? false;
     message.relays = object.relays ?? false;
     message.hasLeft = object.hasLeft ?? false;
     message.seesOlder = object.seesOlder ?? false;
-    message.root = object.root ?? '';
-    message.signature = object.signature ?? '';
+    message.root = object.root ?? "";
+    message.signature = object.signature ?? "";
     return message;
   },
 };
 
 function createBaseMember_TagsEntry(): Member_TagsEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
   encode(message: Member_TagsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -738,7 +731,7 @@ export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -780,8 +773,8 @@ export const Member_TagsEntry: MessageFns<Member_TagsEntry> = {
   },
   fromPartial(object: DeepPartial<Member_TagsEntry>): Member_TagsEntry {
     const message = createBaseMember_TagsEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
@@ -805,7 +798,7 @@ export const Routes: MessageFns<Routes> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -872,7 +865,7 @@ export const Route: MessageFns<Route> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -914,25 +907,24 @@ export const Route: MessageFns<Route> = {
   },
   fromPartial(object: DeepPartial<Route>): Route {
     const message = createBaseRoute();
-    message.member =
-      object.member !== undefined && object.member !== null
-        ? Member.fromPartial(object.member)
-        : undefined;
+    message.member = (object.member !== undefined && object.member !== null)
+      ? Member.fromPartial(object.member)
+      : undefined;
     message.relays = object.relays?.map((e) => Relay.fromPartial(e)) || [];
     return message;
   },
 };
 
 function createBaseRelay(): Relay {
-  return { id: '', site: '' };
+  return { id: "", site: "" };
 }
 
 export const Relay: MessageFns<Relay> = {
   encode(message: Relay, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
     return writer;
@@ -942,7 +934,7 @@ export const Relay: MessageFns<Relay> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -984,8 +976,8 @@ export const Relay: MessageFns<Relay> = {
   },
   fromPartial(object: DeepPartial<Relay>): Relay {
     const message = createBaseRelay();
-    message.id = object.id ?? '';
-    message.site = object.site ?? '';
+    message.id = object.id ?? "";
+    message.site = object.site ?? "";
     return message;
   },
 };
@@ -1006,7 +998,7 @@ export const Introductions: MessageFns<Introductions> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1046,15 +1038,15 @@ export const Introductions: MessageFns<Introductions> = {
 };
 
 function createBaseIntroduction(): Introduction {
-  return { site: '', address: '' };
+  return { site: "", address: "" };
 }
 
 export const Introduction: MessageFns<Introduction> = {
   encode(message: Introduction, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.address !== '') {
+    if (message.address !== "") {
       writer.uint32(18).string(message.address);
     }
     return writer;
@@ -1064,7 +1056,7 @@ export const Introduction: MessageFns<Introduction> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1106,25 +1098,25 @@ export const Introduction: MessageFns<Introduction> = {
   },
   fromPartial(object: DeepPartial<Introduction>): Introduction {
     const message = createBaseIntroduction();
-    message.site = object.site ?? '';
-    message.address = object.address ?? '';
+    message.site = object.site ?? "";
+    message.address = object.address ?? "";
     return message;
   },
 };
 
 function createBaseOpen(): Open {
-  return { to: '', service: '', from: '', relays: [] };
+  return { to: "", service: "", from: "", relays: [] };
 }
 
 export const Open: MessageFns<Open> = {
   encode(message: Open, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(10).string(message.to);
     }
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(18).string(message.service);
     }
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(26).string(message.from);
     }
     for (const v of message.relays) {
@@ -1137,7 +1129,7 @@ export const Open: MessageFns<Open> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1195,9 +1187,9 @@ export const Open: MessageFns<Open> = {
   },
   fromPartial(object: DeepPartial<Open>): Open {
     const message = createBaseOpen();
-    message.to = object.to ?? '';
-    message.service = object.service ?? '';
-    message.from = object.from ?? '';
+    message.to = object.to ?? "";
+    message.service = object.service ?? "";
+    message.from = object.from ?? "";
     message.relays = object.relays?.map((e) => e) || [];
     return message;
   },
@@ -1205,25 +1197,20 @@ export const Open: MessageFns<Open> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

@@ -5,11 +5,11 @@
 // source: syncer/nacos/v1/nacos.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-export const protobufPackage = 'syncer.nacos.v1';
+export const protobufPackage = "syncer.nacos.v1";
 
-export const protobufFileName = 'syncer/nacos/v1/nacos.proto';
+export const protobufFileName = "syncer/nacos/v1/nacos.proto";
 
 export interface Payload {
   metadata: PayloadMetadata | undefined;
@@ -54,7 +54,7 @@ export const Payload: MessageFns<Payload> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -96,34 +96,29 @@ export const Payload: MessageFns<Payload> = {
   },
   fromPartial(object: DeepPartial<Payload>): Payload {
     const message = createBasePayload();
-    message.metadata =
-      object.metadata !== undefined && object.metadata !== null
-        ? PayloadMetadata.fromPartial(object.metadata)
-        : undefined;
-    message.body =
-      object.body !== undefined && object.body !== null
-        ? PayloadBody.fromPartial(object.body)
-        : undefined;
+    message.metadata = (object.metadata !== undefined && object.metadata !== null)
+      ? PayloadMetadata.fromPartial(object.metadata)
+      : undefined;
+    message.body = (object.body !== undefined && object.body !== null)
+      ? PayloadBody.fromPartial(object.body)
+      : undefined;
     return message;
   },
 };
 
 function createBasePayloadMetadata(): PayloadMetadata {
-  return { type: '', headers: {}, clientIp: '' };
+  return { type: "", headers: {}, clientIp: "" };
 }
 
 export const PayloadMetadata: MessageFns<PayloadMetadata> = {
   encode(message: PayloadMetadata, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.type !== '') {
+    if (message.type !== "") {
       writer.uint32(26).string(message.type);
     }
     globalThis.Object.entries(message.headers).forEach(([key, value]: [string, string]) => {
-      PayloadMetadata_HeadersEntry.encode(
-        { key: key as any, value },
-        writer.uint32(58).fork(),
-      ).join();
+      PayloadMetadata_HeadersEntry.encode({ key: key as any, value }, writer.uint32(58).fork()).join();
     });
-    if (message.clientIp !== '') {
+    if (message.clientIp !== "") {
       writer.uint32(66).string(message.clientIp);
     }
     return writer;
@@ -133,7 +128,7 @@ export const PayloadMetadata: MessageFns<PayloadMetadata> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -186,33 +181,31 @@ export const PayloadMetadata: MessageFns<PayloadMetadata> = {
   },
   fromPartial(object: DeepPartial<PayloadMetadata>): PayloadMetadata {
     const message = createBasePayloadMetadata();
-    message.type = object.type ?? '';
-    message.headers = (
-      globalThis.Object.entries(object.headers ?? {}) as [string, string][]
-    ).reduce((acc: { [key: string]: string }, [key, value]: [string, string]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.String(value);
-      }
-      return acc;
-    }, {});
-    message.clientIp = object.clientIp ?? '';
+    message.type = object.type ?? "";
+    message.headers = (globalThis.Object.entries(object.headers ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.clientIp = object.clientIp ?? "";
     return message;
   },
 };
 
 function createBasePayloadMetadata_HeadersEntry(): PayloadMetadata_HeadersEntry {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const PayloadMetadata_HeadersEntry: MessageFns<PayloadMetadata_HeadersEntry> = {
-  encode(
-    message: PayloadMetadata_HeadersEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: PayloadMetadata_HeadersEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -222,7 +215,7 @@ export const PayloadMetadata_HeadersEntry: MessageFns<PayloadMetadata_HeadersEnt
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -264,19 +257,19 @@ export const PayloadMetadata_HeadersEntry: MessageFns<PayloadMetadata_HeadersEnt
   },
   fromPartial(object: DeepPartial<PayloadMetadata_HeadersEntry>): PayloadMetadata_HeadersEntry {
     const message = createBasePayloadMetadata_HeadersEntry();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBasePayloadBody(): PayloadBody {
-  return { typeUrl: '', value: Buffer.alloc(0) };
+  return { typeUrl: "", value: Buffer.alloc(0) };
 }
 
 export const PayloadBody: MessageFns<PayloadBody> = {
   encode(message: PayloadBody, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.typeUrl !== '') {
+    if (message.typeUrl !== "") {
       writer.uint32(10).string(message.typeUrl);
     }
     if (message.value.length !== 0) {
@@ -289,7 +282,7 @@ export const PayloadBody: MessageFns<PayloadBody> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -331,7 +324,7 @@ export const PayloadBody: MessageFns<PayloadBody> = {
   },
   fromPartial(object: DeepPartial<PayloadBody>): PayloadBody {
     const message = createBasePayloadBody();
-    message.typeUrl = object.typeUrl ?? '';
+    message.typeUrl = object.typeUrl ?? "";
     message.value = object.value ?? Buffer.alloc(0);
     return message;
   },
@@ -339,17 +332,12 @@ export const PayloadBody: MessageFns<PayloadBody> = {
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -5,7 +5,7 @@
 // source: syncer/pool/v1/pool.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
   type CallOptions,
   type ChannelCredentials,
@@ -17,11 +17,11 @@ import {
   type Metadata,
   type ServiceError,
   type UntypedServiceImplementation,
-} from '@grpc/grpc-js';
+} from "@grpc/grpc-js";
 
-export const protobufPackage = 'syncer.pool.v1';
+export const protobufPackage = "syncer.pool.v1";
 
-export const protobufFileName = 'syncer/pool/v1/pool.proto';
+export const protobufFileName = "syncer/pool/v1/pool.proto";
 
 export interface JoinRequest {
   /** Of the invitation. */
@@ -35,13 +35,17 @@ export interface JoinRequest {
   /** Signed by that root: it speaks for this site, and no other. */
   consent: string;
   /** The clock of the new syncer, in milliseconds since 1970. */
-  nowMs?: number | undefined;
+  nowMs?:
+    | number
+    | undefined;
   /** It knows that the invitation is for a replica, and takes the settings of the site. */
   takesSettings?: boolean | undefined;
 }
 
 export interface JoinResponse {
-  knowledge: Knowledge | undefined;
+  knowledge:
+    | Knowledge
+    | undefined;
   /** Root that all admissions go back to. */
   founder: string;
   /** The site that has invited. */
@@ -90,11 +94,14 @@ export interface HandOverRequest {
   heldJson: string;
 }
 
-export interface HandOverResponse {}
+export interface HandOverResponse {
+}
 
-export interface DismissRequest {}
+export interface DismissRequest {
+}
 
-export interface DismissResponse {}
+export interface DismissResponse {
+}
 
 export interface PreviewRequest {
   /** Of the invitation. */
@@ -160,11 +167,11 @@ export interface Neighbour {
 function createBaseJoinRequest(): JoinRequest {
   return {
     secret: Buffer.alloc(0),
-    site: '',
-    node: '',
+    site: "",
+    node: "",
     root: Buffer.alloc(0),
     replica: false,
-    consent: '',
+    consent: "",
     nowMs: undefined,
     takesSettings: undefined,
   };
@@ -175,10 +182,10 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     if (message.secret.length !== 0) {
       writer.uint32(10).bytes(message.secret);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(18).string(message.site);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(26).string(message.node);
     }
     if (message.root.length !== 0) {
@@ -187,7 +194,7 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     if (message.replica !== false) {
       writer.uint32(40).bool(message.replica);
     }
-    if (message.consent !== '') {
+    if (message.consent !== "") {
       writer.uint32(50).string(message.consent);
     }
     if (message.nowMs !== undefined) {
@@ -203,7 +210,7 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -294,11 +301,11 @@ export const JoinRequest: MessageFns<JoinRequest> = {
   fromPartial(object: DeepPartial<JoinRequest>): JoinRequest {
     const message = createBaseJoinRequest();
     message.secret = object.secret ?? Buffer.alloc(0);
-    message.site = object.site ?? '';
-    message.node = object.node ?? '';
+    message.site = object.site ?? "";
+    message.node = object.node ?? "";
     message.root = object.root ?? Buffer.alloc(0);
     message.replica = object.replica ?? false;
-    message.consent = object.consent ?? '';
+    message.consent = object.consent ?? "";
     message.nowMs = object.nowMs ?? undefined;
     message.takesSettings = object.takesSettings ?? undefined;
     return message;
@@ -306,7 +313,7 @@ export const JoinRequest: MessageFns<JoinRequest> = {
 };
 
 function createBaseJoinResponse(): JoinResponse {
-  return { knowledge: undefined, founder: '', site: '', neighbours: [], siteSettings: undefined };
+  return { knowledge: undefined, founder: "", site: "", neighbours: [], siteSettings: undefined };
 }
 
 export const JoinResponse: MessageFns<JoinResponse> = {
@@ -314,10 +321,10 @@ export const JoinResponse: MessageFns<JoinResponse> = {
     if (message.knowledge !== undefined) {
       Knowledge.encode(message.knowledge, writer.uint32(10).fork()).join();
     }
-    if (message.founder !== '') {
+    if (message.founder !== "") {
       writer.uint32(18).string(message.founder);
     }
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(26).string(message.site);
     }
     for (const v of message.neighbours) {
@@ -333,7 +340,7 @@ export const JoinResponse: MessageFns<JoinResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -399,23 +406,21 @@ export const JoinResponse: MessageFns<JoinResponse> = {
   },
   fromPartial(object: DeepPartial<JoinResponse>): JoinResponse {
     const message = createBaseJoinResponse();
-    message.knowledge =
-      object.knowledge !== undefined && object.knowledge !== null
-        ? Knowledge.fromPartial(object.knowledge)
-        : undefined;
-    message.founder = object.founder ?? '';
-    message.site = object.site ?? '';
+    message.knowledge = (object.knowledge !== undefined && object.knowledge !== null)
+      ? Knowledge.fromPartial(object.knowledge)
+      : undefined;
+    message.founder = object.founder ?? "";
+    message.site = object.site ?? "";
     message.neighbours = object.neighbours?.map((e) => Neighbour.fromPartial(e)) || [];
-    message.siteSettings =
-      object.siteSettings !== undefined && object.siteSettings !== null
-        ? SiteSettings.fromPartial(object.siteSettings)
-        : undefined;
+    message.siteSettings = (object.siteSettings !== undefined && object.siteSettings !== null)
+      ? SiteSettings.fromPartial(object.siteSettings)
+      : undefined;
     return message;
   },
 };
 
 function createBaseSiteSettings(): SiteSettings {
-  return { settings: [], registryIdentity: '' };
+  return { settings: [], registryIdentity: "" };
 }
 
 export const SiteSettings: MessageFns<SiteSettings> = {
@@ -423,7 +428,7 @@ export const SiteSettings: MessageFns<SiteSettings> = {
     for (const v of message.settings) {
       Setting.encode(v!, writer.uint32(10).fork()).join();
     }
-    if (message.registryIdentity !== '') {
+    if (message.registryIdentity !== "") {
       writer.uint32(18).string(message.registryIdentity);
     }
     return writer;
@@ -433,7 +438,7 @@ export const SiteSettings: MessageFns<SiteSettings> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -476,21 +481,21 @@ export const SiteSettings: MessageFns<SiteSettings> = {
   fromPartial(object: DeepPartial<SiteSettings>): SiteSettings {
     const message = createBaseSiteSettings();
     message.settings = object.settings?.map((e) => Setting.fromPartial(e)) || [];
-    message.registryIdentity = object.registryIdentity ?? '';
+    message.registryIdentity = object.registryIdentity ?? "";
     return message;
   },
 };
 
 function createBaseSetting(): Setting {
-  return { key: '', valueJson: '' };
+  return { key: "", valueJson: "" };
 }
 
 export const Setting: MessageFns<Setting> = {
   encode(message: Setting, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.valueJson !== '') {
+    if (message.valueJson !== "") {
       writer.uint32(18).string(message.valueJson);
     }
     return writer;
@@ -500,7 +505,7 @@ export const Setting: MessageFns<Setting> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -542,8 +547,8 @@ export const Setting: MessageFns<Setting> = {
   },
   fromPartial(object: DeepPartial<Setting>): Setting {
     const message = createBaseSetting();
-    message.key = object.key ?? '';
-    message.valueJson = object.valueJson ?? '';
+    message.key = object.key ?? "";
+    message.valueJson = object.valueJson ?? "";
     return message;
   },
 };
@@ -564,7 +569,7 @@ export const ReadinessRequest: MessageFns<ReadinessRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -605,10 +610,10 @@ export const ReadinessRequest: MessageFns<ReadinessRequest> = {
 
 function createBaseReadiness(): Readiness {
   return {
-    etcd: '',
-    etcdDetail: '',
+    etcd: "",
+    etcdDetail: "",
     reachesEtcdPort: false,
-    registryError: '',
+    registryError: "",
     hasReadRegistry: false,
     follows: false,
     sites: [],
@@ -617,16 +622,16 @@ function createBaseReadiness(): Readiness {
 
 export const Readiness: MessageFns<Readiness> = {
   encode(message: Readiness, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.etcd !== '') {
+    if (message.etcd !== "") {
       writer.uint32(10).string(message.etcd);
     }
-    if (message.etcdDetail !== '') {
+    if (message.etcdDetail !== "") {
       writer.uint32(18).string(message.etcdDetail);
     }
     if (message.reachesEtcdPort !== false) {
       writer.uint32(24).bool(message.reachesEtcdPort);
     }
-    if (message.registryError !== '') {
+    if (message.registryError !== "") {
       writer.uint32(34).string(message.registryError);
     }
     if (message.hasReadRegistry !== false) {
@@ -645,7 +650,7 @@ export const Readiness: MessageFns<Readiness> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -727,10 +732,10 @@ export const Readiness: MessageFns<Readiness> = {
   },
   fromPartial(object: DeepPartial<Readiness>): Readiness {
     const message = createBaseReadiness();
-    message.etcd = object.etcd ?? '';
-    message.etcdDetail = object.etcdDetail ?? '';
+    message.etcd = object.etcd ?? "";
+    message.etcdDetail = object.etcdDetail ?? "";
     message.reachesEtcdPort = object.reachesEtcdPort ?? false;
-    message.registryError = object.registryError ?? '';
+    message.registryError = object.registryError ?? "";
     message.hasReadRegistry = object.hasReadRegistry ?? false;
     message.follows = object.follows ?? false;
     message.sites = object.sites?.map((e) => e) || [];
@@ -739,7 +744,7 @@ export const Readiness: MessageFns<Readiness> = {
 };
 
 function createBaseHandOverRequest(): HandOverRequest {
-  return { rules: [], heldJson: '' };
+  return { rules: [], heldJson: "" };
 }
 
 export const HandOverRequest: MessageFns<HandOverRequest> = {
@@ -747,7 +752,7 @@ export const HandOverRequest: MessageFns<HandOverRequest> = {
     for (const v of message.rules) {
       Setting.encode(v!, writer.uint32(10).fork()).join();
     }
-    if (message.heldJson !== '') {
+    if (message.heldJson !== "") {
       writer.uint32(18).string(message.heldJson);
     }
     return writer;
@@ -757,7 +762,7 @@ export const HandOverRequest: MessageFns<HandOverRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -800,7 +805,7 @@ export const HandOverRequest: MessageFns<HandOverRequest> = {
   fromPartial(object: DeepPartial<HandOverRequest>): HandOverRequest {
     const message = createBaseHandOverRequest();
     message.rules = object.rules?.map((e) => Setting.fromPartial(e)) || [];
-    message.heldJson = object.heldJson ?? '';
+    message.heldJson = object.heldJson ?? "";
     return message;
   },
 };
@@ -818,7 +823,7 @@ export const HandOverResponse: MessageFns<HandOverResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -861,7 +866,7 @@ export const DismissRequest: MessageFns<DismissRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -904,7 +909,7 @@ export const DismissResponse: MessageFns<DismissResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -950,7 +955,7 @@ export const PreviewRequest: MessageFns<PreviewRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -990,12 +995,12 @@ export const PreviewRequest: MessageFns<PreviewRequest> = {
 };
 
 function createBasePreviewResponse(): PreviewResponse {
-  return { site: '', validMs: 0, replica: false };
+  return { site: "", validMs: 0, replica: false };
 }
 
 export const PreviewResponse: MessageFns<PreviewResponse> = {
   encode(message: PreviewResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
     if (message.validMs !== 0) {
@@ -1011,7 +1016,7 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1061,7 +1066,7 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
   },
   fromPartial(object: DeepPartial<PreviewResponse>): PreviewResponse {
     const message = createBasePreviewResponse();
-    message.site = object.site ?? '';
+    message.site = object.site ?? "";
     message.validMs = object.validMs ?? 0;
     message.replica = object.replica ?? false;
     return message;
@@ -1069,12 +1074,12 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
 };
 
 function createBaseQueryRequest(): QueryRequest {
-  return { name: '', payload: Buffer.alloc(0) };
+  return { name: "", payload: Buffer.alloc(0) };
 }
 
 export const QueryRequest: MessageFns<QueryRequest> = {
   encode(message: QueryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     if (message.payload.length !== 0) {
@@ -1087,7 +1092,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1129,7 +1134,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
   },
   fromPartial(object: DeepPartial<QueryRequest>): QueryRequest {
     const message = createBaseQueryRequest();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     message.payload = object.payload ?? Buffer.alloc(0);
     return message;
   },
@@ -1151,7 +1156,7 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1191,7 +1196,7 @@ export const QueryResponse: MessageFns<QueryResponse> = {
 };
 
 function createBaseKnowledge(): Knowledge {
-  return { statements: [], keys: [], digest: '' };
+  return { statements: [], keys: [], digest: "" };
 }
 
 export const Knowledge: MessageFns<Knowledge> = {
@@ -1202,7 +1207,7 @@ export const Knowledge: MessageFns<Knowledge> = {
     for (const v of message.keys) {
       PoolKey.encode(v!, writer.uint32(18).fork()).join();
     }
-    if (message.digest !== '') {
+    if (message.digest !== "") {
       writer.uint32(26).string(message.digest);
     }
     return writer;
@@ -1212,7 +1217,7 @@ export const Knowledge: MessageFns<Knowledge> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1264,21 +1269,21 @@ export const Knowledge: MessageFns<Knowledge> = {
     const message = createBaseKnowledge();
     message.statements = object.statements?.map((e) => SignedText.fromPartial(e)) || [];
     message.keys = object.keys?.map((e) => PoolKey.fromPartial(e)) || [];
-    message.digest = object.digest ?? '';
+    message.digest = object.digest ?? "";
     return message;
   },
 };
 
 function createBaseSiteTokens(): SiteTokens {
-  return { list: '', digest: '' };
+  return { list: "", digest: "" };
 }
 
 export const SiteTokens: MessageFns<SiteTokens> = {
   encode(message: SiteTokens, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.list !== '') {
+    if (message.list !== "") {
       writer.uint32(10).string(message.list);
     }
-    if (message.digest !== '') {
+    if (message.digest !== "") {
       writer.uint32(18).string(message.digest);
     }
     return writer;
@@ -1288,7 +1293,7 @@ export const SiteTokens: MessageFns<SiteTokens> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1330,22 +1335,22 @@ export const SiteTokens: MessageFns<SiteTokens> = {
   },
   fromPartial(object: DeepPartial<SiteTokens>): SiteTokens {
     const message = createBaseSiteTokens();
-    message.list = object.list ?? '';
-    message.digest = object.digest ?? '';
+    message.list = object.list ?? "";
+    message.digest = object.digest ?? "";
     return message;
   },
 };
 
 function createBaseSignedText(): SignedText {
-  return { text: '', signature: '' };
+  return { text: "", signature: "" };
 }
 
 export const SignedText: MessageFns<SignedText> = {
   encode(message: SignedText, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.text !== '') {
+    if (message.text !== "") {
       writer.uint32(10).string(message.text);
     }
-    if (message.signature !== '') {
+    if (message.signature !== "") {
       writer.uint32(18).string(message.signature);
     }
     return writer;
@@ -1355,7 +1360,7 @@ export const SignedText: MessageFns<SignedText> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1397,14 +1402,14 @@ export const SignedText: MessageFns<SignedText> = {
   },
   fromPartial(object: DeepPartial<SignedText>): SignedText {
     const message = createBaseSignedText();
-    message.text = object.text ?? '';
-    message.signature = object.signature ?? '';
+    message.text = object.text ?? "";
+    message.signature = object.signature ?? "";
     return message;
   },
 };
 
 function createBasePoolKey(): PoolKey {
-  return { number: 0, key: '' };
+  return { number: 0, key: "" };
 }
 
 export const PoolKey: MessageFns<PoolKey> = {
@@ -1412,7 +1417,7 @@ export const PoolKey: MessageFns<PoolKey> = {
     if (message.number !== 0) {
       writer.uint32(8).uint32(message.number);
     }
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(18).string(message.key);
     }
     return writer;
@@ -1422,7 +1427,7 @@ export const PoolKey: MessageFns<PoolKey> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1465,24 +1470,24 @@ export const PoolKey: MessageFns<PoolKey> = {
   fromPartial(object: DeepPartial<PoolKey>): PoolKey {
     const message = createBasePoolKey();
     message.number = object.number ?? 0;
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     return message;
   },
 };
 
 function createBaseNeighbour(): Neighbour {
-  return { site: '', gossip: '', rpc: '' };
+  return { site: "", gossip: "", rpc: "" };
 }
 
 export const Neighbour: MessageFns<Neighbour> = {
   encode(message: Neighbour, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.site !== '') {
+    if (message.site !== "") {
       writer.uint32(10).string(message.site);
     }
-    if (message.gossip !== '') {
+    if (message.gossip !== "") {
       writer.uint32(18).string(message.gossip);
     }
-    if (message.rpc !== '') {
+    if (message.rpc !== "") {
       writer.uint32(26).string(message.rpc);
     }
     return writer;
@@ -1492,7 +1497,7 @@ export const Neighbour: MessageFns<Neighbour> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1542,9 +1547,9 @@ export const Neighbour: MessageFns<Neighbour> = {
   },
   fromPartial(object: DeepPartial<Neighbour>): Neighbour {
     const message = createBaseNeighbour();
-    message.site = object.site ?? '';
-    message.gossip = object.gossip ?? '';
-    message.rpc = object.rpc ?? '';
+    message.site = object.site ?? "";
+    message.gossip = object.gossip ?? "";
+    message.rpc = object.rpc ?? "";
     return message;
   },
 };
@@ -1553,31 +1558,27 @@ export type PoolServiceService = typeof PoolServiceService;
 export const PoolServiceService = {
   /** Asked by a site that has an invitation and no certificate yet. */
   join: {
-    path: '/syncer.pool.v1.PoolService/Join' as const,
+    path: "/syncer.pool.v1.PoolService/Join" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: JoinRequest): Buffer =>
-      Buffer.from(JoinRequest.encode(value).finish()),
+    requestSerialize: (value: JoinRequest): Buffer => Buffer.from(JoinRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): JoinRequest => JoinRequest.decode(value),
-    responseSerialize: (value: JoinResponse): Buffer =>
-      Buffer.from(JoinResponse.encode(value).finish()),
+    responseSerialize: (value: JoinResponse): Buffer => Buffer.from(JoinResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): JoinResponse => JoinResponse.decode(value),
   },
   /** The same site asks whom it would join. The invitation is not used. */
   preview: {
-    path: '/syncer.pool.v1.PoolService/Preview' as const,
+    path: "/syncer.pool.v1.PoolService/Preview" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PreviewRequest): Buffer =>
-      Buffer.from(PreviewRequest.encode(value).finish()),
+    requestSerialize: (value: PreviewRequest): Buffer => Buffer.from(PreviewRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PreviewRequest => PreviewRequest.decode(value),
-    responseSerialize: (value: PreviewResponse): Buffer =>
-      Buffer.from(PreviewResponse.encode(value).finish()),
+    responseSerialize: (value: PreviewResponse): Buffer => Buffer.from(PreviewResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PreviewResponse => PreviewResponse.decode(value),
   },
   /** Between members: both sides end with all that either of them knew. */
   exchange: {
-    path: '/syncer.pool.v1.PoolService/Exchange' as const,
+    path: "/syncer.pool.v1.PoolService/Exchange" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: Knowledge): Buffer => Buffer.from(Knowledge.encode(value).finish()),
@@ -1587,60 +1588,52 @@ export const PoolServiceService = {
   },
   /** Between members that gossip does not connect: a query as in gossip, to one member. */
   query: {
-    path: '/syncer.pool.v1.PoolService/Query' as const,
+    path: "/syncer.pool.v1.PoolService/Query" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: QueryRequest): Buffer =>
-      Buffer.from(QueryRequest.encode(value).finish()),
+    requestSerialize: (value: QueryRequest): Buffer => Buffer.from(QueryRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): QueryRequest => QueryRequest.decode(value),
-    responseSerialize: (value: QueryResponse): Buffer =>
-      Buffer.from(QueryResponse.encode(value).finish()),
+    responseSerialize: (value: QueryResponse): Buffer => Buffer.from(QueryResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
   },
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: {
-    path: '/syncer.pool.v1.PoolService/ShareTokens' as const,
+    path: "/syncer.pool.v1.PoolService/ShareTokens" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: SiteTokens): Buffer => Buffer.from(SiteTokens.encode(value).finish()),
     requestDeserialize: (value: Buffer): SiteTokens => SiteTokens.decode(value),
-    responseSerialize: (value: SiteTokens): Buffer =>
-      Buffer.from(SiteTokens.encode(value).finish()),
+    responseSerialize: (value: SiteTokens): Buffer => Buffer.from(SiteTokens.encode(value).finish()),
     responseDeserialize: (value: Buffer): SiteTokens => SiteTokens.decode(value),
   },
   /** From a single syncer to the replicas that wait for it: could they take over now? */
   reportReadiness: {
-    path: '/syncer.pool.v1.PoolService/ReportReadiness' as const,
+    path: "/syncer.pool.v1.PoolService/ReportReadiness" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ReadinessRequest): Buffer =>
-      Buffer.from(ReadinessRequest.encode(value).finish()),
+    requestSerialize: (value: ReadinessRequest): Buffer => Buffer.from(ReadinessRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): ReadinessRequest => ReadinessRequest.decode(value),
     responseSerialize: (value: Readiness): Buffer => Buffer.from(Readiness.encode(value).finish()),
     responseDeserialize: (value: Buffer): Readiness => Readiness.decode(value),
   },
   /** From the same, just before its switch: what the next leader needs. */
   handOver: {
-    path: '/syncer.pool.v1.PoolService/HandOver' as const,
+    path: "/syncer.pool.v1.PoolService/HandOver" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: HandOverRequest): Buffer =>
-      Buffer.from(HandOverRequest.encode(value).finish()),
+    requestSerialize: (value: HandOverRequest): Buffer => Buffer.from(HandOverRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): HandOverRequest => HandOverRequest.decode(value),
-    responseSerialize: (value: HandOverResponse): Buffer =>
-      Buffer.from(HandOverResponse.encode(value).finish()),
+    responseSerialize: (value: HandOverResponse): Buffer => Buffer.from(HandOverResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): HandOverResponse => HandOverResponse.decode(value),
   },
   /** From the same: there will be no switch, and the replica leaves the site. */
   dismiss: {
-    path: '/syncer.pool.v1.PoolService/Dismiss' as const,
+    path: "/syncer.pool.v1.PoolService/Dismiss" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: DismissRequest): Buffer =>
-      Buffer.from(DismissRequest.encode(value).finish()),
+    requestSerialize: (value: DismissRequest): Buffer => Buffer.from(DismissRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): DismissRequest => DismissRequest.decode(value),
-    responseSerialize: (value: DismissResponse): Buffer =>
-      Buffer.from(DismissResponse.encode(value).finish()),
+    responseSerialize: (value: DismissResponse): Buffer => Buffer.from(DismissResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DismissResponse => DismissResponse.decode(value),
   },
 } as const;
@@ -1666,10 +1659,7 @@ export interface PoolServiceServer extends UntypedServiceImplementation {
 
 export interface PoolServiceClient extends Client {
   /** Asked by a site that has an invitation and no certificate yet. */
-  join(
-    request: JoinRequest,
-    callback: (error: ServiceError | null, response: JoinResponse) => void,
-  ): ClientUnaryCall;
+  join(request: JoinRequest, callback: (error: ServiceError | null, response: JoinResponse) => void): ClientUnaryCall;
   join(
     request: JoinRequest,
     metadata: Metadata,
@@ -1698,10 +1688,7 @@ export interface PoolServiceClient extends Client {
     callback: (error: ServiceError | null, response: PreviewResponse) => void,
   ): ClientUnaryCall;
   /** Between members: both sides end with all that either of them knew. */
-  exchange(
-    request: Knowledge,
-    callback: (error: ServiceError | null, response: Knowledge) => void,
-  ): ClientUnaryCall;
+  exchange(request: Knowledge, callback: (error: ServiceError | null, response: Knowledge) => void): ClientUnaryCall;
   exchange(
     request: Knowledge,
     metadata: Metadata,
@@ -1797,30 +1784,21 @@ export interface PoolServiceClient extends Client {
 
 export const PoolServiceClient = makeGenericClientConstructor(
   PoolServiceService,
-  'syncer.pool.v1.PoolService',
+  "syncer.pool.v1.PoolService",
 ) as unknown as {
-  new (
-    address: string,
-    credentials: ChannelCredentials,
-    options?: Partial<ClientOptions>,
-  ): PoolServiceClient;
+  new (address: string, credentials: ChannelCredentials, options?: Partial<ClientOptions>): PoolServiceClient;
   service: typeof PoolServiceService;
   serviceName: string;
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -5,7 +5,7 @@
 // source: syncer/replication/v1/replication.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
   type CallOptions,
   type ChannelCredentials,
@@ -19,15 +19,15 @@ import {
   type Metadata,
   type ServiceError,
   type UntypedServiceImplementation,
-} from '@grpc/grpc-js';
+} from "@grpc/grpc-js";
 
-export const protobufPackage = 'syncer.replication.v1';
+export const protobufPackage = "syncer.replication.v1";
 
-export const protobufFileName = 'syncer/replication/v1/replication.proto';
+export const protobufFileName = "syncer/replication/v1/replication.proto";
 
 export const Kind = { UNSPECIFIED: 0, SERVICE: 1, INSTANCE: 2, UNRECOGNIZED: -1 } as const;
 
-export type Kind = (typeof Kind)[keyof typeof Kind];
+export type Kind = typeof Kind[keyof typeof Kind];
 
 export namespace Kind {
   export type UNSPECIFIED = typeof Kind.UNSPECIFIED;
@@ -38,7 +38,7 @@ export namespace Kind {
 
 export const Proof = { UNSPECIFIED: 0, TOMBSTONE: 1, ABSENCE: 2, UNRECOGNIZED: -1 } as const;
 
-export type Proof = (typeof Proof)[keyof typeof Proof];
+export type Proof = typeof Proof[keyof typeof Proof];
 
 export namespace Proof {
   export type UNSPECIFIED = typeof Proof.UNSPECIFIED;
@@ -47,7 +47,8 @@ export namespace Proof {
   export type UNRECOGNIZED = typeof Proof.UNRECOGNIZED;
 }
 
-export interface GetGossipAddressRequest {}
+export interface GetGossipAddressRequest {
+}
 
 export interface GossipAddress {
   /** Empty if gossip listens on all addresses, and so also on the one that was dialled. */
@@ -57,14 +58,16 @@ export interface GossipAddress {
 
 export interface ImporterFrame {
   frame:
-    | { $case: 'hello'; hello: ImporterHello }
-    | { $case: 'acknowledge'; acknowledge: Acknowledge } //
+    | { $case: "hello"; hello: ImporterHello }
+    | { $case: "acknowledge"; acknowledge: Acknowledge }
+    | //
     /** Asks for the content of buckets whose digests differ. */
-    | { $case: 'bucketRequest'; bucketRequest: BucketRequest }
-    | { $case: 'echo'; echo: Echo }
-    | { $case: 'snapshotRequest'; snapshotRequest: SnapshotRequest } //
+    { $case: "bucketRequest"; bucketRequest: BucketRequest }
+    | { $case: "echo"; echo: Echo }
+    | { $case: "snapshotRequest"; snapshotRequest: SnapshotRequest }
+    | //
     /** Only to an exporter whose Hello says that it relays. */
-    | { $case: 'relayed'; relayed: Relayed }
+    { $case: "relayed"; relayed: Relayed }
     | undefined;
 }
 
@@ -83,6 +86,12 @@ export interface ImporterHello {
   wantedCluster: string;
   /** Identity of the registry that the importer's cluster serves: tells two sites of one name apart. */
   registry: string;
+  predecessors: Predecessors | undefined;
+}
+
+/** The sites whose place a cluster has taken by moves, the nearest first. Absent if the sender does not know. */
+export interface Predecessors {
+  names: string[];
 }
 
 export interface Acknowledge {
@@ -105,15 +114,23 @@ export interface Echo {
   /** The heartbeat carried digests, and all of them equalled the importer's. */
   provenEqual: boolean;
   /** From the one that writes the copies. */
-  report: ImportReport | undefined;
+  report:
+    | ImportReport
+    | undefined;
   /** The sites that follow this export through the importer. */
   followers: Follower[];
   /** Only on a quiet stream: the heartbeat's checksum differs, so the importer asks for all digests. */
-  wantsDigests?: boolean | undefined;
+  wantsDigests?:
+    | boolean
+    | undefined;
   /** Only on a quiet stream: the importer's clock was set, or its registry answers again. */
-  wantsHeartbeats?: boolean | undefined;
+  wantsHeartbeats?:
+    | boolean
+    | undefined;
   /** Only on a quiet stream: the coverage of the report is left out, because it has not changed. */
-  sameCoverage?: boolean | undefined;
+  sameCoverage?:
+    | boolean
+    | undefined;
   /** Asks for a quiet stream with a heartbeat at least this often. An echo without it asks for regular heartbeats. */
   intervalMs?: number | undefined;
 }
@@ -122,7 +139,9 @@ export interface Echo {
 export interface Follower {
   cluster: string;
   node: string;
-  report: ImportReport | undefined;
+  report:
+    | ImportReport
+    | undefined;
   /** By the clock of the one that relays, milliseconds since 1970. */
   provenEqualMs?: number | undefined;
 }
@@ -131,26 +150,44 @@ export interface Follower {
 export interface ImportReport {
   /** Copies in the importer's registry. */
   copies: number;
-  lag: Lag | undefined;
+  lag:
+    | Lag
+    | undefined;
   /** A person there has paused the import. */
   paused: boolean;
   /** By the importer's clock, milliseconds since 1970; absent: unknown. */
-  pausedSinceMs?: number | undefined;
+  pausedSinceMs?:
+    | number
+    | undefined;
   /** The importer has too little memory for the export. */
-  refused?: boolean | undefined;
+  refused?:
+    | boolean
+    | undefined;
   /** Instances that consumers there find otherwise than here, or not at all; absent: it does not say. */
-  differences?: number | undefined;
+  differences?:
+    | number
+    | undefined;
   /** Left out there by a rule, or because another instance has the endpoint. */
-  leftOut?: number | undefined;
+  leftOut?:
+    | number
+    | undefined;
   /** Copies that nobody can reach from there. */
-  unreachable?: number | undefined;
+  unreachable?:
+    | number
+    | undefined;
   /** Those of `differences` that are written there, and that consumers cannot call as here. */
-  impaired?: number | undefined;
+  impaired?:
+    | number
+    | undefined;
   /** Copies that consumers there find under another name, although no rule renames them. */
-  renamed?: number | undefined;
+  renamed?:
+    | number
+    | undefined;
   /** Present while the importer's registry cannot keep up: the writes that wait, and the age of the oldest. */
   backlogWrites?: number | undefined;
-  backlogMs?: number | undefined;
+  backlogMs?:
+    | number
+    | undefined;
   /** Absent: it does not say. */
   coverage?: Coverage | undefined;
 }
@@ -175,9 +212,13 @@ export interface Lag {
   samples: number;
   p50Ms?: number | undefined;
   p99Ms?: number | undefined;
-  worstMs?: number | undefined;
+  worstMs?:
+    | number
+    | undefined;
   /** By the importer's clock, milliseconds since 1970. */
-  lastSampleMs?: number | undefined;
+  lastSampleMs?:
+    | number
+    | undefined;
   /** How far the figures may be off. Absent: the true ones are longer. */
   p50ErrorMs?: number | undefined;
   p99ErrorMs?: number | undefined;
@@ -193,14 +234,14 @@ export interface ExporterFrame {
   /** Grows by one with each frame; heartbeats have 0 and are not acknowledged. */
   sequence: number;
   frame:
-    | { $case: 'hello'; hello: ExporterHello }
-    | { $case: 'snapshotBegin'; snapshotBegin: SnapshotBegin }
-    | { $case: 'records'; records: Records }
-    | { $case: 'snapshotEnd'; snapshotEnd: SnapshotEnd }
-    | { $case: 'heartbeat'; heartbeat: Heartbeat }
-    | { $case: 'bucketContent'; bucketContent: BucketContent }
-    | { $case: 'goodbye'; goodbye: Goodbye }
-    | { $case: 'relayed'; relayed: Relayed }
+    | { $case: "hello"; hello: ExporterHello }
+    | { $case: "snapshotBegin"; snapshotBegin: SnapshotBegin }
+    | { $case: "records"; records: Records }
+    | { $case: "snapshotEnd"; snapshotEnd: SnapshotEnd }
+    | { $case: "heartbeat"; heartbeat: Heartbeat }
+    | { $case: "bucketContent"; bucketContent: BucketContent }
+    | { $case: "goodbye"; goodbye: Goodbye }
+    | { $case: "relayed"; relayed: Relayed }
     | undefined;
 }
 
@@ -233,6 +274,7 @@ export interface ExporterHello {
   registryKind: string;
   /** Whether other sites can be followed through this one. */
   relays: boolean;
+  predecessors: Predecessors | undefined;
 }
 
 export interface SnapshotBegin {
@@ -257,7 +299,9 @@ export interface Record {
   /** A Service or an Instance. */
   payload: Buffer;
   /** How far `origin_time_ms` may be off. Absent: the origin's syncer saw it then, and its registry had it earlier. */
-  spreadMs?: number | undefined;
+  spreadMs?:
+    | number
+    | undefined;
   /** Patterns of the sites that it is offered to; none: to everybody. Told to replicas of the same site alone. */
   offeredTo: string[];
 }
@@ -281,23 +325,33 @@ export interface Health {
   healthy: boolean;
   reason: string;
   /** Instances of the registry that rules keep out of the export; absent: it does not say. */
-  withheld?: number | undefined;
+  withheld?:
+    | number
+    | undefined;
   /** What the exporter hears of other sites, while there are few enough to draw. */
   links: SiteLink[];
   /** Sites whose changes have not been measured there for some time: a canary is asked of them. */
   unmeasured: string[];
   /** The last change of the exporter's own canary. */
-  canary: Canary | undefined;
+  canary:
+    | Canary
+    | undefined;
   /** Some records are offered to some sites only, so nobody may relay this export. */
   limited: boolean;
   /** The version of the exporter's registry, for display. Empty if it is not known. */
   registryVersion: string;
   /** Removals that wait for a person at the exporter's site. Absent: it does not say. */
-  held: HeldReport | undefined;
+  held:
+    | HeldReport
+    | undefined;
   /** The move from one registry to another that is recorded at the exporter's site. */
-  move: Move | undefined;
+  move:
+    | Move
+    | undefined;
   /** Absent: there are none, or it does not say. */
-  unexported?: Unexported | undefined;
+  unexported?:
+    | Unexported
+    | undefined;
   /** How consumers look services up at the exporter's registry. Absent: it does not say. */
   registryNames: RegistryNames | undefined;
 }
@@ -335,7 +389,9 @@ export interface Move {
   /** The old site and the new site. */
   from: string;
   to: string;
-  sinceMs?: number | undefined;
+  sinceMs?:
+    | number
+    | undefined;
   /** Set once it is over: `from` after finishing, and `to` after going back. */
   retired?: string | undefined;
 }
@@ -376,7 +432,9 @@ export interface Heartbeat {
   epoch: string;
   revision: number;
   senderTimeMs: number;
-  health: Health | undefined;
+  health:
+    | Health
+    | undefined;
   /** Present every few beats, when the stream is idle at `revision`. */
   digests: number[];
   /**
@@ -384,9 +442,13 @@ export interface Heartbeat {
    * exporter's clock is ahead of the importer's. Absent until measured.
    */
   roundTripMs?: number | undefined;
-  clockOffsetMs?: number | undefined;
+  clockOffsetMs?:
+    | number
+    | undefined;
   /** Only on a quiet stream, instead of `digests`: the exclusive or of them all. */
-  checksum?: number | undefined;
+  checksum?:
+    | number
+    | undefined;
   /** The stream is quiet, as an echo has asked: the next heartbeat follows within this time. */
   intervalMs?: number | undefined;
 }
@@ -426,6 +488,10 @@ export interface LookupResponse {
 export interface MoveFactsRequest {
   /** The other site of the move. */
   other: string;
+  /** Asks for `MoveContent.places`, which only matter at the old site. */
+  wantsPlaces: boolean;
+  /** The site that asks. It is told the names of the services that are offered to it. */
+  site: string;
 }
 
 export interface MoveFacts {
@@ -436,14 +502,46 @@ export interface MoveFacts {
   /** Places in its registry whose instances the syncer cannot read. */
   blindSpots: number;
   /** Instances of the other site that consumers do not find there. Absent: unknown. */
-  missingCopies?: number | undefined;
+  missingCopies?:
+    | number
+    | undefined;
   /** How long ago it was proven that its copies equal their originals. */
-  provenAgoMs?: number | undefined;
+  provenAgoMs?:
+    | number
+    | undefined;
   /** told, partly, never, failed, or not-asked if the move is not recorded. See `MoveSide.callers` of the control API. */
   callers: string;
   /** Applications, or addresses where the registry has no name. */
   callerNames: string[];
   services: MoveServiceFacts[];
+  /** Absent before version 0.3.0. */
+  content: MoveContent | undefined;
+}
+
+/** What a registry has besides the instances of the two sites of a move. */
+export interface MoveContent {
+  copies: MoveCopies[];
+  /** The connected third sites, as in `MoveServiceFacts.origins` with an empty id. */
+  sites: number[];
+  places: MovePlace[];
+}
+
+/** One service of a third site. */
+export interface MoveCopies {
+  /** As in `MoveServiceFacts.origins`. */
+  origin: number;
+  /** Copies that consumers can use. */
+  usable: number;
+  /** Instances that need no copy, because consumers get them or enough others anyway. */
+  needless: number;
+}
+
+/** A part of the registry that the syncer does not copy. */
+export interface MovePlace {
+  /** instances, configuration, or unreadable. */
+  kind: string;
+  /** Empty unless the move is recorded there. */
+  name: string;
 }
 
 /** One service as consumers there see it. It has no name, because rules may keep that from the site that asks. */
@@ -454,6 +552,12 @@ export interface MoveServiceFacts {
   callers: number[];
   /** It is the registry's own server, which has registered itself. */
   isRegistry: boolean;
+  /** What consumers there ask for. These three are empty unless the site knows of the move. */
+  name: string;
+  /** The services of the old registry that it may be, and whose callers do not find it. */
+  alternatives: string[];
+  /** The group that it has moved into, if the copies are in other groups. */
+  ownGroup: string;
 }
 
 /** The content of records. Maps are written sorted by key, so that equal content has equal bytes. */
@@ -537,7 +641,7 @@ export const GetGossipAddressRequest: MessageFns<GetGossipAddressRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -568,12 +672,12 @@ export const GetGossipAddressRequest: MessageFns<GetGossipAddressRequest> = {
 };
 
 function createBaseGossipAddress(): GossipAddress {
-  return { host: '', port: 0 };
+  return { host: "", port: 0 };
 }
 
 export const GossipAddress: MessageFns<GossipAddress> = {
   encode(message: GossipAddress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.host !== '') {
+    if (message.host !== "") {
       writer.uint32(10).string(message.host);
     }
     if (message.port !== 0) {
@@ -586,7 +690,7 @@ export const GossipAddress: MessageFns<GossipAddress> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -628,7 +732,7 @@ export const GossipAddress: MessageFns<GossipAddress> = {
   },
   fromPartial(object: DeepPartial<GossipAddress>): GossipAddress {
     const message = createBaseGossipAddress();
-    message.host = object.host ?? '';
+    message.host = object.host ?? "";
     message.port = object.port ?? 0;
     return message;
   },
@@ -641,22 +745,22 @@ function createBaseImporterFrame(): ImporterFrame {
 export const ImporterFrame: MessageFns<ImporterFrame> = {
   encode(message: ImporterFrame, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     switch (message.frame?.$case) {
-      case 'hello':
+      case "hello":
         ImporterHello.encode(message.frame.hello, writer.uint32(10).fork()).join();
         break;
-      case 'acknowledge':
+      case "acknowledge":
         Acknowledge.encode(message.frame.acknowledge, writer.uint32(18).fork()).join();
         break;
-      case 'bucketRequest':
+      case "bucketRequest":
         BucketRequest.encode(message.frame.bucketRequest, writer.uint32(26).fork()).join();
         break;
-      case 'echo':
+      case "echo":
         Echo.encode(message.frame.echo, writer.uint32(34).fork()).join();
         break;
-      case 'snapshotRequest':
+      case "snapshotRequest":
         SnapshotRequest.encode(message.frame.snapshotRequest, writer.uint32(42).fork()).join();
         break;
-      case 'relayed':
+      case "relayed":
         Relayed.encode(message.frame.relayed, writer.uint32(50).fork()).join();
         break;
     }
@@ -667,7 +771,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -681,10 +785,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'hello',
-              hello: ImporterHello.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "hello", hello: ImporterHello.decode(reader, reader.uint32()) };
             continue;
           }
           case 2: {
@@ -692,10 +793,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'acknowledge',
-              acknowledge: Acknowledge.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "acknowledge", acknowledge: Acknowledge.decode(reader, reader.uint32()) };
             continue;
           }
           case 3: {
@@ -703,10 +801,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'bucketRequest',
-              bucketRequest: BucketRequest.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "bucketRequest", bucketRequest: BucketRequest.decode(reader, reader.uint32()) };
             continue;
           }
           case 4: {
@@ -714,7 +809,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
               break;
             }
 
-            message.frame = { $case: 'echo', echo: Echo.decode(reader, reader.uint32()) };
+            message.frame = { $case: "echo", echo: Echo.decode(reader, reader.uint32()) };
             continue;
           }
           case 5: {
@@ -723,7 +818,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
             }
 
             message.frame = {
-              $case: 'snapshotRequest',
+              $case: "snapshotRequest",
               snapshotRequest: SnapshotRequest.decode(reader, reader.uint32()),
             };
             continue;
@@ -733,7 +828,7 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
               break;
             }
 
-            message.frame = { $case: 'relayed', relayed: Relayed.decode(reader, reader.uint32()) };
+            message.frame = { $case: "relayed", relayed: Relayed.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -754,48 +849,45 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
   fromPartial(object: DeepPartial<ImporterFrame>): ImporterFrame {
     const message = createBaseImporterFrame();
     switch (object.frame?.$case) {
-      case 'hello': {
+      case "hello": {
         if (object.frame?.hello !== undefined && object.frame?.hello !== null) {
-          message.frame = { $case: 'hello', hello: ImporterHello.fromPartial(object.frame.hello) };
+          message.frame = { $case: "hello", hello: ImporterHello.fromPartial(object.frame.hello) };
         }
         break;
       }
-      case 'acknowledge': {
+      case "acknowledge": {
         if (object.frame?.acknowledge !== undefined && object.frame?.acknowledge !== null) {
-          message.frame = {
-            $case: 'acknowledge',
-            acknowledge: Acknowledge.fromPartial(object.frame.acknowledge),
-          };
+          message.frame = { $case: "acknowledge", acknowledge: Acknowledge.fromPartial(object.frame.acknowledge) };
         }
         break;
       }
-      case 'bucketRequest': {
+      case "bucketRequest": {
         if (object.frame?.bucketRequest !== undefined && object.frame?.bucketRequest !== null) {
           message.frame = {
-            $case: 'bucketRequest',
+            $case: "bucketRequest",
             bucketRequest: BucketRequest.fromPartial(object.frame.bucketRequest),
           };
         }
         break;
       }
-      case 'echo': {
+      case "echo": {
         if (object.frame?.echo !== undefined && object.frame?.echo !== null) {
-          message.frame = { $case: 'echo', echo: Echo.fromPartial(object.frame.echo) };
+          message.frame = { $case: "echo", echo: Echo.fromPartial(object.frame.echo) };
         }
         break;
       }
-      case 'snapshotRequest': {
+      case "snapshotRequest": {
         if (object.frame?.snapshotRequest !== undefined && object.frame?.snapshotRequest !== null) {
           message.frame = {
-            $case: 'snapshotRequest',
+            $case: "snapshotRequest",
             snapshotRequest: SnapshotRequest.fromPartial(object.frame.snapshotRequest),
           };
         }
         break;
       }
-      case 'relayed': {
+      case "relayed": {
         if (object.frame?.relayed !== undefined && object.frame?.relayed !== null) {
-          message.frame = { $case: 'relayed', relayed: Relayed.fromPartial(object.frame.relayed) };
+          message.frame = { $case: "relayed", relayed: Relayed.fromPartial(object.frame.relayed) };
         }
         break;
       }
@@ -806,24 +898,25 @@ export const ImporterFrame: MessageFns<ImporterFrame> = {
 
 function createBaseImporterHello(): ImporterHello {
   return {
-    cluster: '',
-    node: '',
+    cluster: "",
+    node: "",
     versionMin: 0,
     versionMax: 0,
-    epoch: '',
+    epoch: "",
     revision: 0,
     windowBytes: 0,
-    wantedCluster: '',
-    registry: '',
+    wantedCluster: "",
+    registry: "",
+    predecessors: undefined,
   };
 }
 
 export const ImporterHello: MessageFns<ImporterHello> = {
   encode(message: ImporterHello, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
     if (message.versionMin !== 0) {
@@ -832,7 +925,7 @@ export const ImporterHello: MessageFns<ImporterHello> = {
     if (message.versionMax !== 0) {
       writer.uint32(32).uint32(message.versionMax);
     }
-    if (message.epoch !== '') {
+    if (message.epoch !== "") {
       writer.uint32(42).string(message.epoch);
     }
     if (message.revision !== 0) {
@@ -841,11 +934,14 @@ export const ImporterHello: MessageFns<ImporterHello> = {
     if (message.windowBytes !== 0) {
       writer.uint32(56).uint64(message.windowBytes);
     }
-    if (message.wantedCluster !== '') {
+    if (message.wantedCluster !== "") {
       writer.uint32(66).string(message.wantedCluster);
     }
-    if (message.registry !== '') {
+    if (message.registry !== "") {
       writer.uint32(74).string(message.registry);
+    }
+    if (message.predecessors !== undefined) {
+      Predecessors.encode(message.predecessors, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -854,7 +950,7 @@ export const ImporterHello: MessageFns<ImporterHello> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -935,6 +1031,14 @@ export const ImporterHello: MessageFns<ImporterHello> = {
             message.registry = reader.string();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.predecessors = Predecessors.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -952,15 +1056,73 @@ export const ImporterHello: MessageFns<ImporterHello> = {
   },
   fromPartial(object: DeepPartial<ImporterHello>): ImporterHello {
     const message = createBaseImporterHello();
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
     message.versionMin = object.versionMin ?? 0;
     message.versionMax = object.versionMax ?? 0;
-    message.epoch = object.epoch ?? '';
+    message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.windowBytes = object.windowBytes ?? 0;
-    message.wantedCluster = object.wantedCluster ?? '';
-    message.registry = object.registry ?? '';
+    message.wantedCluster = object.wantedCluster ?? "";
+    message.registry = object.registry ?? "";
+    message.predecessors = (object.predecessors !== undefined && object.predecessors !== null)
+      ? Predecessors.fromPartial(object.predecessors)
+      : undefined;
+    return message;
+  },
+};
+
+function createBasePredecessors(): Predecessors {
+  return { names: [] };
+}
+
+export const Predecessors: MessageFns<Predecessors> = {
+  encode(message: Predecessors, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Predecessors {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePredecessors();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Predecessors>): Predecessors {
+    return Predecessors.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Predecessors>): Predecessors {
+    const message = createBasePredecessors();
+    message.names = object.names?.map((e) => e) || [];
     return message;
   },
 };
@@ -981,7 +1143,7 @@ export const Acknowledge: MessageFns<Acknowledge> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1040,7 +1202,7 @@ export const BucketRequest: MessageFns<BucketRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1139,7 +1301,7 @@ export const Echo: MessageFns<Echo> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1240,10 +1402,9 @@ export const Echo: MessageFns<Echo> = {
     message.senderTimeMs = object.senderTimeMs ?? 0;
     message.receiverTimeMs = object.receiverTimeMs ?? 0;
     message.provenEqual = object.provenEqual ?? false;
-    message.report =
-      object.report !== undefined && object.report !== null
-        ? ImportReport.fromPartial(object.report)
-        : undefined;
+    message.report = (object.report !== undefined && object.report !== null)
+      ? ImportReport.fromPartial(object.report)
+      : undefined;
     message.followers = object.followers?.map((e) => Follower.fromPartial(e)) || [];
     message.wantsDigests = object.wantsDigests ?? undefined;
     message.wantsHeartbeats = object.wantsHeartbeats ?? undefined;
@@ -1254,15 +1415,15 @@ export const Echo: MessageFns<Echo> = {
 };
 
 function createBaseFollower(): Follower {
-  return { cluster: '', node: '', report: undefined, provenEqualMs: undefined };
+  return { cluster: "", node: "", report: undefined, provenEqualMs: undefined };
 }
 
 export const Follower: MessageFns<Follower> = {
   encode(message: Follower, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
     if (message.report !== undefined) {
@@ -1278,7 +1439,7 @@ export const Follower: MessageFns<Follower> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1336,12 +1497,11 @@ export const Follower: MessageFns<Follower> = {
   },
   fromPartial(object: DeepPartial<Follower>): Follower {
     const message = createBaseFollower();
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
-    message.report =
-      object.report !== undefined && object.report !== null
-        ? ImportReport.fromPartial(object.report)
-        : undefined;
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
+    message.report = (object.report !== undefined && object.report !== null)
+      ? ImportReport.fromPartial(object.report)
+      : undefined;
     message.provenEqualMs = object.provenEqualMs ?? undefined;
     return message;
   },
@@ -1413,7 +1573,7 @@ export const ImportReport: MessageFns<ImportReport> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1544,8 +1704,7 @@ export const ImportReport: MessageFns<ImportReport> = {
   fromPartial(object: DeepPartial<ImportReport>): ImportReport {
     const message = createBaseImportReport();
     message.copies = object.copies ?? 0;
-    message.lag =
-      object.lag !== undefined && object.lag !== null ? Lag.fromPartial(object.lag) : undefined;
+    message.lag = (object.lag !== undefined && object.lag !== null) ? Lag.fromPartial(object.lag) : undefined;
     message.paused = object.paused ?? false;
     message.pausedSinceMs = object.pausedSinceMs ?? undefined;
     message.refused = object.refused ?? undefined;
@@ -1556,10 +1715,9 @@ export const ImportReport: MessageFns<ImportReport> = {
     message.renamed = object.renamed ?? undefined;
     message.backlogWrites = object.backlogWrites ?? undefined;
     message.backlogMs = object.backlogMs ?? undefined;
-    message.coverage =
-      object.coverage !== undefined && object.coverage !== null
-        ? Coverage.fromPartial(object.coverage)
-        : undefined;
+    message.coverage = (object.coverage !== undefined && object.coverage !== null)
+      ? Coverage.fromPartial(object.coverage)
+      : undefined;
     return message;
   },
 };
@@ -1580,7 +1738,7 @@ export const Coverage: MessageFns<Coverage> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1620,12 +1778,12 @@ export const Coverage: MessageFns<Coverage> = {
 };
 
 function createBaseOriginCoverage(): OriginCoverage {
-  return { cluster: '', leftOut: [], incomplete: [] };
+  return { cluster: "", leftOut: [], incomplete: [] };
 }
 
 export const OriginCoverage: MessageFns<OriginCoverage> = {
   encode(message: OriginCoverage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
     if (message.leftOut.length !== 0) {
@@ -1649,7 +1807,7 @@ export const OriginCoverage: MessageFns<OriginCoverage> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1719,7 +1877,7 @@ export const OriginCoverage: MessageFns<OriginCoverage> = {
   },
   fromPartial(object: DeepPartial<OriginCoverage>): OriginCoverage {
     const message = createBaseOriginCoverage();
-    message.cluster = object.cluster ?? '';
+    message.cluster = object.cluster ?? "";
     message.leftOut = object.leftOut?.map((e) => e) || [];
     message.incomplete = object.incomplete?.map((e) => e) || [];
     return message;
@@ -1776,7 +1934,7 @@ export const Lag: MessageFns<Lag> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1888,12 +2046,12 @@ export const Lag: MessageFns<Lag> = {
 };
 
 function createBaseSnapshotRequest(): SnapshotRequest {
-  return { reason: '' };
+  return { reason: "" };
 }
 
 export const SnapshotRequest: MessageFns<SnapshotRequest> = {
   encode(message: SnapshotRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(10).string(message.reason);
     }
     return writer;
@@ -1903,7 +2061,7 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -1937,7 +2095,7 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
   },
   fromPartial(object: DeepPartial<SnapshotRequest>): SnapshotRequest {
     const message = createBaseSnapshotRequest();
-    message.reason = object.reason ?? '';
+    message.reason = object.reason ?? "";
     return message;
   },
 };
@@ -1952,28 +2110,28 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
       writer.uint32(8).uint64(message.sequence);
     }
     switch (message.frame?.$case) {
-      case 'hello':
+      case "hello":
         ExporterHello.encode(message.frame.hello, writer.uint32(18).fork()).join();
         break;
-      case 'snapshotBegin':
+      case "snapshotBegin":
         SnapshotBegin.encode(message.frame.snapshotBegin, writer.uint32(26).fork()).join();
         break;
-      case 'records':
+      case "records":
         Records.encode(message.frame.records, writer.uint32(34).fork()).join();
         break;
-      case 'snapshotEnd':
+      case "snapshotEnd":
         SnapshotEnd.encode(message.frame.snapshotEnd, writer.uint32(42).fork()).join();
         break;
-      case 'heartbeat':
+      case "heartbeat":
         Heartbeat.encode(message.frame.heartbeat, writer.uint32(50).fork()).join();
         break;
-      case 'bucketContent':
+      case "bucketContent":
         BucketContent.encode(message.frame.bucketContent, writer.uint32(58).fork()).join();
         break;
-      case 'goodbye':
+      case "goodbye":
         Goodbye.encode(message.frame.goodbye, writer.uint32(66).fork()).join();
         break;
-      case 'relayed':
+      case "relayed":
         Relayed.encode(message.frame.relayed, writer.uint32(74).fork()).join();
         break;
     }
@@ -1984,7 +2142,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2006,10 +2164,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'hello',
-              hello: ExporterHello.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "hello", hello: ExporterHello.decode(reader, reader.uint32()) };
             continue;
           }
           case 3: {
@@ -2017,10 +2172,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'snapshotBegin',
-              snapshotBegin: SnapshotBegin.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "snapshotBegin", snapshotBegin: SnapshotBegin.decode(reader, reader.uint32()) };
             continue;
           }
           case 4: {
@@ -2028,7 +2180,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = { $case: 'records', records: Records.decode(reader, reader.uint32()) };
+            message.frame = { $case: "records", records: Records.decode(reader, reader.uint32()) };
             continue;
           }
           case 5: {
@@ -2036,10 +2188,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'snapshotEnd',
-              snapshotEnd: SnapshotEnd.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "snapshotEnd", snapshotEnd: SnapshotEnd.decode(reader, reader.uint32()) };
             continue;
           }
           case 6: {
@@ -2047,10 +2196,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'heartbeat',
-              heartbeat: Heartbeat.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "heartbeat", heartbeat: Heartbeat.decode(reader, reader.uint32()) };
             continue;
           }
           case 7: {
@@ -2058,10 +2204,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = {
-              $case: 'bucketContent',
-              bucketContent: BucketContent.decode(reader, reader.uint32()),
-            };
+            message.frame = { $case: "bucketContent", bucketContent: BucketContent.decode(reader, reader.uint32()) };
             continue;
           }
           case 8: {
@@ -2069,7 +2212,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = { $case: 'goodbye', goodbye: Goodbye.decode(reader, reader.uint32()) };
+            message.frame = { $case: "goodbye", goodbye: Goodbye.decode(reader, reader.uint32()) };
             continue;
           }
           case 9: {
@@ -2077,7 +2220,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
               break;
             }
 
-            message.frame = { $case: 'relayed', relayed: Relayed.decode(reader, reader.uint32()) };
+            message.frame = { $case: "relayed", relayed: Relayed.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -2099,63 +2242,57 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
     const message = createBaseExporterFrame();
     message.sequence = object.sequence ?? 0;
     switch (object.frame?.$case) {
-      case 'hello': {
+      case "hello": {
         if (object.frame?.hello !== undefined && object.frame?.hello !== null) {
-          message.frame = { $case: 'hello', hello: ExporterHello.fromPartial(object.frame.hello) };
+          message.frame = { $case: "hello", hello: ExporterHello.fromPartial(object.frame.hello) };
         }
         break;
       }
-      case 'snapshotBegin': {
+      case "snapshotBegin": {
         if (object.frame?.snapshotBegin !== undefined && object.frame?.snapshotBegin !== null) {
           message.frame = {
-            $case: 'snapshotBegin',
+            $case: "snapshotBegin",
             snapshotBegin: SnapshotBegin.fromPartial(object.frame.snapshotBegin),
           };
         }
         break;
       }
-      case 'records': {
+      case "records": {
         if (object.frame?.records !== undefined && object.frame?.records !== null) {
-          message.frame = { $case: 'records', records: Records.fromPartial(object.frame.records) };
+          message.frame = { $case: "records", records: Records.fromPartial(object.frame.records) };
         }
         break;
       }
-      case 'snapshotEnd': {
+      case "snapshotEnd": {
         if (object.frame?.snapshotEnd !== undefined && object.frame?.snapshotEnd !== null) {
-          message.frame = {
-            $case: 'snapshotEnd',
-            snapshotEnd: SnapshotEnd.fromPartial(object.frame.snapshotEnd),
-          };
+          message.frame = { $case: "snapshotEnd", snapshotEnd: SnapshotEnd.fromPartial(object.frame.snapshotEnd) };
         }
         break;
       }
-      case 'heartbeat': {
+      case "heartbeat": {
         if (object.frame?.heartbeat !== undefined && object.frame?.heartbeat !== null) {
-          message.frame = {
-            $case: 'heartbeat',
-            heartbeat: Heartbeat.fromPartial(object.frame.heartbeat),
-          };
+          message.frame = { $case: "heartbeat", heartbeat: Heartbeat.fromPartial(object.frame.heartbeat) };
         }
         break;
       }
-      case 'bucketContent': {
+      case "bucketContent": {
         if (object.frame?.bucketContent !== undefined && object.frame?.bucketContent !== null) {
           message.frame = {
-            $case: 'bucketContent',
+            $case: "bucketContent",
             bucketContent: BucketContent.fromPartial(object.frame.bucketContent),
           };
         }
         break;
       }
-      case 'goodbye': {
+      case "goodbye": {
         if (object.frame?.goodbye !== undefined && object.frame?.goodbye !== null) {
-          message.frame = { $case: 'goodbye', goodbye: Goodbye.fromPartial(object.frame.goodbye) };
+          message.frame = { $case: "goodbye", goodbye: Goodbye.fromPartial(object.frame.goodbye) };
         }
         break;
       }
-      case 'relayed': {
+      case "relayed": {
         if (object.frame?.relayed !== undefined && object.frame?.relayed !== null) {
-          message.frame = { $case: 'relayed', relayed: Relayed.fromPartial(object.frame.relayed) };
+          message.frame = { $case: "relayed", relayed: Relayed.fromPartial(object.frame.relayed) };
         }
         break;
       }
@@ -2165,7 +2302,7 @@ export const ExporterFrame: MessageFns<ExporterFrame> = {
 };
 
 function createBaseRelayed(): Relayed {
-  return { stream: 0, frame: Buffer.alloc(0), endCode: '', endReason: '' };
+  return { stream: 0, frame: Buffer.alloc(0), endCode: "", endReason: "" };
 }
 
 export const Relayed: MessageFns<Relayed> = {
@@ -2176,10 +2313,10 @@ export const Relayed: MessageFns<Relayed> = {
     if (message.frame.length !== 0) {
       writer.uint32(18).bytes(message.frame);
     }
-    if (message.endCode !== '') {
+    if (message.endCode !== "") {
       writer.uint32(26).string(message.endCode);
     }
-    if (message.endReason !== '') {
+    if (message.endReason !== "") {
       writer.uint32(34).string(message.endReason);
     }
     return writer;
@@ -2189,7 +2326,7 @@ export const Relayed: MessageFns<Relayed> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2249,39 +2386,40 @@ export const Relayed: MessageFns<Relayed> = {
     const message = createBaseRelayed();
     message.stream = object.stream ?? 0;
     message.frame = object.frame ?? Buffer.alloc(0);
-    message.endCode = object.endCode ?? '';
-    message.endReason = object.endReason ?? '';
+    message.endCode = object.endCode ?? "";
+    message.endReason = object.endReason ?? "";
     return message;
   },
 };
 
 function createBaseExporterHello(): ExporterHello {
   return {
-    cluster: '',
-    node: '',
+    cluster: "",
+    node: "",
     version: 0,
-    epoch: '',
+    epoch: "",
     revision: 0,
     versionMin: 0,
     versionMax: 0,
-    registry: '',
-    registryKind: '',
+    registry: "",
+    registryKind: "",
     relays: false,
+    predecessors: undefined,
   };
 }
 
 export const ExporterHello: MessageFns<ExporterHello> = {
   encode(message: ExporterHello, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.node !== '') {
+    if (message.node !== "") {
       writer.uint32(18).string(message.node);
     }
     if (message.version !== 0) {
       writer.uint32(24).uint32(message.version);
     }
-    if (message.epoch !== '') {
+    if (message.epoch !== "") {
       writer.uint32(34).string(message.epoch);
     }
     if (message.revision !== 0) {
@@ -2293,14 +2431,17 @@ export const ExporterHello: MessageFns<ExporterHello> = {
     if (message.versionMax !== 0) {
       writer.uint32(56).uint32(message.versionMax);
     }
-    if (message.registry !== '') {
+    if (message.registry !== "") {
       writer.uint32(66).string(message.registry);
     }
-    if (message.registryKind !== '') {
+    if (message.registryKind !== "") {
       writer.uint32(74).string(message.registryKind);
     }
     if (message.relays !== false) {
       writer.uint32(80).bool(message.relays);
+    }
+    if (message.predecessors !== undefined) {
+      Predecessors.encode(message.predecessors, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -2309,7 +2450,7 @@ export const ExporterHello: MessageFns<ExporterHello> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2398,6 +2539,14 @@ export const ExporterHello: MessageFns<ExporterHello> = {
             message.relays = reader.bool();
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.predecessors = Predecessors.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2415,27 +2564,30 @@ export const ExporterHello: MessageFns<ExporterHello> = {
   },
   fromPartial(object: DeepPartial<ExporterHello>): ExporterHello {
     const message = createBaseExporterHello();
-    message.cluster = object.cluster ?? '';
-    message.node = object.node ?? '';
+    message.cluster = object.cluster ?? "";
+    message.node = object.node ?? "";
     message.version = object.version ?? 0;
-    message.epoch = object.epoch ?? '';
+    message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.versionMin = object.versionMin ?? 0;
     message.versionMax = object.versionMax ?? 0;
-    message.registry = object.registry ?? '';
-    message.registryKind = object.registryKind ?? '';
+    message.registry = object.registry ?? "";
+    message.registryKind = object.registryKind ?? "";
     message.relays = object.relays ?? false;
+    message.predecessors = (object.predecessors !== undefined && object.predecessors !== null)
+      ? Predecessors.fromPartial(object.predecessors)
+      : undefined;
     return message;
   },
 };
 
 function createBaseSnapshotBegin(): SnapshotBegin {
-  return { epoch: '', revision: 0, records: 0 };
+  return { epoch: "", revision: 0, records: 0 };
 }
 
 export const SnapshotBegin: MessageFns<SnapshotBegin> = {
   encode(message: SnapshotBegin, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.epoch !== '') {
+    if (message.epoch !== "") {
       writer.uint32(10).string(message.epoch);
     }
     if (message.revision !== 0) {
@@ -2451,7 +2603,7 @@ export const SnapshotBegin: MessageFns<SnapshotBegin> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2501,7 +2653,7 @@ export const SnapshotBegin: MessageFns<SnapshotBegin> = {
   },
   fromPartial(object: DeepPartial<SnapshotBegin>): SnapshotBegin {
     const message = createBaseSnapshotBegin();
-    message.epoch = object.epoch ?? '';
+    message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.records = object.records ?? 0;
     return message;
@@ -2530,7 +2682,7 @@ export const Records: MessageFns<Records> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2590,7 +2742,7 @@ export const Records: MessageFns<Records> = {
 function createBaseRecord(): Record {
   return {
     kind: 0,
-    key: '',
+    key: "",
     revision: 0,
     hash: 0,
     originTimeMs: 0,
@@ -2605,7 +2757,7 @@ export const Record: MessageFns<Record> = {
     if (message.kind !== 0) {
       writer.uint32(8).int32(message.kind);
     }
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(18).string(message.key);
     }
     if (message.revision !== 0) {
@@ -2633,7 +2785,7 @@ export const Record: MessageFns<Record> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2724,7 +2876,7 @@ export const Record: MessageFns<Record> = {
   fromPartial(object: DeepPartial<Record>): Record {
     const message = createBaseRecord();
     message.kind = object.kind ?? 0;
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.revision = object.revision ?? 0;
     message.hash = object.hash ?? 0;
     message.originTimeMs = object.originTimeMs ?? 0;
@@ -2736,7 +2888,7 @@ export const Record: MessageFns<Record> = {
 };
 
 function createBaseRemoval(): Removal {
-  return { kind: 0, key: '', revision: 0, proof: 0, originTimeMs: 0 };
+  return { kind: 0, key: "", revision: 0, proof: 0, originTimeMs: 0 };
 }
 
 export const Removal: MessageFns<Removal> = {
@@ -2744,7 +2896,7 @@ export const Removal: MessageFns<Removal> = {
     if (message.kind !== 0) {
       writer.uint32(8).int32(message.kind);
     }
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(18).string(message.key);
     }
     if (message.revision !== 0) {
@@ -2763,7 +2915,7 @@ export const Removal: MessageFns<Removal> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2830,7 +2982,7 @@ export const Removal: MessageFns<Removal> = {
   fromPartial(object: DeepPartial<Removal>): Removal {
     const message = createBaseRemoval();
     message.kind = object.kind ?? 0;
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.revision = object.revision ?? 0;
     message.proof = object.proof ?? 0;
     message.originTimeMs = object.originTimeMs ?? 0;
@@ -2839,12 +2991,12 @@ export const Removal: MessageFns<Removal> = {
 };
 
 function createBaseSnapshotEnd(): SnapshotEnd {
-  return { epoch: '', revision: 0, digests: [], health: undefined };
+  return { epoch: "", revision: 0, digests: [], health: undefined };
 }
 
 export const SnapshotEnd: MessageFns<SnapshotEnd> = {
   encode(message: SnapshotEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.epoch !== '') {
+    if (message.epoch !== "") {
       writer.uint32(10).string(message.epoch);
     }
     if (message.revision !== 0) {
@@ -2867,7 +3019,7 @@ export const SnapshotEnd: MessageFns<SnapshotEnd> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -2935,13 +3087,12 @@ export const SnapshotEnd: MessageFns<SnapshotEnd> = {
   },
   fromPartial(object: DeepPartial<SnapshotEnd>): SnapshotEnd {
     const message = createBaseSnapshotEnd();
-    message.epoch = object.epoch ?? '';
+    message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.digests = object.digests?.map((e) => e) || [];
-    message.health =
-      object.health !== undefined && object.health !== null
-        ? Health.fromPartial(object.health)
-        : undefined;
+    message.health = (object.health !== undefined && object.health !== null)
+      ? Health.fromPartial(object.health)
+      : undefined;
     return message;
   },
 };
@@ -2949,13 +3100,13 @@ export const SnapshotEnd: MessageFns<SnapshotEnd> = {
 function createBaseHealth(): Health {
   return {
     healthy: false,
-    reason: '',
+    reason: "",
     withheld: undefined,
     links: [],
     unmeasured: [],
     canary: undefined,
     limited: false,
-    registryVersion: '',
+    registryVersion: "",
     held: undefined,
     move: undefined,
     unexported: undefined,
@@ -2968,7 +3119,7 @@ export const Health: MessageFns<Health> = {
     if (message.healthy !== false) {
       writer.uint32(8).bool(message.healthy);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(18).string(message.reason);
     }
     if (message.withheld !== undefined) {
@@ -2986,7 +3137,7 @@ export const Health: MessageFns<Health> = {
     if (message.limited !== false) {
       writer.uint32(272).bool(message.limited);
     }
-    if (message.registryVersion !== '') {
+    if (message.registryVersion !== "") {
       writer.uint32(322).string(message.registryVersion);
     }
     if (message.held !== undefined) {
@@ -3008,7 +3159,7 @@ export const Health: MessageFns<Health> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3131,41 +3282,36 @@ export const Health: MessageFns<Health> = {
   fromPartial(object: DeepPartial<Health>): Health {
     const message = createBaseHealth();
     message.healthy = object.healthy ?? false;
-    message.reason = object.reason ?? '';
+    message.reason = object.reason ?? "";
     message.withheld = object.withheld ?? undefined;
     message.links = object.links?.map((e) => SiteLink.fromPartial(e)) || [];
     message.unmeasured = object.unmeasured?.map((e) => e) || [];
-    message.canary =
-      object.canary !== undefined && object.canary !== null
-        ? Canary.fromPartial(object.canary)
-        : undefined;
+    message.canary = (object.canary !== undefined && object.canary !== null)
+      ? Canary.fromPartial(object.canary)
+      : undefined;
     message.limited = object.limited ?? false;
-    message.registryVersion = object.registryVersion ?? '';
-    message.held =
-      object.held !== undefined && object.held !== null
-        ? HeldReport.fromPartial(object.held)
-        : undefined;
-    message.move =
-      object.move !== undefined && object.move !== null ? Move.fromPartial(object.move) : undefined;
-    message.unexported =
-      object.unexported !== undefined && object.unexported !== null
-        ? Unexported.fromPartial(object.unexported)
-        : undefined;
-    message.registryNames =
-      object.registryNames !== undefined && object.registryNames !== null
-        ? RegistryNames.fromPartial(object.registryNames)
-        : undefined;
+    message.registryVersion = object.registryVersion ?? "";
+    message.held = (object.held !== undefined && object.held !== null)
+      ? HeldReport.fromPartial(object.held)
+      : undefined;
+    message.move = (object.move !== undefined && object.move !== null) ? Move.fromPartial(object.move) : undefined;
+    message.unexported = (object.unexported !== undefined && object.unexported !== null)
+      ? Unexported.fromPartial(object.unexported)
+      : undefined;
+    message.registryNames = (object.registryNames !== undefined && object.registryNames !== null)
+      ? RegistryNames.fromPartial(object.registryNames)
+      : undefined;
     return message;
   },
 };
 
 function createBaseRegistryNames(): RegistryNames {
-  return { kind: '', ignoresCase: false };
+  return { kind: "", ignoresCase: false };
 }
 
 export const RegistryNames: MessageFns<RegistryNames> = {
   encode(message: RegistryNames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.kind !== '') {
+    if (message.kind !== "") {
       writer.uint32(10).string(message.kind);
     }
     if (message.ignoresCase !== false) {
@@ -3178,7 +3324,7 @@ export const RegistryNames: MessageFns<RegistryNames> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3220,7 +3366,7 @@ export const RegistryNames: MessageFns<RegistryNames> = {
   },
   fromPartial(object: DeepPartial<RegistryNames>): RegistryNames {
     const message = createBaseRegistryNames();
-    message.kind = object.kind ?? '';
+    message.kind = object.kind ?? "";
     message.ignoresCase = object.ignoresCase ?? false;
     return message;
   },
@@ -3251,7 +3397,7 @@ export const Unexported: MessageFns<Unexported> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3318,12 +3464,12 @@ export const Unexported: MessageFns<Unexported> = {
 };
 
 function createBaseUnexportedService(): UnexportedService {
-  return { name: '', reason: Buffer.alloc(0), isInsideOnly: false };
+  return { name: "", reason: Buffer.alloc(0), isInsideOnly: false };
 }
 
 export const UnexportedService: MessageFns<UnexportedService> = {
   encode(message: UnexportedService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     if (message.reason.length !== 0) {
@@ -3339,7 +3485,7 @@ export const UnexportedService: MessageFns<UnexportedService> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3389,7 +3535,7 @@ export const UnexportedService: MessageFns<UnexportedService> = {
   },
   fromPartial(object: DeepPartial<UnexportedService>): UnexportedService {
     const message = createBaseUnexportedService();
-    message.name = object.name ?? '';
+    message.name = object.name ?? "";
     message.reason = object.reason ?? Buffer.alloc(0);
     message.isInsideOnly = object.isInsideOnly ?? false;
     return message;
@@ -3397,15 +3543,15 @@ export const UnexportedService: MessageFns<UnexportedService> = {
 };
 
 function createBaseMove(): Move {
-  return { from: '', to: '', sinceMs: undefined, retired: undefined };
+  return { from: "", to: "", sinceMs: undefined, retired: undefined };
 }
 
 export const Move: MessageFns<Move> = {
   encode(message: Move, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.from !== '') {
+    if (message.from !== "") {
       writer.uint32(10).string(message.from);
     }
-    if (message.to !== '') {
+    if (message.to !== "") {
       writer.uint32(18).string(message.to);
     }
     if (message.sinceMs !== undefined) {
@@ -3421,7 +3567,7 @@ export const Move: MessageFns<Move> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3479,8 +3625,8 @@ export const Move: MessageFns<Move> = {
   },
   fromPartial(object: DeepPartial<Move>): Move {
     const message = createBaseMove();
-    message.from = object.from ?? '';
-    message.to = object.to ?? '';
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
     message.sinceMs = object.sinceMs ?? undefined;
     message.retired = object.retired ?? undefined;
     return message;
@@ -3503,7 +3649,7 @@ export const HeldReport: MessageFns<HeldReport> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3540,28 +3686,26 @@ export const HeldReport: MessageFns<HeldReport> = {
   },
   fromPartial(object: DeepPartial<HeldReport>): HeldReport {
     const message = createBaseHeldReport();
-    message.waiting = (
-      globalThis.Object.entries(object.waiting ?? {}) as [string, number][]
-    ).reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
-      if (value !== undefined) {
-        acc[key] = globalThis.Number(value);
-      }
-      return acc;
-    }, {});
+    message.waiting = (globalThis.Object.entries(object.waiting ?? {}) as [string, number][]).reduce(
+      (acc: { [key: string]: number }, [key, value]: [string, number]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.Number(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
 
 function createBaseHeldReport_WaitingEntry(): HeldReport_WaitingEntry {
-  return { key: '', value: 0 };
+  return { key: "", value: 0 };
 }
 
 export const HeldReport_WaitingEntry: MessageFns<HeldReport_WaitingEntry> = {
-  encode(
-    message: HeldReport_WaitingEntry,
-    writer: BinaryWriter = new BinaryWriter(),
-  ): BinaryWriter {
-    if (message.key !== '') {
+  encode(message: HeldReport_WaitingEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
     if (message.value !== 0) {
@@ -3574,7 +3718,7 @@ export const HeldReport_WaitingEntry: MessageFns<HeldReport_WaitingEntry> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3616,7 +3760,7 @@ export const HeldReport_WaitingEntry: MessageFns<HeldReport_WaitingEntry> = {
   },
   fromPartial(object: DeepPartial<HeldReport_WaitingEntry>): HeldReport_WaitingEntry {
     const message = createBaseHeldReport_WaitingEntry();
-    message.key = object.key ?? '';
+    message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;
   },
@@ -3641,7 +3785,7 @@ export const Canary: MessageFns<Canary> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3690,15 +3834,15 @@ export const Canary: MessageFns<Canary> = {
 };
 
 function createBaseSiteLink(): SiteLink {
-  return { cluster: '', state: '', sinceMs: 0, absence: undefined };
+  return { cluster: "", state: "", sinceMs: 0, absence: undefined };
 }
 
 export const SiteLink: MessageFns<SiteLink> = {
   encode(message: SiteLink, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.cluster !== '') {
+    if (message.cluster !== "") {
       writer.uint32(10).string(message.cluster);
     }
-    if (message.state !== '') {
+    if (message.state !== "") {
       writer.uint32(18).string(message.state);
     }
     if (message.sinceMs !== 0) {
@@ -3714,7 +3858,7 @@ export const SiteLink: MessageFns<SiteLink> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3772,13 +3916,12 @@ export const SiteLink: MessageFns<SiteLink> = {
   },
   fromPartial(object: DeepPartial<SiteLink>): SiteLink {
     const message = createBaseSiteLink();
-    message.cluster = object.cluster ?? '';
-    message.state = object.state ?? '';
+    message.cluster = object.cluster ?? "";
+    message.state = object.state ?? "";
     message.sinceMs = object.sinceMs ?? 0;
-    message.absence =
-      object.absence !== undefined && object.absence !== null
-        ? Absence.fromPartial(object.absence)
-        : undefined;
+    message.absence = (object.absence !== undefined && object.absence !== null)
+      ? Absence.fromPartial(object.absence)
+      : undefined;
     return message;
   },
 };
@@ -3802,7 +3945,7 @@ export const Absence: MessageFns<Absence> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -3852,7 +3995,7 @@ export const Absence: MessageFns<Absence> = {
 
 function createBaseHeartbeat(): Heartbeat {
   return {
-    epoch: '',
+    epoch: "",
     revision: 0,
     senderTimeMs: 0,
     health: undefined,
@@ -3866,7 +4009,7 @@ function createBaseHeartbeat(): Heartbeat {
 
 export const Heartbeat: MessageFns<Heartbeat> = {
   encode(message: Heartbeat, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.epoch !== '') {
+    if (message.epoch !== "") {
       writer.uint32(10).string(message.epoch);
     }
     if (message.revision !== 0) {
@@ -3904,7 +4047,7 @@ export const Heartbeat: MessageFns<Heartbeat> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4012,13 +4155,12 @@ export const Heartbeat: MessageFns<Heartbeat> = {
   },
   fromPartial(object: DeepPartial<Heartbeat>): Heartbeat {
     const message = createBaseHeartbeat();
-    message.epoch = object.epoch ?? '';
+    message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.senderTimeMs = object.senderTimeMs ?? 0;
-    message.health =
-      object.health !== undefined && object.health !== null
-        ? Health.fromPartial(object.health)
-        : undefined;
+    message.health = (object.health !== undefined && object.health !== null)
+      ? Health.fromPartial(object.health)
+      : undefined;
     message.digests = object.digests?.map((e) => e) || [];
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.clockOffsetMs = object.clockOffsetMs ?? undefined;
@@ -4053,7 +4195,7 @@ export const BucketContent: MessageFns<BucketContent> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4120,7 +4262,7 @@ export const BucketContent: MessageFns<BucketContent> = {
 };
 
 function createBaseGoodbye(): Goodbye {
-  return { leaving: false, reason: '', awayForMs: undefined };
+  return { leaving: false, reason: "", awayForMs: undefined };
 }
 
 export const Goodbye: MessageFns<Goodbye> = {
@@ -4128,7 +4270,7 @@ export const Goodbye: MessageFns<Goodbye> = {
     if (message.leaving !== false) {
       writer.uint32(8).bool(message.leaving);
     }
-    if (message.reason !== '') {
+    if (message.reason !== "") {
       writer.uint32(18).string(message.reason);
     }
     if (message.awayForMs !== undefined) {
@@ -4141,7 +4283,7 @@ export const Goodbye: MessageFns<Goodbye> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4192,25 +4334,25 @@ export const Goodbye: MessageFns<Goodbye> = {
   fromPartial(object: DeepPartial<Goodbye>): Goodbye {
     const message = createBaseGoodbye();
     message.leaving = object.leaving ?? false;
-    message.reason = object.reason ?? '';
+    message.reason = object.reason ?? "";
     message.awayForMs = object.awayForMs ?? undefined;
     return message;
   },
 };
 
 function createBaseLookupRequest(): LookupRequest {
-  return { service: '', instance: '', pageToken: '', pageSize: 0 };
+  return { service: "", instance: "", pageToken: "", pageSize: 0 };
 }
 
 export const LookupRequest: MessageFns<LookupRequest> = {
   encode(message: LookupRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.service !== '') {
+    if (message.service !== "") {
       writer.uint32(10).string(message.service);
     }
-    if (message.instance !== '') {
+    if (message.instance !== "") {
       writer.uint32(18).string(message.instance);
     }
-    if (message.pageToken !== '') {
+    if (message.pageToken !== "") {
       writer.uint32(26).string(message.pageToken);
     }
     if (message.pageSize !== 0) {
@@ -4223,7 +4365,7 @@ export const LookupRequest: MessageFns<LookupRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4281,16 +4423,16 @@ export const LookupRequest: MessageFns<LookupRequest> = {
   },
   fromPartial(object: DeepPartial<LookupRequest>): LookupRequest {
     const message = createBaseLookupRequest();
-    message.service = object.service ?? '';
-    message.instance = object.instance ?? '';
-    message.pageToken = object.pageToken ?? '';
+    message.service = object.service ?? "";
+    message.instance = object.instance ?? "";
+    message.pageToken = object.pageToken ?? "";
     message.pageSize = object.pageSize ?? 0;
     return message;
   },
 };
 
 function createBaseLookupResponse(): LookupResponse {
-  return { records: [], nextPageToken: '', total: 0, keptBack: false };
+  return { records: [], nextPageToken: "", total: 0, keptBack: false };
 }
 
 export const LookupResponse: MessageFns<LookupResponse> = {
@@ -4298,7 +4440,7 @@ export const LookupResponse: MessageFns<LookupResponse> = {
     for (const v of message.records) {
       Record.encode(v!, writer.uint32(10).fork()).join();
     }
-    if (message.nextPageToken !== '') {
+    if (message.nextPageToken !== "") {
       writer.uint32(18).string(message.nextPageToken);
     }
     if (message.total !== 0) {
@@ -4314,7 +4456,7 @@ export const LookupResponse: MessageFns<LookupResponse> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4373,7 +4515,7 @@ export const LookupResponse: MessageFns<LookupResponse> = {
   fromPartial(object: DeepPartial<LookupResponse>): LookupResponse {
     const message = createBaseLookupResponse();
     message.records = object.records?.map((e) => Record.fromPartial(e)) || [];
-    message.nextPageToken = object.nextPageToken ?? '';
+    message.nextPageToken = object.nextPageToken ?? "";
     message.total = object.total ?? 0;
     message.keptBack = object.keptBack ?? false;
     return message;
@@ -4381,13 +4523,19 @@ export const LookupResponse: MessageFns<LookupResponse> = {
 };
 
 function createBaseMoveFactsRequest(): MoveFactsRequest {
-  return { other: '' };
+  return { other: "", wantsPlaces: false, site: "" };
 }
 
 export const MoveFactsRequest: MessageFns<MoveFactsRequest> = {
   encode(message: MoveFactsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.other !== '') {
+    if (message.other !== "") {
       writer.uint32(10).string(message.other);
+    }
+    if (message.wantsPlaces !== false) {
+      writer.uint32(16).bool(message.wantsPlaces);
+    }
+    if (message.site !== "") {
+      writer.uint32(26).string(message.site);
     }
     return writer;
   },
@@ -4396,7 +4544,7 @@ export const MoveFactsRequest: MessageFns<MoveFactsRequest> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4411,6 +4559,22 @@ export const MoveFactsRequest: MessageFns<MoveFactsRequest> = {
             }
 
             message.other = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.wantsPlaces = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.site = reader.string();
             continue;
           }
         }
@@ -4430,7 +4594,9 @@ export const MoveFactsRequest: MessageFns<MoveFactsRequest> = {
   },
   fromPartial(object: DeepPartial<MoveFactsRequest>): MoveFactsRequest {
     const message = createBaseMoveFactsRequest();
-    message.other = object.other ?? '';
+    message.other = object.other ?? "";
+    message.wantsPlaces = object.wantsPlaces ?? false;
+    message.site = object.site ?? "";
     return message;
   },
 };
@@ -4442,9 +4608,10 @@ function createBaseMoveFacts(): MoveFacts {
     blindSpots: 0,
     missingCopies: undefined,
     provenAgoMs: undefined,
-    callers: '',
+    callers: "",
     callerNames: [],
     services: [],
+    content: undefined,
   };
 }
 
@@ -4465,7 +4632,7 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     if (message.provenAgoMs !== undefined) {
       writer.uint32(41).double(message.provenAgoMs);
     }
-    if (message.callers !== '') {
+    if (message.callers !== "") {
       writer.uint32(50).string(message.callers);
     }
     for (const v of message.callerNames) {
@@ -4474,6 +4641,9 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     for (const v of message.services) {
       MoveServiceFacts.encode(v!, writer.uint32(66).fork()).join();
     }
+    if (message.content !== undefined) {
+      MoveContent.encode(message.content, writer.uint32(74).fork()).join();
+    }
     return writer;
   },
 
@@ -4481,7 +4651,7 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4554,6 +4724,14 @@ export const MoveFacts: MessageFns<MoveFacts> = {
             message.services.push(MoveServiceFacts.decode(reader, reader.uint32()));
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.content = MoveContent.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4576,15 +4754,257 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     message.blindSpots = object.blindSpots ?? 0;
     message.missingCopies = object.missingCopies ?? undefined;
     message.provenAgoMs = object.provenAgoMs ?? undefined;
-    message.callers = object.callers ?? '';
+    message.callers = object.callers ?? "";
     message.callerNames = object.callerNames?.map((e) => e) || [];
     message.services = object.services?.map((e) => MoveServiceFacts.fromPartial(e)) || [];
+    message.content = (object.content !== undefined && object.content !== null)
+      ? MoveContent.fromPartial(object.content)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseMoveContent(): MoveContent {
+  return { copies: [], sites: [], places: [] };
+}
+
+export const MoveContent: MessageFns<MoveContent> = {
+  encode(message: MoveContent, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.copies) {
+      MoveCopies.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.sites.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.sites) {
+        writer.fixed64(v);
+      }
+      writer.join();
+    }
+    for (const v of message.places) {
+      MovePlace.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveContent {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveContent();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.copies.push(MoveCopies.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag === 17) {
+              message.sites.push(longToNumber(reader.fixed64()));
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.sites.push(longToNumber(reader.fixed64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.places.push(MovePlace.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveContent>): MoveContent {
+    return MoveContent.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveContent>): MoveContent {
+    const message = createBaseMoveContent();
+    message.copies = object.copies?.map((e) => MoveCopies.fromPartial(e)) || [];
+    message.sites = object.sites?.map((e) => e) || [];
+    message.places = object.places?.map((e) => MovePlace.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMoveCopies(): MoveCopies {
+  return { origin: 0, usable: 0, needless: 0 };
+}
+
+export const MoveCopies: MessageFns<MoveCopies> = {
+  encode(message: MoveCopies, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.origin !== 0) {
+      writer.uint32(9).fixed64(message.origin);
+    }
+    if (message.usable !== 0) {
+      writer.uint32(16).uint32(message.usable);
+    }
+    if (message.needless !== 0) {
+      writer.uint32(24).uint32(message.needless);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveCopies {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveCopies();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.origin = longToNumber(reader.fixed64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.usable = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.needless = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveCopies>): MoveCopies {
+    return MoveCopies.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveCopies>): MoveCopies {
+    const message = createBaseMoveCopies();
+    message.origin = object.origin ?? 0;
+    message.usable = object.usable ?? 0;
+    message.needless = object.needless ?? 0;
+    return message;
+  },
+};
+
+function createBaseMovePlace(): MovePlace {
+  return { kind: "", name: "" };
+}
+
+export const MovePlace: MessageFns<MovePlace> = {
+  encode(message: MovePlace, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MovePlace {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMovePlace();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MovePlace>): MovePlace {
+    return MovePlace.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MovePlace>): MovePlace {
+    const message = createBaseMovePlace();
+    message.kind = object.kind ?? "";
+    message.name = object.name ?? "";
     return message;
   },
 };
 
 function createBaseMoveServiceFacts(): MoveServiceFacts {
-  return { origins: [], callers: [], isRegistry: false };
+  return { origins: [], callers: [], isRegistry: false, name: "", alternatives: [], ownGroup: "" };
 }
 
 export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
@@ -4606,6 +5026,15 @@ export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
     if (message.isRegistry !== false) {
       writer.uint32(24).bool(message.isRegistry);
     }
+    if (message.name !== "") {
+      writer.uint32(34).string(message.name);
+    }
+    for (const v of message.alternatives) {
+      writer.uint32(42).string(v!);
+    }
+    if (message.ownGroup !== "") {
+      writer.uint32(50).string(message.ownGroup);
+    }
     return writer;
   },
 
@@ -4613,7 +5042,7 @@ export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4666,6 +5095,30 @@ export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
             message.isRegistry = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.alternatives.push(reader.string());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.ownGroup = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4686,24 +5139,27 @@ export const MoveServiceFacts: MessageFns<MoveServiceFacts> = {
     message.origins = object.origins?.map((e) => e) || [];
     message.callers = object.callers?.map((e) => e) || [];
     message.isRegistry = object.isRegistry ?? false;
+    message.name = object.name ?? "";
+    message.alternatives = object.alternatives?.map((e) => e) || [];
+    message.ownGroup = object.ownGroup ?? "";
     return message;
   },
 };
 
 function createBaseService(): Service {
   return {
-    serviceId: '',
-    domain: '',
-    project: '',
-    environment: '',
-    app: '',
-    name: '',
-    version: '',
-    alias: '',
-    description: '',
-    level: '',
-    status: '',
-    registerBy: '',
+    serviceId: "",
+    domain: "",
+    project: "",
+    environment: "",
+    app: "",
+    name: "",
+    version: "",
+    alias: "",
+    description: "",
+    level: "",
+    status: "",
+    registerBy: "",
     framework: undefined,
     properties: [],
     tags: [],
@@ -4714,40 +5170,40 @@ function createBaseService(): Service {
 
 export const Service: MessageFns<Service> = {
   encode(message: Service, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(10).string(message.serviceId);
     }
-    if (message.domain !== '') {
+    if (message.domain !== "") {
       writer.uint32(18).string(message.domain);
     }
-    if (message.project !== '') {
+    if (message.project !== "") {
       writer.uint32(26).string(message.project);
     }
-    if (message.environment !== '') {
+    if (message.environment !== "") {
       writer.uint32(34).string(message.environment);
     }
-    if (message.app !== '') {
+    if (message.app !== "") {
       writer.uint32(42).string(message.app);
     }
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(50).string(message.name);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(58).string(message.version);
     }
-    if (message.alias !== '') {
+    if (message.alias !== "") {
       writer.uint32(66).string(message.alias);
     }
-    if (message.description !== '') {
+    if (message.description !== "") {
       writer.uint32(74).string(message.description);
     }
-    if (message.level !== '') {
+    if (message.level !== "") {
       writer.uint32(82).string(message.level);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(90).string(message.status);
     }
-    if (message.registerBy !== '') {
+    if (message.registerBy !== "") {
       writer.uint32(98).string(message.registerBy);
     }
     if (message.framework !== undefined) {
@@ -4772,7 +5228,7 @@ export const Service: MessageFns<Service> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -4934,22 +5390,21 @@ export const Service: MessageFns<Service> = {
   },
   fromPartial(object: DeepPartial<Service>): Service {
     const message = createBaseService();
-    message.serviceId = object.serviceId ?? '';
-    message.domain = object.domain ?? '';
-    message.project = object.project ?? '';
-    message.environment = object.environment ?? '';
-    message.app = object.app ?? '';
-    message.name = object.name ?? '';
-    message.version = object.version ?? '';
-    message.alias = object.alias ?? '';
-    message.description = object.description ?? '';
-    message.level = object.level ?? '';
-    message.status = object.status ?? '';
-    message.registerBy = object.registerBy ?? '';
-    message.framework =
-      object.framework !== undefined && object.framework !== null
-        ? Framework.fromPartial(object.framework)
-        : undefined;
+    message.serviceId = object.serviceId ?? "";
+    message.domain = object.domain ?? "";
+    message.project = object.project ?? "";
+    message.environment = object.environment ?? "";
+    message.app = object.app ?? "";
+    message.name = object.name ?? "";
+    message.version = object.version ?? "";
+    message.alias = object.alias ?? "";
+    message.description = object.description ?? "";
+    message.level = object.level ?? "";
+    message.status = object.status ?? "";
+    message.registerBy = object.registerBy ?? "";
+    message.framework = (object.framework !== undefined && object.framework !== null)
+      ? Framework.fromPartial(object.framework)
+      : undefined;
     message.properties = object.properties?.map((e) => Pair.fromPartial(e)) || [];
     message.tags = object.tags?.map((e) => Pair.fromPartial(e)) || [];
     message.schemas = object.schemas?.map((e) => Schema.fromPartial(e)) || [];
@@ -4959,15 +5414,15 @@ export const Service: MessageFns<Service> = {
 };
 
 function createBaseFramework(): Framework {
-  return { name: '', version: '' };
+  return { name: "", version: "" };
 }
 
 export const Framework: MessageFns<Framework> = {
   encode(message: Framework, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(18).string(message.version);
     }
     return writer;
@@ -4977,7 +5432,7 @@ export const Framework: MessageFns<Framework> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5019,22 +5474,22 @@ export const Framework: MessageFns<Framework> = {
   },
   fromPartial(object: DeepPartial<Framework>): Framework {
     const message = createBaseFramework();
-    message.name = object.name ?? '';
-    message.version = object.version ?? '';
+    message.name = object.name ?? "";
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBasePair(): Pair {
-  return { key: '', value: '' };
+  return { key: "", value: "" };
 }
 
 export const Pair: MessageFns<Pair> = {
   encode(message: Pair, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== '') {
+    if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
-    if (message.value !== '') {
+    if (message.value !== "") {
       writer.uint32(18).string(message.value);
     }
     return writer;
@@ -5044,7 +5499,7 @@ export const Pair: MessageFns<Pair> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5086,22 +5541,22 @@ export const Pair: MessageFns<Pair> = {
   },
   fromPartial(object: DeepPartial<Pair>): Pair {
     const message = createBasePair();
-    message.key = object.key ?? '';
-    message.value = object.value ?? '';
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };
 
 function createBaseSchema(): Schema {
-  return { id: '', summary: '', text: undefined };
+  return { id: "", summary: "", text: undefined };
 }
 
 export const Schema: MessageFns<Schema> = {
   encode(message: Schema, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== '') {
+    if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.summary !== '') {
+    if (message.summary !== "") {
       writer.uint32(18).string(message.summary);
     }
     if (message.text !== undefined) {
@@ -5114,7 +5569,7 @@ export const Schema: MessageFns<Schema> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5164,20 +5619,20 @@ export const Schema: MessageFns<Schema> = {
   },
   fromPartial(object: DeepPartial<Schema>): Schema {
     const message = createBaseSchema();
-    message.id = object.id ?? '';
-    message.summary = object.summary ?? '';
+    message.id = object.id ?? "";
+    message.summary = object.summary ?? "";
     message.text = object.text ?? undefined;
     return message;
   },
 };
 
 function createBasePath(): Path {
-  return { path: '', property: [] };
+  return { path: "", property: [] };
 }
 
 export const Path: MessageFns<Path> = {
   encode(message: Path, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.path !== '') {
+    if (message.path !== "") {
       writer.uint32(10).string(message.path);
     }
     for (const v of message.property) {
@@ -5190,7 +5645,7 @@ export const Path: MessageFns<Path> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5232,7 +5687,7 @@ export const Path: MessageFns<Path> = {
   },
   fromPartial(object: DeepPartial<Path>): Path {
     const message = createBasePath();
-    message.path = object.path ?? '';
+    message.path = object.path ?? "";
     message.property = object.property?.map((e) => Pair.fromPartial(e)) || [];
     return message;
   },
@@ -5240,33 +5695,33 @@ export const Path: MessageFns<Path> = {
 
 function createBaseInstance(): Instance {
   return {
-    serviceId: '',
-    instanceId: '',
+    serviceId: "",
+    instanceId: "",
     endpoints: [],
-    hostName: '',
-    status: '',
+    hostName: "",
+    status: "",
     properties: [],
     healthCheck: undefined,
     dataCenterInfo: undefined,
-    version: '',
+    version: "",
   };
 }
 
 export const Instance: MessageFns<Instance> = {
   encode(message: Instance, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.serviceId !== '') {
+    if (message.serviceId !== "") {
       writer.uint32(10).string(message.serviceId);
     }
-    if (message.instanceId !== '') {
+    if (message.instanceId !== "") {
       writer.uint32(18).string(message.instanceId);
     }
     for (const v of message.endpoints) {
       writer.uint32(26).string(v!);
     }
-    if (message.hostName !== '') {
+    if (message.hostName !== "") {
       writer.uint32(34).string(message.hostName);
     }
-    if (message.status !== '') {
+    if (message.status !== "") {
       writer.uint32(42).string(message.status);
     }
     for (const v of message.properties) {
@@ -5278,7 +5733,7 @@ export const Instance: MessageFns<Instance> = {
     if (message.dataCenterInfo !== undefined) {
       DataCenterInfo.encode(message.dataCenterInfo, writer.uint32(66).fork()).join();
     }
-    if (message.version !== '') {
+    if (message.version !== "") {
       writer.uint32(74).string(message.version);
     }
     return writer;
@@ -5288,7 +5743,7 @@ export const Instance: MessageFns<Instance> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5386,32 +5841,30 @@ export const Instance: MessageFns<Instance> = {
   },
   fromPartial(object: DeepPartial<Instance>): Instance {
     const message = createBaseInstance();
-    message.serviceId = object.serviceId ?? '';
-    message.instanceId = object.instanceId ?? '';
+    message.serviceId = object.serviceId ?? "";
+    message.instanceId = object.instanceId ?? "";
     message.endpoints = object.endpoints?.map((e) => e) || [];
-    message.hostName = object.hostName ?? '';
-    message.status = object.status ?? '';
+    message.hostName = object.hostName ?? "";
+    message.status = object.status ?? "";
     message.properties = object.properties?.map((e) => Pair.fromPartial(e)) || [];
-    message.healthCheck =
-      object.healthCheck !== undefined && object.healthCheck !== null
-        ? HealthCheck.fromPartial(object.healthCheck)
-        : undefined;
-    message.dataCenterInfo =
-      object.dataCenterInfo !== undefined && object.dataCenterInfo !== null
-        ? DataCenterInfo.fromPartial(object.dataCenterInfo)
-        : undefined;
-    message.version = object.version ?? '';
+    message.healthCheck = (object.healthCheck !== undefined && object.healthCheck !== null)
+      ? HealthCheck.fromPartial(object.healthCheck)
+      : undefined;
+    message.dataCenterInfo = (object.dataCenterInfo !== undefined && object.dataCenterInfo !== null)
+      ? DataCenterInfo.fromPartial(object.dataCenterInfo)
+      : undefined;
+    message.version = object.version ?? "";
     return message;
   },
 };
 
 function createBaseHealthCheck(): HealthCheck {
-  return { mode: '', port: 0, interval: 0, times: 0, url: '' };
+  return { mode: "", port: 0, interval: 0, times: 0, url: "" };
 }
 
 export const HealthCheck: MessageFns<HealthCheck> = {
   encode(message: HealthCheck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.mode !== '') {
+    if (message.mode !== "") {
       writer.uint32(10).string(message.mode);
     }
     if (message.port !== 0) {
@@ -5423,7 +5876,7 @@ export const HealthCheck: MessageFns<HealthCheck> = {
     if (message.times !== 0) {
       writer.uint32(32).int32(message.times);
     }
-    if (message.url !== '') {
+    if (message.url !== "") {
       writer.uint32(42).string(message.url);
     }
     return writer;
@@ -5433,7 +5886,7 @@ export const HealthCheck: MessageFns<HealthCheck> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5499,28 +5952,28 @@ export const HealthCheck: MessageFns<HealthCheck> = {
   },
   fromPartial(object: DeepPartial<HealthCheck>): HealthCheck {
     const message = createBaseHealthCheck();
-    message.mode = object.mode ?? '';
+    message.mode = object.mode ?? "";
     message.port = object.port ?? 0;
     message.interval = object.interval ?? 0;
     message.times = object.times ?? 0;
-    message.url = object.url ?? '';
+    message.url = object.url ?? "";
     return message;
   },
 };
 
 function createBaseDataCenterInfo(): DataCenterInfo {
-  return { name: '', region: '', availableZone: '' };
+  return { name: "", region: "", availableZone: "" };
 }
 
 export const DataCenterInfo: MessageFns<DataCenterInfo> = {
   encode(message: DataCenterInfo, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== '') {
+    if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
-    if (message.region !== '') {
+    if (message.region !== "") {
       writer.uint32(18).string(message.region);
     }
-    if (message.availableZone !== '') {
+    if (message.availableZone !== "") {
       writer.uint32(26).string(message.availableZone);
     }
     return writer;
@@ -5530,7 +5983,7 @@ export const DataCenterInfo: MessageFns<DataCenterInfo> = {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
@@ -5580,9 +6033,9 @@ export const DataCenterInfo: MessageFns<DataCenterInfo> = {
   },
   fromPartial(object: DeepPartial<DataCenterInfo>): DataCenterInfo {
     const message = createBaseDataCenterInfo();
-    message.name = object.name ?? '';
-    message.region = object.region ?? '';
-    message.availableZone = object.availableZone ?? '';
+    message.name = object.name ?? "";
+    message.region = object.region ?? "";
+    message.availableZone = object.availableZone ?? "";
     return message;
   },
 };
@@ -5595,14 +6048,12 @@ export type ReplicationServiceService = typeof ReplicationServiceService;
 export const ReplicationServiceService = {
   /** The importer sends Hello, then acknowledgements; the exporter sends frames. */
   subscribe: {
-    path: '/syncer.replication.v1.ReplicationService/Subscribe' as const,
+    path: "/syncer.replication.v1.ReplicationService/Subscribe" as const,
     requestStream: true as const,
     responseStream: true as const,
-    requestSerialize: (value: ImporterFrame): Buffer =>
-      Buffer.from(ImporterFrame.encode(value).finish()),
+    requestSerialize: (value: ImporterFrame): Buffer => Buffer.from(ImporterFrame.encode(value).finish()),
     requestDeserialize: (value: Buffer): ImporterFrame => ImporterFrame.decode(value),
-    responseSerialize: (value: ExporterFrame): Buffer =>
-      Buffer.from(ExporterFrame.encode(value).finish()),
+    responseSerialize: (value: ExporterFrame): Buffer => Buffer.from(ExporterFrame.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExporterFrame => ExporterFrame.decode(value),
   },
   /**
@@ -5610,50 +6061,43 @@ export const ReplicationServiceService = {
    * the importer sends Hello, the exporter Hello and frames.
    */
   push: {
-    path: '/syncer.replication.v1.ReplicationService/Push' as const,
+    path: "/syncer.replication.v1.ReplicationService/Push" as const,
     requestStream: true as const,
     responseStream: true as const,
-    requestSerialize: (value: ExporterFrame): Buffer =>
-      Buffer.from(ExporterFrame.encode(value).finish()),
+    requestSerialize: (value: ExporterFrame): Buffer => Buffer.from(ExporterFrame.encode(value).finish()),
     requestDeserialize: (value: Buffer): ExporterFrame => ExporterFrame.decode(value),
-    responseSerialize: (value: ImporterFrame): Buffer =>
-      Buffer.from(ImporterFrame.encode(value).finish()),
+    responseSerialize: (value: ImporterFrame): Buffer => Buffer.from(ImporterFrame.encode(value).finish()),
     responseDeserialize: (value: Buffer): ImporterFrame => ImporterFrame.decode(value),
   },
   /** One page of what this cluster exports, for queries whose answer does not fit in gossip. */
   lookup: {
-    path: '/syncer.replication.v1.ReplicationService/Lookup' as const,
+    path: "/syncer.replication.v1.ReplicationService/Lookup" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: LookupRequest): Buffer =>
-      Buffer.from(LookupRequest.encode(value).finish()),
+    requestSerialize: (value: LookupRequest): Buffer => Buffer.from(LookupRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): LookupRequest => LookupRequest.decode(value),
-    responseSerialize: (value: LookupResponse): Buffer =>
-      Buffer.from(LookupResponse.encode(value).finish()),
+    responseSerialize: (value: LookupResponse): Buffer => Buffer.from(LookupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): LookupResponse => LookupResponse.decode(value),
   },
   /** What only this site knows about a move between it and another one. */
   getMoveFacts: {
-    path: '/syncer.replication.v1.ReplicationService/GetMoveFacts' as const,
+    path: "/syncer.replication.v1.ReplicationService/GetMoveFacts" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: MoveFactsRequest): Buffer =>
-      Buffer.from(MoveFactsRequest.encode(value).finish()),
+    requestSerialize: (value: MoveFactsRequest): Buffer => Buffer.from(MoveFactsRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): MoveFactsRequest => MoveFactsRequest.decode(value),
     responseSerialize: (value: MoveFacts): Buffer => Buffer.from(MoveFacts.encode(value).finish()),
     responseDeserialize: (value: Buffer): MoveFacts => MoveFacts.decode(value),
   },
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress: {
-    path: '/syncer.replication.v1.ReplicationService/GetGossipAddress' as const,
+    path: "/syncer.replication.v1.ReplicationService/GetGossipAddress" as const,
     requestStream: false as const,
     responseStream: false as const,
     requestSerialize: (value: GetGossipAddressRequest): Buffer =>
       Buffer.from(GetGossipAddressRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): GetGossipAddressRequest =>
-      GetGossipAddressRequest.decode(value),
-    responseSerialize: (value: GossipAddress): Buffer =>
-      Buffer.from(GossipAddress.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetGossipAddressRequest => GetGossipAddressRequest.decode(value),
+    responseSerialize: (value: GossipAddress): Buffer => Buffer.from(GossipAddress.encode(value).finish()),
     responseDeserialize: (value: Buffer): GossipAddress => GossipAddress.decode(value),
   },
 } as const;
@@ -5678,20 +6122,14 @@ export interface ReplicationServiceClient extends Client {
   /** The importer sends Hello, then acknowledgements; the exporter sends frames. */
   subscribe(): ClientDuplexStream<ImporterFrame, ExporterFrame>;
   subscribe(options: Partial<CallOptions>): ClientDuplexStream<ImporterFrame, ExporterFrame>;
-  subscribe(
-    metadata: Metadata,
-    options?: Partial<CallOptions>,
-  ): ClientDuplexStream<ImporterFrame, ExporterFrame>;
+  subscribe(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ImporterFrame, ExporterFrame>;
   /**
    * The exporter announces itself with a Hello of version 0; from then on it goes as in Subscribe:
    * the importer sends Hello, the exporter Hello and frames.
    */
   push(): ClientDuplexStream<ExporterFrame, ImporterFrame>;
   push(options: Partial<CallOptions>): ClientDuplexStream<ExporterFrame, ImporterFrame>;
-  push(
-    metadata: Metadata,
-    options?: Partial<CallOptions>,
-  ): ClientDuplexStream<ExporterFrame, ImporterFrame>;
+  push(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ExporterFrame, ImporterFrame>;
   /** One page of what this cluster exports, for queries whose answer does not fit in gossip. */
   lookup(
     request: LookupRequest,
@@ -5744,38 +6182,29 @@ export interface ReplicationServiceClient extends Client {
 
 export const ReplicationServiceClient = makeGenericClientConstructor(
   ReplicationServiceService,
-  'syncer.replication.v1.ReplicationService',
+  "syncer.replication.v1.ReplicationService",
 ) as unknown as {
-  new (
-    address: string,
-    credentials: ChannelCredentials,
-    options?: Partial<ClientOptions>,
-  ): ReplicationServiceClient;
+  new (address: string, credentials: ChannelCredentials, options?: Partial<ClientOptions>): ReplicationServiceClient;
   service: typeof ReplicationServiceService;
   serviceName: string;
 };
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
 
-export type DeepPartial<T> = T extends Builtin
-  ? T
-  : T extends globalThis.Array<infer U>
-    ? globalThis.Array<DeepPartial<U>>
-    : T extends ReadonlyArray<infer U>
-      ? ReadonlyArray<DeepPartial<U>>
-      : T extends { $case: string }
-        ? { [K in keyof Omit<T, '$case'>]?: DeepPartial<T[K]> } & { $case: T['$case'] }
-        : T extends {}
-          ? { [K in keyof T]?: DeepPartial<T[K]> }
-          : Partial<T>;
+export type DeepPartial<T> = T extends Builtin ? T
+  : T extends globalThis.Array<infer U> ? globalThis.Array<DeepPartial<U>>
+  : T extends ReadonlyArray<infer U> ? ReadonlyArray<DeepPartial<U>>
+  : T extends { $case: string } ? { [K in keyof Omit<T, "$case">]?: DeepPartial<T[K]> } & { $case: T["$case"] }
+  : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
+  : Partial<T>;
 
 function longToNumber(int64: { toString(): string }): number {
   const num = globalThis.Number(int64.toString());
   if (num > globalThis.Number.MAX_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is larger than Number.MAX_SAFE_INTEGER');
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
   }
   if (num < globalThis.Number.MIN_SAFE_INTEGER) {
-    throw new globalThis.Error('Value is smaller than Number.MIN_SAFE_INTEGER');
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
   }
   return num;
 }

@@ -1,0 +1,91 @@
+// What a registry has besides the instances of the two sites of a move, and what of that the new one lacks.
+
+import type {
+  MoveContent,
+  MoveCopies,
+  MovePlace,
+} from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import type { CopiedService } from '../../../model/move.ts';
+import { hash52 } from '../../../support/hash.ts';
+import type { DifferenceKind } from '../../../sync/types.ts';
+import type { FactSources } from './fact-sources.ts';
+
+/** Below the time that a peer waits for the answer. */
+const timeoutMs = 20_000;
+const useless: readonly DifferenceKind[] = ['unusable', 'held', 'dead-copy'];
+const needless: readonly DifferenceKind[] = ['conflict', 'twin', 'other-tool'];
+
+/** Identifies a service of a site in `MoveServiceFacts.origins`. */
+export function originDigest(site: string, serviceId: string): number {
+  return hash52(`${site}\n${serviceId}`);
+}
+
+export async function readPlaces({
+  engine,
+  otherContent,
+}: FactSources): Promise<readonly MovePlace[]> {
+  const { condition, registry } = engine.status();
+  if (otherContent === undefined || condition.state !== 'answering') return [];
+  return otherContent(AbortSignal.timeout(timeoutMs)).catch(() => [
+    { kind: 'unreadable', name: registry.kind },
+  ]);
+}
+
+/** `other` is the other site of the move. */
+export function thirdSiteCopies(
+  engine: FactSources['engine'],
+  copied: readonly CopiedService[],
+  other: string,
+): MoveCopies[] {
+  const byOrigin = new Map<number, MoveCopies>();
+  const entry = (site: string, serviceId: string): MoveCopies => {
+    const origin = originDigest(site, serviceId);
+    const found = byOrigin.get(origin) ?? { origin, usable: 0, needless: 0 };
+    if (site !== other) byOrigin.set(origin, found);
+    return found;
+  };
+  for (const { site, serviceId, copies } of copied) entry(site, serviceId).usable += copies;
+  for (const { kind, reason, row } of engine.differences(undefined)) {
+    const copies = entry(row.originCluster, row.originServiceId);
+    if (useless.includes(kind)) copies.usable = Math.max(0, copies.usable - 1);
+    else if (needless.includes(kind) || reason.key === 'reason.reserve') copies.needless += 1;
+  }
+  return [...byOrigin.values()];
+}
+
+/** What this site knows by name. */
+export interface KnownNames {
+  readonly sites: readonly string[];
+  readonly copied: readonly CopiedService[];
+}
+
+/** Each has an empty text for what is not known here by name. */
+export interface Gaps {
+  readonly lacking: readonly string[];
+  readonly unreached: readonly string[];
+}
+
+export function gapsBetween(
+  old: MoveContent,
+  fresh: MoveContent,
+  known: KnownNames,
+  isLeftOut: (name: string) => boolean,
+): Gaps {
+  const found = new Map(fresh.copies.map((each) => [each.origin, each.usable + each.needless]));
+  const services = new Map(
+    known.copied.map((each) => [originDigest(each.site, each.serviceId), each]),
+  );
+  const sites = new Map(known.sites.map((site) => [originDigest(site, ''), site]));
+  const lacking = old.copies.flatMap(({ origin, usable }) => {
+    if (usable <= (found.get(origin) ?? 0)) return [];
+    const service = services.get(origin);
+    if (service === undefined) return '';
+    return [service.here.name, service.site].some(isLeftOut)
+      ? []
+      : `${service.here.name} (${service.site})`;
+  });
+  const unreached = old.sites
+    .filter((site) => !fresh.sites.includes(site))
+    .map((site) => sites.get(site) ?? '');
+  return { lacking, unreached: unreached.filter((site) => !isLeftOut(site)) };
+}

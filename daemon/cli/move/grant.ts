@@ -1,0 +1,48 @@
+// `syncer move grant`: offers to the successor of a site what export rules offer to that site by name.
+
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { exportKey, parseRuleValues } from '../../config/rule-values.ts';
+import { awaitsGrant } from '../../sync/rules/audience.ts';
+import type { OptionValues } from '../command.ts';
+import { applyConfirmed } from '../commands/config-change.ts';
+import { errorsJson, printErrors } from '../problem-list.ts';
+import type { Session } from '../session.ts';
+
+export async function runGrant(
+  session: Session,
+  [site = '']: readonly string[],
+  options: OptionValues,
+): Promise<number> {
+  const client = await session.connect();
+  const [{ summary }, { version, entries }] = await Promise.all([
+    client.call('getState', {}),
+    client.call('getConfig', {}),
+  ]);
+  const predecessor = summary?.conditions
+    .find(({ code, subject }) => code === 'successor-not-granted' && subject === site)
+    ?.text?.arguments.find(({ name }) => name === 'predecessor')?.value;
+  if (predecessor?.$case !== 'text') throw new SyncerError('move.nothing-to-grant', { site });
+
+  const written = JSON.parse(
+    entries.find(({ key }) => key === exportKey)?.valueJson ?? '[]',
+  ) as readonly object[];
+  const parsed = parseRuleValues({ [exportKey]: written })?.rules.export ?? [];
+  const rules = parsed.map((rule, at) =>
+    awaitsGrant(rule, site, [predecessor.text]) === undefined
+      ? written[at]
+      : { ...written[at], to: [...(rule.to ?? []), site] },
+  );
+  const changed = rules.filter((rule, at) => rule !== written[at]);
+  const isDry = options.dryRun === true;
+  const { problems } = isDry
+    ? { problems: [] }
+    : await applyConfirmed(session, version, [{ key: exportKey, value: rules }]);
+  const ok = problems.length === 0;
+  if (session.json)
+    session.printJson({ ok, rules: changed, problems: errorsJson(session, problems) });
+  else if (ok) {
+    session.line(session.t('cli.say.move-granted', { site, isDry }));
+    for (const rule of changed) session.line(`  ${JSON.stringify(rule)}`);
+  } else printErrors(session, problems);
+  return ok ? exitCodes.ok : exitCodes.config;
+}
