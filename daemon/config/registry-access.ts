@@ -21,6 +21,7 @@ export function registryAccess(registry: Config['registry'], cluster: string): R
     tenants: [...projectsOf].map(([domain, projects]) => ({ domain, projects })),
     tls: {
       ...pemsOf('registry.tls', tls),
+      ...(tls.serverName === undefined ? {} : { serverName: tls.serverName }),
       ...(tls.verify ? {} : { insecure: true }),
     },
     ...credentialsOf(credentials),

@@ -13,6 +13,7 @@ import {
   domainName,
   filePath,
   gossipKey,
+  hostName,
   httpHeaders,
   instant,
   issuerUrl,
@@ -107,6 +108,7 @@ export const configSchema = z.strictObject({
       ca: filePath.exactOptional().register(keyFacts, {}),
       cert: filePath.exactOptional().register(keyFacts, {}),
       key: filePath.exactOptional().register(keyFacts, {}),
+      serverName: hostName.exactOptional().register(keyFacts, {}),
       verify: z.boolean().prefault(true).register(keyFacts, {}),
     }),
     credentials: z.strictObject({

@@ -65,6 +65,10 @@ function isHost(host: string): boolean {
   return isIP(host.replace(/%.*$/, '')) !== 0 || /^(?![\d.]+(?:$|-))[\p{L}\p{N}_.-]+$/u.test(host);
 }
 
+export const hostName = readAs('config.expects.host-name', (text) =>
+  isHost(text) ? text : undefined,
+);
+
 /** An address where we listen; `port`: the default. */
 export function listenAddress(port?: number) {
   return readAs('config.expects.listen-address', parseHostPort, {

@@ -30,6 +30,8 @@ const accessShape = {
       cert: text.exactOptional(),
       key: text.exactOptional(),
       passphrase: text.exactOptional(),
+      /** The name that the server's certificate must have, instead of the host. */
+      serverName: text.exactOptional(),
       /** Accepts any certificate of the server. For tests only: it allows a man in the middle. */
       insecure: z.boolean().exactOptional(),
     })

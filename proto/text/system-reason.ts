@@ -27,6 +27,7 @@ const others = {
   expired: /certificate has expired/,
   early: /certificate is not yet valid/,
   'other-name': /Hostname\/IP does not match certificate's altnames: .*/,
+  'server-name': /the certificate is for another name: set registry\.tls\.serverName to one of/,
   'own-expired': /alert certificate expired/,
   'own-missing': /alert certificate required/,
   'own-refused':

@@ -13,7 +13,7 @@ const layout = {
   registry: {
     connection: under('registry', 'kind', 'addresses', 'tenants', 'pollMinMs', 'maxReadShare'),
     login: under('registry.credentials', 'account', 'password', 'token'),
-    'registry-tls': under('registry.tls', 'verify', 'ca', 'cert', 'key'),
+    'registry-tls': under('registry.tls', 'verify', 'ca', 'serverName', 'cert', 'key'),
     driver: [optionsKey],
   },
   pool: {

@@ -27,8 +27,8 @@ export async function askRegistry(
   const startMs = performance.now();
   let dispatcher: Agent | undefined;
   try {
-    const { insecure, ...pems } = tls?.() ?? {};
-    dispatcher = new Agent({ connect: { ...pems, ...trustOptions({ ca: pems.ca, insecure }) } });
+    const { insecure, serverName, ...pems } = tls?.() ?? {};
+    dispatcher = new Agent({ connect: { ...pems, ...trustOptions({ ca: pems.ca, serverName, insecure }) } });
     const response = await request(new URL('/v4/default/registry/version', address), {
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
       dispatcher,

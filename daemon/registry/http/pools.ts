@@ -1,11 +1,11 @@
 // Keep-alive connection pools for the addresses of one registry, one for each use.
 
 import { buildConnector, Pool } from 'undici';
-import { certificateProblem, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
+import { certificateProblem, renewed } from '../../support/renewed-certificates.ts';
 import { trustSystemCas } from '../../support/system-ca.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
-import { trustOptions } from './tls-options.ts';
+import { trustOptions, type ClientTls } from './tls-options.ts';
 
 /** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
 const shutdownWindowMs = 3_000;
@@ -17,7 +17,7 @@ export interface HttpPoolsOptions<Use extends string> {
   readonly connections: Readonly<Record<Use, number>>;
   /** The timeout of a call. Connecting gets half of it, so that an absent server differs from a slow one. */
   readonly connectTimeoutMs: number;
-  readonly tls: (TlsTexts & { readonly insecure?: boolean | undefined }) | undefined;
+  readonly tls: ClientTls | undefined;
   /** Cut connections of this use are ignored, because they show nothing about the registry. */
   readonly aside?: Use | undefined;
   /**
@@ -93,15 +93,15 @@ export function createHttpPools<Use extends string>(
 }
 
 /** Connects with the current content of the certificate files. */
-function connectorOf(tls: TlsTexts & { insecure?: boolean | undefined }, timeout: number) {
+function connectorOf(tls: ClientTls, timeout: number) {
   let loaded = '';
   let connector: buildConnector.connector | undefined;
   return (...[wanted, done]: Parameters<buildConnector.connector>): void => {
-    const { insecure, ...pem } = renewed(tls);
+    const { insecure, serverName, ...pem } = renewed(tls);
     const now = JSON.stringify(pem);
     // Reused while the certificates are the same, because it caches TLS sessions.
     if (connector === undefined || now !== loaded) {
-      connector = buildConnector({ timeout, ...pem, ...trustOptions({ ca: pem.ca, insecure }) });
+      connector = buildConnector({ timeout, ...pem, ...trustOptions({ ca: pem.ca, serverName, insecure }) });
       loaded = now;
     }
     connector(wanted, done);

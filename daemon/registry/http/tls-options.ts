@@ -12,13 +12,17 @@ export interface ClientTls extends TlsTexts {
 }
 
 /** Returns the options that decide whether a server is trusted, without `ca` itself. */
-export function trustOptions({ ca, serverName, insecure }: ClientTls) {
+export function trustOptions({ ca, serverName, insecure }: ClientTls, isProxy = false) {
   return {
+    // TLS has no server names that are addresses.
+    ...(serverName !== undefined && isIP(serverName) === 0 && { servername: serverName }),
     rejectUnauthorized: insecure !== true,
     // Each given certificate is trusted, not only roots.
     allowPartialTrustChain: ca !== undefined,
-    checkServerIdentity: (host: string, peer: PeerCertificate) =>
-      checkName(serverName ?? host, peer),
+    checkServerIdentity: (host: string, peer: PeerCertificate) => {
+      const error = checkName(serverName ?? host, peer);
+      return error === undefined || isProxy ? error : withRemedy(error, peer);
+    },
   };
 }
 
@@ -26,4 +30,13 @@ export function trustOptions({ ca, serverName, insecure }: ClientTls) {
 function checkName(name: string, peer: PeerCertificate): Error | undefined {
   const isNamed = isIP(name) === 6 && new X509Certificate(peer.raw).checkIP(name) !== undefined;
   return isNamed ? undefined : checkServerIdentity(name, peer);
+}
+
+/** Names the setting, in the words that proto/text/system-reason.ts translates. */
+function withRemedy(error: Error, { subjectaltname = '', subject }: PeerCertificate): Error {
+  const listed = subjectaltname.match(/(?<=(?:^|, )(?:DNS|IP Address):)[\w.:*-]+/g);
+  const names = (listed ?? [subject?.CN ?? []].flat()).slice(0, 4).join(', ');
+  if (names === '') return error;
+  error.message = `the certificate is for another name: set registry.tls.serverName to one of '${names}'`;
+  return error;
 }

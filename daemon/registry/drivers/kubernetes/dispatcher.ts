@@ -1,6 +1,5 @@
 // Connections that accept the same certificates and proxies as those of kubectl.
 
-import { isIP } from 'node:net';
 import { DEFAULT_CIPHERS } from 'node:tls';
 import type { Dispatcher } from 'undici';
 import { internetAgent, type InternetOptions } from '../../../support/proxy/internet-agent.ts';
@@ -30,16 +29,14 @@ export function dispatcherOf(
   });
 }
 
-function optionsOf(tls: Tls) {
-  const { ca, cert, key, serverName } = tls;
+function optionsOf(tls: Tls, isProxy = false) {
+  const { ca, cert, key } = tls;
   return defined({
     ca,
     cert,
     key,
     ciphers,
-    // TLS has no server names that are addresses.
-    servername: isIP(serverName ?? '') === 0 ? serverName : undefined,
-    ...trustOptions(tls),
+    ...trustOptions(tls, isProxy),
   });
 }
 
@@ -51,7 +48,7 @@ function proxyOptions(proxy: string | false | undefined, tls: Tls): InternetOpti
   // kubectl checks a proxy like the cluster. The usual authorities count too, as for other proxies.
   trustSystemCas();
   const ca = tls.ca && [tls.ca, ...trustedCas()].join('\n');
-  return { route, proxyTls: optionsOf({ ...tls, ca, serverName: undefined }) };
+  return { route, proxyTls: optionsOf({ ...tls, ca, serverName: undefined }, true) };
 }
 
 /** Undici treats a key with the value `undefined` as given. */

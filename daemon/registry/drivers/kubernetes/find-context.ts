@@ -29,7 +29,8 @@ export function findContext(
   context: string | undefined,
   registry: RegistryAccess,
 ): KubeContext {
-  const found = foundContext(file, context, registry);
+  const serverName = registry.tls?.serverName;
+  const found = { ...foundContext(file, context, registry), ...(serverName !== undefined && { serverName }) };
   // A pod needs no proxy to reach the API server of its own cluster.
   if (found.source === podSource) return { ...found, proxy: false };
   const { proxy = '', server } = found;

@@ -112,9 +112,9 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
     servers: serversOf(addresses),
     secure: schemes.has(true)
       ? () => {
-          const { insecure, ...texts } = renewed(tls);
+          const { insecure, serverName, ...texts } = renewed(tls);
           if (texts.ca === undefined) trustSystemCas();
-          return { ...texts, ...trustOptions({ ca: texts.ca, insecure }) };
+          return { ...texts, ...trustOptions({ ca: texts.ca, serverName, insecure }) };
         }
       : undefined,
     roots: rootsOf(settings),

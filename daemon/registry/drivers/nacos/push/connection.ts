@@ -18,6 +18,8 @@ export interface ConnectionOptions {
   /** `host:port`. */
   readonly target: string;
   readonly credentials: ChannelCredentials;
+  /** The name that the server's certificate must have, instead of the host. */
+  readonly serverName?: string | undefined;
   /** Deadline of each request. */
   readonly timeoutMs: number;
   readonly clock: Clock;
@@ -76,6 +78,7 @@ export async function openConnection(options: ConnectionOptions): Promise<PushCo
     'grpc.enable_retries': 0,
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1,
+    ...(options.serverName !== undefined && { 'grpc.ssl_target_name_override': options.serverName }),
   });
   const ended = Promise.withResolvers<Disconnect>();
   let closed = false;

@@ -143,6 +143,7 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
     return openConnection({
       target: `${hostname}:${httpPort + settings.pushPortOffset}`,
       credentials: credentialsFor(address, settings.tls),
+      serverName: settings.tls?.serverName,
       timeoutMs: settings.requestTimeoutMs,
       clock,
       signal: stopping.signal,
