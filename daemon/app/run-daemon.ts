@@ -160,7 +160,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   unfollow();
   directory.stop();
   if (reason === 'restart') {
-    await stopKeepingAlive(syncer);
+    await syncer.stop();
     logger.info({}, 'stopped, and restarting');
     return 'restart';
   }
@@ -214,16 +214,9 @@ const lingerMs = 5_000;
 
 /** Stops the syncer, and ends the process even if something still keeps it alive. */
 async function endSoon(syncer: Syncer, logger: Logger): Promise<void> {
-  await stopKeepingAlive(syncer);
+  await syncer.stop();
   logger.info({}, 'stopped');
   setTimeout(() => process.exit(), lingerMs).unref();
-}
-
-/** Keeps the process alive while the syncer stops: its own timers do not, and after a leave nothing else does. */
-async function stopKeepingAlive(syncer: Syncer): Promise<void> {
-  const hold = setInterval(() => undefined, 60_000);
-  await syncer.stop();
-  clearInterval(hold);
 }
 
 function aborted(signal: AbortSignal): Promise<string> {

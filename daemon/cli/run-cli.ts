@@ -12,6 +12,7 @@ import {
   type Locale,
 } from '../../proto/text/translator.ts';
 import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
+import { keepingAlive } from '../support/keep-alive.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
 import { runProgram } from './program.ts';
@@ -24,10 +25,10 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
   const json = argv.includes('--json');
   const translate = await loadTranslator(locale);
   const t: Translate = json ? translate : (key, parameters) => harmless(translate(key, parameters));
-  // A command may wait for nothing but a timer of the clock or a driver's thread, which do not keep the process alive.
-  const keepAlive = setInterval(() => undefined, 86_400_000);
   try {
-    return await runProgram(commands, argv, { io, t, locale, version: productVersion() });
+    return await keepingAlive(() =>
+      runProgram(commands, argv, { io, t, locale, version: productVersion() }),
+    );
   } catch (thrown) {
     const error = asSyncerError(thrown);
     // Not an error: the person pressed Ctrl-C.
@@ -40,8 +41,6 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
       t,
     );
     return error.exitCode;
-  } finally {
-    clearInterval(keepAlive);
   }
 }
 

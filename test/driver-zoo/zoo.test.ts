@@ -116,6 +116,10 @@ describe('a driver that cannot be loaded', () => {
 });
 
 describe('a driver that behaves', () => {
+  it('may wait for a timer while it loads', async () => {
+    expect(presentCount(await release('waits-at-load'))).toBe(herdSize);
+  });
+
   it('reports its view and answers without a fault', async () => {
     const observed = await release('behaves');
     expect(presentCount(observed)).toBe(herdSize);

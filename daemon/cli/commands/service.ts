@@ -84,6 +84,8 @@ const runCommand: CommandSpec = {
     const config = required(options, 'config', '--config <file>');
     const dataDir = required(options, 'dataDir', '--data-dir <directory>');
     const program = [...process.execArgv, ...process.argv.slice(1, 2)];
+    // The daemon would miss a signal that came while this command was loading, and run for good.
+    if (session.io.interrupt.aborted) throw new SyncerError('request.cancelled');
     return superviseDaemon({
       args: [...program, 'daemon', '--config', config, '--data-dir', dataDir],
       logFile: dataPath(dataDir, failureLogName),

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { DriverFixture } from '../../driver-kit/conformance/fixture.ts';
 import { htmlReport, type ReportWords } from '../../driver-kit/conformance/report.ts';
-import { tryPromises, type PromiseResult } from '../../driver-kit/conformance/run.ts';
+import { tryPromises, withDeadline, type PromiseResult } from '../../driver-kit/conformance/run.ts';
 import type { DriverDescription } from '../../registry/plugin/definition.ts';
 import { describeDriver } from '../../registry/plugin/describe.ts';
 import { inLanguage } from '../../registry/plugin/definition.ts';
@@ -28,7 +28,8 @@ export async function tryDriver(
 ): Promise<Trial> {
   const { location } = project;
   const description = describeDriver(location);
-  const { makeFixture, lacks = {} } = await project.loadFixture();
+  // Its module may wait for something that never comes.
+  const { makeFixture, lacks = {} } = await withDeadline(project.loadFixture());
   const results = await tryPromises({
     lacks,
     only,

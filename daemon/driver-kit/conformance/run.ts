@@ -184,14 +184,17 @@ function collect(makeFixture: () => Promise<RegistryFixture>, lacks: Lacks): rea
   return groups;
 }
 
-async function withDeadline(work: Promise<void>, deadlineMs: number): Promise<void> {
+export async function withDeadline<Result>(
+  work: Promise<Result>,
+  deadlineMs = defaultDeadlineMs,
+): Promise<Result> {
   const { promise, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(
     () => reject(new Error(`it did not end within ${deadlineMs / 1_000} s`)),
     deadlineMs,
   );
   try {
-    await Promise.race([work, promise]);
+    return await Promise.race([work, promise]);
   } finally {
     clearTimeout(timer);
   }

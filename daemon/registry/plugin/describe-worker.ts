@@ -2,6 +2,7 @@
 
 import { workerData, type MessagePort } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
+import { keepingAlive } from '../../support/keep-alive.ts';
 import { loadDefinition } from './load-definition.ts';
 
 const { url, flag, port } = workerData as {
@@ -17,7 +18,7 @@ const wake = (): void => {
 // A module that calls `process.exit` ends only this thread, and `describe.ts` must not wait for it.
 process.on('exit', wake);
 try {
-  const { description } = await loadDefinition(url);
+  const { description } = await keepingAlive(() => loadDefinition(url));
   port.postMessage({ description });
 } catch (error) {
   port.postMessage({ message: errorMessage(error) });

@@ -5,6 +5,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { RegistryChange, RegistryCondition } from '../driver.ts';
 import { loadClock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import { keepingAlive } from '../../support/keep-alive.ts';
 import { systemRandom } from '../../support/random.ts';
 import { errorTextOf, type PluginDriver } from './definition.ts';
 import { loadDefinition } from './load-definition.ts';
@@ -147,7 +148,7 @@ function* framesOf(change: RegistryChange, number: number): Generator<object> {
 }
 
 try {
-  serve(await createDriver());
+  serve(await keepingAlive(createDriver));
 } catch (error) {
   post({ type: 'not-made', stage: 'load', message: describeError(error) });
 }
