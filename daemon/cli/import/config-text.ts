@@ -71,6 +71,8 @@ function registryLines(site: Site, { t, locale }: Language): readonly string[] {
   } else if (login.length > 0) lines.push('credentials:', ...indented(login));
   if (site.unverified === true)
     lines.push(...comment(t('cli.import.comment.unverified')), 'tls:', '  verify: false');
+  else if (site.serverName !== undefined)
+    lines.push('tls:', `  serverName: ${flow(site.serverName)}`);
   const described = new Map(Object.entries(kinds[kind].options));
   const values = Object.entries(options).flatMap(([name, value]) => {
     const option = described.get(name);

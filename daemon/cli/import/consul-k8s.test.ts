@@ -101,3 +101,34 @@ describe('the values of consul-k8s', () => {
     expect(() => importOf('toK8S: maybe')).toThrow('syncCatalog.toK8S cannot be “maybe”');
   });
 });
+
+describe('the import of Helm values', () => {
+  const servers =
+    'externalServers: { enabled: true, hosts: [10.4.0.20], tlsServerName: server.dc1.consul }';
+
+  it('writes the name that the certificate of Consul is for', () => {
+    const { registry } = importOf('', `global: { tls: { enabled: true } }\n${servers}`);
+    expect(registry('consul').tls).toMatchObject({ serverName: 'server.dc1.consul' });
+  });
+
+  it('names each key that had no effect', () => {
+    const { notes } = importOf(
+      'toK8S: false, k8sPrefix: c-, consulPrefix: {{ prefix }}',
+      `global: { datacenter: dc2, image: null }\nui: { enabled: true }\n${servers}`,
+    );
+    expect(notes.filter((note) => note.startsWith('not-used'))).toEqual([
+      'not-used: syncCatalog.k8sPrefix',
+      'not-used: syncCatalog.consulPrefix',
+      'not-used: global.datacenter',
+      'not-used: ui',
+      'not-used: externalServers.tlsServerName',
+    ]);
+  });
+
+  it.each([
+    ['toConsul: false', 'no-direction: toConsul, toK8S'],
+    ['k8sAllowNamespaces: []', 'no-namespace: k8sAllowNamespaces, k8sDenyNamespaces'],
+  ])('gives only the reason if nothing is copied with %s', (keys, note) => {
+    expect(importOf(`toK8S: false, ${keys}`).notes).toEqual([note]);
+  });
+});

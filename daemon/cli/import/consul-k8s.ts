@@ -1,16 +1,13 @@
 // Translates `syncCatalog` in the Helm values of consul-k8s. Missing keys have the defaults of the chart. Pure.
 
 import { SyncerError } from '../../../proto/errors.ts';
+import { hostName } from '../../config/values.ts';
 import { bracketed } from '../../support/address.ts';
 import { fieldsOf, flagOf, listOf, textOf, type Fields } from './documents.ts';
+import type { Release } from './helm-releases.ts';
 import { differs, todo } from './setup.ts';
 import type { ImportOptions, Note, Setup, Site, Transfer } from './setup.ts';
-
-/** The name and the namespace of a Helm release, which its values do not contain. */
-interface Release {
-  readonly name?: string | undefined;
-  readonly namespace?: string | undefined;
-}
+import { tracked } from './unread.ts';
 
 const translatedKeys = [
   'enabled',
@@ -67,25 +64,31 @@ function readerOf(values: Fields) {
 }
 type Values = ReturnType<typeof readerOf>;
 
-export function setupOfConsulK8s(
-  given: Fields,
-  release: Release,
-  { paused }: ImportOptions,
-): Setup {
-  const values = readerOf(given);
+export function setupOfConsulK8s(release: Release, { paused }: ImportOptions): Setup {
+  const { fields, unread } = tracked(release.values);
+  const values = readerOf(fields);
+  const notes = [...release.notes];
+  const nothing = (reason: Note): Setup => ({
+    tool: 'consul-k8s',
+    sites: [],
+    transfers: [],
+    notes: [reason, ...release.notes],
+  });
   const { text, flag } = values;
   const isEnabled =
     text('syncCatalog.enabled') === '-'
       ? flag('global.enabled', true)
       : flag('syncCatalog.enabled', false);
-  if (!isEnabled && !paused) {
-    const notes = [differs('paused', 'syncCatalog.enabled')];
-    return { tool: 'consul-k8s', sites: [], transfers: [], notes };
-  }
-  const notes: Note[] = [];
+  if (!isEnabled && !paused) return nothing(differs('paused', 'syncCatalog.enabled'));
   const toK8s = flag('syncCatalog.toK8S', true);
   const toConsul = flag('syncCatalog.toConsul', true);
-  const { allowed, denied } = namespacesOf(values);
+  if (!toK8s && !toConsul) return nothing(differs('no-direction', 'toConsul, toK8S'));
+  const { allowed, denied } = toConsul ? namespacesOf(values, notes) : { allowed: [], denied: [] };
+  if (toConsul && allowed?.length === 0) {
+    const reason = differs('no-namespace', 'k8sAllowNamespaces, k8sDenyNamespaces');
+    if (!toK8s) return nothing(reason);
+    notes.push(reason);
+  }
   const consul = consulSite(values, release, notes);
   const kubernetes: Site = {
     name: 'kubernetes',
@@ -127,20 +130,30 @@ export function setupOfConsulK8s(
     notes.push(differs('external-name', 'toK8S'));
     if (release.namespace === undefined) notes.push(todo('release-namespace', kubernetes.name));
   }
-  for (const key of Object.keys(fieldsOf(given.syncCatalog))) {
-    if (deploymentKeys.includes(key)) notes.push(differs('deployment', key));
-    else if (!translatedKeys.includes(key)) notes.push(differs('unknown-key', key));
-  }
-  return { tool: 'consul-k8s', sites: [kubernetes, consul], transfers, notes };
+  const all = [...notes, ...notesOnUnread(release.values, unread())];
+  return { tool: 'consul-k8s', sites: [kubernetes, consul], transfers, notes: all };
+}
+
+/** Gives the reason where it is known. */
+function notesOnUnread({ syncCatalog }: Fields, paths: readonly string[]): readonly Note[] {
+  const keys = Object.keys(fieldsOf(syncCatalog)).filter((key) => !translatedKeys.includes(key));
+  const explained = new Set(keys.map((key) => `syncCatalog.${key}`));
+  return [
+    ...keys.map((key) => differs(deploymentKeys.includes(key) ? 'deployment' : 'unknown-key', key)),
+    ...paths.filter((path) => !explained.has(path)).map((path) => differs('not-used', path)),
+  ];
 }
 
 /** `allowed` is `undefined` for all namespaces. A denied namespace is never allowed. */
-function namespacesOf({ text, list }: Values) {
+function namespacesOf({ text, list }: Values, notes: Note[]) {
   const denied = list('syncCatalog.k8sDenyNamespaces', ['kube-system', 'kube-public']);
   const single = text('syncCatalog.k8sSourceNamespace');
   const listed = single === '' ? list('syncCatalog.k8sAllowNamespaces', ['*']) : [single];
   // consul-k8s compares names exactly, so `team-*` matches no namespace there, and must match none here.
   const isName = (name: string): boolean => /^[a-z\d-]+$/.test(name);
+  for (const name of [...listed.filter((one) => one !== '*'), ...denied]) {
+    if (!isName(name)) notes.push(differs('not-a-namespace', name));
+  }
   const allowed = [...new Set(listed)].filter((name) => isName(name) && !denied.includes(name));
   return { allowed: listed.includes('*') ? undefined : allowed, denied: denied.filter(isName) };
 }
@@ -178,11 +191,14 @@ function consulSite(values: Values, release: Release, notes: Note[]): Site {
   const name = 'consul';
   const hasTls = flag('global.tls.enabled', false);
   const scheme = hasTls ? 'https' : 'http';
-  const external = flag('externalServers.enabled', false) ? list('externalServers.hosts', []) : [];
+  const isExternal = flag('externalServers.enabled', false);
+  const external = isExternal ? list('externalServers.hosts', []) : [];
   // A host may also be a command (`exec=…`) with secrets of a cloud provider.
   const hosts = external.filter((host) => /^[\w.-]+$|^[\da-f:]+$/i.test(host));
-  const port = text('externalServers.httpsPort') || '8501';
-  const addresses = hosts.map((host) => `${scheme}://${bracketed(host)}:${port}`);
+  if (hosts.length < external.length) notes.push(differs('bad-address', 'externalServers.hosts'));
+  const addresses = hosts.map(
+    (host) => `${scheme}://${bracketed(host)}:${text('externalServers.httpsPort') || '8501'}`,
+  );
   if (addresses.length === 0) {
     const chart = text('nameOverride') || usualName;
     const prefix =
@@ -207,7 +223,15 @@ function consulSite(values: Values, release: Release, notes: Note[]): Site {
       notes.push(differs('mirroring', 'consulNamespaces.mirroringK8S', options));
     }
   }
-  return { name, kind: 'consul', addresses, credentials: {}, options };
+  const serverName = hasTls && isExternal ? serverNameOf(values, notes) : undefined;
+  return { name, kind: 'consul', addresses, credentials: {}, options, serverName };
+}
+
+function serverNameOf({ text }: Values, notes: Note[]): string | undefined {
+  const key = 'externalServers.tlsServerName';
+  if (hostName.safeParse(text(key)).success) return text(key);
+  if (text(key) !== '') notes.push(differs('not-used', key));
+  return undefined;
 }
 
 /** Braces would be placeholders in a rule. They come from a template that was not rendered. */

@@ -11,17 +11,15 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns all documents of a text. Throws a `SyncerError`, which quotes no value of the text. */
 export function documentsIn(text: string, source: string): readonly unknown[] {
-  checkValueCount(text, source);
   const plain = withPlainBlanks(text.replaceAll('\r\n', '\n'));
   const isJson = /^(?:\s*(?:\/\/|#).*\n)*\s*(?:\{|\/\*)/.test(plain);
+  const yaml = isJson ? asYaml(plain) : plain;
+  checkValueCount(yaml, source);
   const lineCounter = new LineCounter();
   const options = { lineCounter, prettyErrors: false, uniqueKeys: false, merge: true };
   let line = 1;
   try {
-    const documents = parseAllDocuments(isJson ? asYaml(plain) : plain, {
-      ...options,
-      logLevel: 'error',
-    });
+    const documents = parseAllDocuments(yaml, { ...options, logLevel: 'error' });
     return documents.map((document): unknown => {
       const [error] = document.errors;
       line = lineCounter.linePos(error?.pos[0] ?? document.range[0]).line;
@@ -43,9 +41,12 @@ function asYaml(json: string): string {
   });
 }
 
+export function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
 export function fieldsOf(value: unknown): Fields {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return isObject ? (value as Fields) : {};
+  return isFields(value) ? value : {};
 }
 
 /** A single value counts as a list of one. */

@@ -1,10 +1,11 @@
 // The clusters and tasks of nacos-sync, from a dump of its database or from the answers of its API. Pure.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import { fieldsOf, textOf } from './documents.ts';
+import { fieldsOf, textOf, type Fields } from './documents.ts';
 import { differs, type Note } from './setup.ts';
 import { tablesIn, type DumpedTable } from './sql-dump.ts';
 import { DamagedDump } from './sql-statements.ts';
+import { tracked } from './unread.ts';
 
 /** The fields in the API. A column has the same name with underscores. */
 const clusterFields = [
@@ -22,9 +23,12 @@ const taskFields = [
   'destClusterId',
   'serviceName',
   'groupName',
+  'nameSpace',
   'version',
   'taskStatus',
 ] as const;
+/** nacos-sync fills these itself, so they are not part of a setup. */
+const internalColumns = ['id', 'task_id', 'operation_id', 'worker_ip', 'status'];
 
 /** Missing values are empty. */
 export type Cluster = Readonly<Record<(typeof clusterFields)[number], string>>;
@@ -33,6 +37,10 @@ export type Task = Readonly<Record<(typeof taskFields)[number], string>>;
 export interface NacosSyncData {
   readonly clusters: readonly Cluster[];
   readonly tasks: readonly Task[];
+  /** Whether the schema is that of 0.4.6 or earlier, whose clusters have no namespace. */
+  readonly isOldSchema: boolean;
+  /** Columns with a value that no released schema has. */
+  readonly unread: readonly string[];
   readonly notes: readonly Note[];
 }
 
@@ -40,10 +48,33 @@ export function dataOfModels(
   clusters: readonly unknown[],
   tasks: readonly unknown[],
 ): NacosSyncData {
+  const data = dataOfRows(clusters.map(fieldsOf), tasks.map(fieldsOf), (field) => field);
+  const notes = [differs('api-lacks', 'cluster_level, version')];
+  if (data.isOldSchema) notes.push(differs('old-api', 'name_space, user_name'));
+  return { ...data, notes };
+}
+
+function dataOfRows(
+  clusters: readonly Fields[],
+  tasks: readonly Fields[],
+  keyOf: (field: string) => string,
+): Omit<NacosSyncData, 'notes'> {
+  const unread = new Set<string>();
+  const read = <Name extends string>(table: string, names: readonly Name[], given: Fields) => {
+    const row = tracked(given);
+    const picked = pick(names, (name) => row.fields[keyOf(name)]);
+    for (const key of row.unread()) {
+      if (!internalColumns.includes(columnOf(key))) unread.add(`${table}.${key}`);
+    }
+    return picked;
+  };
+  const has = (rows: readonly Fields[], field: string) => rows.some((row) => keyOf(field) in row);
   return {
-    clusters: clusters.map((model) => pick(clusterFields, (name) => fieldsOf(model)[name])),
-    tasks: tasks.map((model) => pick(taskFields, (name) => fieldsOf(model)[name])),
-    notes: [differs('api-lacks', 'cluster_level, version')],
+    clusters: clusters.map((row) => read('cluster', clusterFields, row)),
+    tasks: tasks.map((row) => read('task', taskFields, row)),
+    // Rows that have only a few chosen columns say nothing about the schema.
+    isOldSchema: !has(clusters, 'namespace') && (has(tasks, 'nameSpace') || has(tasks, 'taskId')),
+    unread: [...unread],
   };
 }
 
@@ -52,12 +83,15 @@ export function dataOfDump(dump: string, source: string, database?: string): Nac
   const lineAt = (offset: number): number => dump.slice(0, offset).split('\n').length;
   try {
     const { cluster, task } = tablesOfNacosSync(dump, source, database);
-    const clusters = cluster
-      .rows()
-      .map((row) => pick(clusterFields, (name) => row[columnOf(name)]));
-    const tasks = task.rows().map((row) => pick(taskFields, (name) => row[columnOf(name)]));
-    // Other tables may hold any bytes, but these must have been decoded correctly.
-    const garbled = /[^"]*\uFFFD/.exec(JSON.stringify([clusters, tasks]))?.[0];
+    const data = dataOfRows(cluster.rows(), task.rows(), columnOf);
+    const { clusters, tasks } = data;
+    // Other tables may hold any bytes, but these must have been decoded correctly. A wrong `name_space` gets a note.
+    const garbled = /[^"]*\uFFFD/.exec(
+      JSON.stringify(
+        [clusters, tasks],
+        [...clusterFields, ...taskFields.filter((name) => name !== 'nameSpace')],
+      ),
+    )?.[0];
     if (garbled !== undefined) {
       const line = lineAt(Math.max(dump.indexOf(garbled), dump.indexOf('\uFFFD')));
       throw new SyncerError('file.encoding', { file: source, line });
@@ -72,7 +106,7 @@ export function dataOfDump(dump: string, source: string, database?: string): Nac
       ...(isCut ? [differs('no-end', source)] : []),
       ...(names.some((name) => name.includes('??')) ? [differs('lost-characters', source)] : []),
     ];
-    return { clusters, tasks, notes };
+    return { ...data, notes };
   } catch (thrown) {
     if (!(thrown instanceof DamagedDump)) throw thrown;
     throw new SyncerError('import.dump-damaged', { source, line: lineAt(thrown.offset) });
@@ -102,7 +136,7 @@ function tablesOfNacosSync(dump: string, source: string, wanted: string | undefi
   throw new SyncerError('import.which-database', { source, databases });
 }
 
-function columnOf(field: string): string {
+export function columnOf(field: string): string {
   return field.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 

@@ -182,3 +182,44 @@ describe('the sites for the clusters of nacos-sync', () => {
     },
   );
 });
+
+describe('the schemas of nacos-sync', () => {
+  const two = [cluster('a'), cluster('b')];
+  const staging = task('a', 'b', 'orders', { name_space: 'staging' });
+
+  it('have the namespace in the task up to 0.4.6', () => {
+    const { sites, registry, notes } = importOf(two, [staging]);
+    expect(sites.map((site) => registry(site).options.namespace)).toEqual(['staging', 'staging']);
+    expect(notes).toEqual([]);
+    const { copiesOf } = importOf(two, [staging, task('a', 'b', 'stock')]);
+    expect(copiesOf('a-staging', 'orders')).toEqual(['b-staging: default/orders']);
+    expect(copiesOf('a', 'stock')).toEqual(['b: default/stock']);
+    expect(copiesOf('a', 'orders')).toEqual([]);
+  });
+
+  it.each([
+    ['from 0.4.7 on', cluster('a', 'NACOS', { namespace: '' })],
+    ['from a Consul', cluster('a', 'CONSUL')],
+  ])('do not use it %s', (_, source) => {
+    const { registry, notes } = importOf([source, cluster('b')], [staging]);
+    expect(registry('b').options.namespace).not.toBe('staging');
+    expect(notes).toEqual(['task-namespace: orders (a → b)']);
+  });
+
+  it('may have a namespace in the group up to 0.4.4', () => {
+    const { notes } = importOf(two, [task('a', 'b', 'dev/orders', { name_space: '' })]);
+    expect(notes).toEqual(['old-group: dev/orders (a → b)']);
+  });
+
+  it('get a note for each column without an effect', () => {
+    const { notes } = importOf(
+      [cluster('a', 'CONSUL', { password: 'x', zone: 'z' }), cluster('b')],
+      [task('a', 'b', 'orders', { version: '2', worker_ip: '10.1.0.9' })],
+    );
+    expect(notes).toEqual([
+      'not-used: password (a)',
+      'not-used: version (orders 2)',
+      'not-used: cluster.zone',
+    ]);
+  });
+});

@@ -2,7 +2,7 @@
 
 import type { DriverName } from '../../registry/driver-names.ts';
 import { listOf, textOf } from './documents.ts';
-import type { Cluster, NacosSyncData, Task } from './nacos-sync-data.ts';
+import { columnOf, type Cluster, type NacosSyncData, type Task } from './nacos-sync-data.ts';
 import {
   appOf,
   inNamespace,
@@ -12,6 +12,7 @@ import {
   subjectOf,
 } from './setup-builder.ts';
 import { differs, type ImportOptions, type Setup, type Site } from './setup.ts';
+import { tracked } from './unread.ts';
 
 const kindOfType: ReadonlyMap<string, DriverName> = new Map([
   ['NACOS', 'nacos'],
@@ -35,25 +36,44 @@ interface Route extends Task {
 export function setupOfNacosSync(data: NacosSyncData, { paused }: ImportOptions): Setup {
   const builder = new SetupBuilder();
   const { notes } = builder;
-  const clusters = new Map(
-    data.clusters.map((row) => [row.clusterId, { row, site: siteOf(row, builder) }]),
+  const isWanted = (task: Task): boolean => task.taskStatus === 'SYNC' || paused;
+  const clusters = new Map(data.clusters.map((row) => [row.clusterId, row]));
+  // 0.4.5 and 0.4.6 use the namespace of a task at both ends, if both are a Nacos.
+  const namespaceOf = (task: Task): string =>
+    data.isOldSchema && endsOf(task).every((id) => kindOf(clusters.get(id)) === 'nacos')
+      ? task.nameSpace
+      : '';
+  const uses = Map.groupBy(
+    data.tasks.filter(isWanted).flatMap((task) => endsOf(task).map((id) => ({ id, task }))),
+    ({ id }) => id,
+  );
+  const sites = new Map(
+    data.clusters.map((row) => {
+      const namespaces = uses.get(row.clusterId)?.map(({ task }) => namespaceOf(task)) ?? [''];
+      return [row.clusterId, sitesOf(row, namespaces, builder)];
+    }),
   );
   const routes = data.tasks.flatMap((task): readonly Route[] => {
-    const [source, target] = [clusters.get(task.sourceClusterId), clusters.get(task.destClusterId)];
-    const [from, to] = [source?.site, target?.site];
+    const [source, target] = endsOf(task).map((id) => clusters.get(id));
+    // A paused task has no sites of its own, but its note needs names.
+    const [from, to] = endsOf(task).map((id) =>
+      isWanted(task) ? sites.get(id)?.get(namespaceOf(task)) : sites.get(id)?.values().next().value,
+    );
     const subject = subjectOf(
       labelOf(task),
-      from?.name ?? source?.row.clusterName ?? task.sourceClusterId,
-      to?.name ?? target?.row.clusterName ?? task.destClusterId,
+      from?.name ?? source?.clusterName ?? task.sourceClusterId,
+      to?.name ?? target?.clusterName ?? task.destClusterId,
     );
     const names = [task.groupName, task.version, isEverything(task, from) ? '' : task.serviceName];
     if (source === undefined || target === undefined) notes.push(differs('no-cluster', subject));
     else if (from === undefined || to === undefined) notes.push(differs('no-site', subject));
-    else if (task.taskStatus !== 'SYNC' && !paused) notes.push(differs('paused', subject));
+    else if (!isWanted(task)) notes.push(differs('paused', subject));
     else if (!canRun(task, from, to)) notes.push(differs('never-ran', subject));
     else if (builder.accepts(subject, names)) return [{ ...task, from, to }];
     return [];
   });
+  for (const route of routes) noteUnusedColumns(route, data, builder);
+  builder.notUsed(data.unread);
   const relays = data.clusters.filter(({ clusterLevel }) => Number(clusterLevel) !== 0);
   const relayed = relayedBy(new Set(relays.map(({ clusterId }) => clusterId)), routes);
   for (const route of relayed) notes.push(differs('relayed', subjectOfRoute(route)));
@@ -62,9 +82,51 @@ export function setupOfNacosSync(data: NacosSyncData, { paused }: ImportOptions)
   return builder.finish('nacos-sync');
 }
 
+function endsOf(task: Task): readonly string[] {
+  return [task.sourceClusterId, task.destClusterId];
+}
+
+function kindOf(cluster: Cluster | undefined): DriverName | undefined {
+  return kindOfType.get(cluster?.clusterType.toUpperCase() ?? '');
+}
+
+/** Returns the sites of a cluster by the namespaces of its tasks. The empty one stands for the cluster's own. */
+function sitesOf(cluster: Cluster, namespaces: readonly string[], builder: SetupBuilder) {
+  const pairs = [...new Set(namespaces)].sort().map((namespace) => {
+    const { fields, unread } = tracked({ ...cluster, namespace: namespace || cluster.namespace });
+    const site = siteOf(fields, builder);
+    // These two concern the tasks.
+    const keys = unread().filter((key) => key !== 'clusterId' && key !== 'clusterLevel');
+    if (site !== undefined) builder.notUsed(keys.map(columnOf), site.name);
+    return [namespace, site] as const;
+  });
+  return new Map(pairs);
+}
+
+/** The meaning of these columns depends on the kinds of the two ends, and on the release of nacos-sync. */
+function noteUnusedColumns(route: Route, data: NacosSyncData, builder: SetupBuilder): void {
+  const { from, to, nameSpace: namespace, groupName: group } = route;
+  const subject = subjectOfRoute(route);
+  const nacoses = [from, to].filter(({ kind }) => kind === 'nacos');
+  const isInNamespace = nacoses.every(
+    ({ options }) => (options.namespace ?? 'public') === namespace,
+  );
+  if (namespace !== '' && !isInNamespace) {
+    builder.notes.push(differs('task-namespace', subject, { namespace }));
+  }
+  if (route.version !== '' && (from.kind !== 'zookeeper' || isEverything(route, from))) {
+    builder.notUsed(['version'], labelOf(route));
+  }
+  const hasGroup = from.kind !== 'zookeeper' && appOf(group) !== appOf('');
+  if (data.isOldSchema && hasGroup && !(nacoses.length === 2 && isInNamespace)) {
+    const last = nacoses.length === 2 ? '0.4.4' : '0.4.6';
+    builder.notes.push(differs('old-group', subject, { group, last, from: from.kind }));
+  }
+}
+
 function siteOf(cluster: Cluster, builder: SetupBuilder): Site | undefined {
   const { clusterName: name, clusterType: type } = cluster;
-  const kind = kindOfType.get(type.toUpperCase());
+  const kind = kindOf(cluster);
   if (kind === undefined) {
     builder.notes.push(differs('no-driver', name, { type }));
     return undefined;

@@ -134,3 +134,14 @@ describe('the file of polaris-sync', () => {
     expect(() => imported(broken)).not.toThrow('p//w');
   });
 });
+
+it('names the keys of polaris-sync that had no effect', () => {
+  const { notes } = imported(
+    fileOf(task({ ...consul, user: 'u' }, nacos, { service: 'orders', weight: 2 })),
+  );
+  expect(notes).toEqual([
+    'not-used: source.user (task)',
+    'not-used: match[0].weight (task)',
+    'not-used: methods',
+  ]);
+});

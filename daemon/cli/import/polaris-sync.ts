@@ -18,15 +18,18 @@ import {
   type Site,
   type Transfer,
 } from './setup.ts';
+import { tracked } from './unread.ts';
 
 /** The types of registry by their numbers, which protobuf's JSON accepts as well as their names. */
 const types = ['unknown', 'nacos', 'consul', 'polaris', 'kong', 'kubernetes'];
 const kindsWithDriver = ['nacos', 'consul', 'kubernetes'] as const;
 
-export function setupOfPolarisSync(tasks: readonly unknown[], { paused }: ImportOptions): Setup {
+export function setupOfPolarisSync(files: readonly Fields[], { paused }: ImportOptions): Setup {
   const builder = new SetupBuilder();
   const { notes } = builder;
-  for (const [index, task] of tasks.map(fieldsOf).entries()) {
+  const tasks = files.flatMap((file) => listOf(file.tasks));
+  for (const [index, given] of tasks.map(fieldsOf).entries()) {
+    const { fields: task, unread } = tracked(given);
     const name = textOf(task.name) || `tasks[${index}]`;
     const [source, destination] = [fieldsOf(task.source), fieldsOf(task.destination)];
     const matches = listOf(task.match).map(fieldsOf);
@@ -42,8 +45,12 @@ export function setupOfPolarisSync(tasks: readonly unknown[], { paused }: Import
     else if (!flagOf(task.enable, `${name}: enable`, false) && !paused) {
       notes.push(differs('paused', name));
     } else if (services.length === 0) notes.push(differs('no-services', name));
-    else for (const match of services) addMatch(source, destination, match, builder);
+    else {
+      for (const match of services) addMatch(source, destination, match, builder);
+      builder.notUsed(unread(), name);
+    }
   }
+  for (const file of files) builder.notUsed(Object.keys(file).filter((key) => key !== 'tasks'));
   return builder.finish('polaris-sync');
 }
 

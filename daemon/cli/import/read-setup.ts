@@ -7,14 +7,16 @@ import { gunzipSync } from 'node:zlib';
 import { decodeText, encodingOf } from '../../../proto/text/decode-text.ts';
 import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import { programOf } from '../../config/other-programs.ts';
 import { setupOfConsulK8s } from './consul-k8s.ts';
 import { documentsIn, fieldsOf, listOf, objectsWith } from './documents.ts';
 import { allOf, askNacosSync, download, shownUrl } from './download.ts';
+import { releasesIn } from './helm-releases.ts';
 import { dataOfDump, dataOfModels } from './nacos-sync-data.ts';
 import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
-import type { ImportOptions, Setup } from './setup.ts';
-import { bytesOf, maxBytes, tooLarge } from './size-limit.ts';
+import { differs, type ImportOptions, type Setup } from './setup.ts';
+import { bytesOf, checkLineCount, maxBytes, tooLarge } from './size-limit.ts';
 
 /**
  * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.
@@ -69,40 +71,91 @@ export function setupIn(content: Uint8Array, source: string, options: ImportOpti
     return setupOfNacosSync(dataOfDump(dump, source, options.database), options);
   }
   const text = decodeText(bytes, source);
-  if (!/syncCatalog|tasks|taskModels|clusterModels/.test(text)) {
-    throw new SyncerError('import.unknown-format', { source });
-  }
-  const documents = documentsIn(withoutHelmHeadings(text), source).flatMap((document) => [
-    document,
-    ...embeddedIn(document, source),
-  ]);
+  const documents = documentsOf(text, source);
+  const { releases, problem } = releasesIn(documents, source);
+  const [name, namespace] = [/^NAME: (\S+)/m, /^NAMESPACE: (\S+)/m].map(
+    (line) => line.exec(text)?.[1],
+  );
+  const ofReleases = (isDirect: boolean): readonly Found[] =>
+    releases
+      .filter((release) => release.isDirect === isDirect)
+      .map((release, _, all) => ({
+        subject: `consul-k8s (${release.name ?? release.path.join('.')})`,
+        translate() {
+          if (all.length > 1) throw new SyncerError('import.several-releases', { source });
+          const names = { name: release.name ?? name, namespace: release.namespace ?? namespace };
+          return setupOfConsulK8s({ ...release, ...names }, options);
+        },
+      }));
+  const files = documents.flatMap((document) => [document, ...embeddedIn(document, source)]);
+  // 0.2.0 did not see the last kind, so that must not displace what it imported from the same input.
+  const [first, ...others] = [
+    ...ofReleases(true),
+    ...nacosSyncIn(files, source, options),
+    ...polarisSyncIn(files, options),
+    ...ofReleases(false),
+  ];
+  if (first === undefined) throw problem ?? unknownFormat(text, source);
+  const setup = first.translate();
+  const notes = others.map(({ subject }) => differs('other-setup', subject));
+  return { ...setup, notes: [...setup.notes, ...notes] };
+}
 
-  const [values, ...others] = objectsWith('syncCatalog', documents);
-  if (others.length > 0) throw new SyncerError('import.several-releases', { source });
-  if (values !== undefined) {
-    const [name, namespace] = [/^NAME: (\S+)/m, /^NAMESPACE: (\S+)/m].map(
-      (line) => line.exec(text)?.[1],
-    );
-    return setupOfConsulK8s(values, { name, namespace }, options);
+/** One of the setups in an input. */
+interface Found {
+  readonly subject: string;
+  readonly translate: () => Setup;
+}
+
+function documentsOf(text: string, source: string): readonly unknown[] {
+  const hasKey = /syncCatalog|tasks|taskModels|clusterModels/.test(text);
+  // Helm values may also be encoded in a Secret, or only be referred to.
+  if (!hasKey && !/consul|Secret/.test(text)) return [];
+  try {
+    if (!/^(?:USER-SUPPLIED|COMPUTED) VALUES:/m.test(text)) checkLineCount(text, source);
+    const documents = documentsIn(withoutHelmHeadings(text), source);
+    return documents.filter((document) => typeof document === 'object');
+  } catch (thrown) {
+    // Nobody should be asked to correct the syntax of a file that is of another kind.
+    if (!hasKey || programOf(text)?.advice === 'helm') return [];
+    throw thrown;
   }
-  const [clusters, tasks] = ['clusterModels', 'taskModels'].map((key) => {
-    const answers = objectsWith(key, documents);
-    const models = answers.flatMap((answer) => listOf(answer[key]));
-    return answers[0] === undefined ? undefined : allOf(models, answers[0], source);
-  });
-  if (clusters !== undefined && tasks !== undefined) {
+}
+
+function unknownFormat(text: string, source: string): SyncerError {
+  const found = programOf(text);
+  const { program = 'none', advice = 'none' } = found?.advice === 'import' ? {} : { ...found };
+  return new SyncerError('import.unknown-format', { source, program, advice });
+}
+
+function nacosSyncIn(
+  documents: readonly unknown[],
+  source: string,
+  options: ImportOptions,
+): readonly Found[] {
+  const keys = ['clusterModels', 'taskModels'];
+  if (keys.every((key) => objectsWith(key, documents).length === 0)) return [];
+  const translate = (): Setup => {
+    const [clusters, tasks] = keys.map((key) => {
+      const answers = objectsWith(key, documents);
+      const models = answers.flatMap((answer) => listOf(answer[key]));
+      return answers[0] === undefined ? undefined : allOf(models, answers[0], source);
+    });
+    if (clusters === undefined || tasks === undefined) {
+      throw new SyncerError('import.one-list', { source });
+    }
     return setupOfNacosSync(dataOfModels(clusters, tasks), options);
-  }
-  if ((clusters ?? tasks) !== undefined) throw new SyncerError('import.one-list', { source });
+  };
+  return [{ subject: 'nacos-sync', translate }];
+}
+
+function polarisSyncIn(documents: readonly unknown[], options: ImportOptions): readonly Found[] {
   const files = objectsWith('tasks', documents).filter(
     (file) =>
       'methods' in file || listOf(file.tasks).some((task) => 'destination' in fieldsOf(task)),
   );
-  if (files.length === 0) throw new SyncerError('import.unknown-format', { source });
-  return setupOfPolarisSync(
-    files.flatMap((file) => listOf(file.tasks)),
-    options,
-  );
+  if (files.length === 0) return [];
+  return [{ subject: 'polaris-sync', translate: () => setupOfPolarisSync(files, options) }];
 }
 
 function unpacked(bytes: Uint8Array, source: string): Uint8Array {
@@ -140,11 +193,11 @@ function withoutHelmHeadings(text: string): string {
     .replaceAll(/^WARNING: .*/gm, '');
 }
 
-/** Returns the documents of a ConfigMap that may be the files of a tool. */
+/** Returns the documents of a ConfigMap that may be the files of polaris-sync. */
 function embeddedIn(document: unknown, source: string): readonly unknown[] {
   return objectsWith('data', document).flatMap(({ data }) =>
     Object.entries(fieldsOf(data)).flatMap(([key, text]) =>
-      typeof text === 'string' && /"tasks"\s*:|^syncCatalog:/m.test(text)
+      typeof text === 'string' && /"tasks"\s*:/.test(text)
         ? documentsIn(text, `${source} (${key})`)
         : [],
     ),

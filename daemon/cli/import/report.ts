@@ -74,8 +74,9 @@ export function printReport(
     if (notes.length === 0) continue;
     session.line();
     session.paragraph(t(`cli.import.say.${kind}`, { tool }));
-    for (const { subjects, text } of notes) {
-      session.paragraph(`${subjects.join(', ')}: ${text}`, '    ', '  - ');
+    for (const { code, subjects, text } of notes) {
+      const limit = code === 'not-used' || code === 'unknown-key' ? maxKeys : Infinity;
+      session.paragraph(`${someOf(session, subjects, limit)}: ${text}`, '    ', '  - ');
     }
   }
   for (const [index, { step, commands }] of steps.entries()) {
@@ -87,9 +88,16 @@ export function printReport(
 
 /** Notes with the same text become one, so that a hundred paused tasks do not repeat it. */
 function notesOf({ t }: Session, { notes, tool }: Setup, kind: Note['kind']) {
+  // An input can have a note for each of its keys, and translating is slow.
+  const texts = new Map<string, string>();
   const byText = Map.groupBy(
     notes.filter((note) => note.kind === kind),
-    (note) => t(keyOfNote(note), { tool, ...note.parameters }),
+    (note) => {
+      const key = note.code + JSON.stringify(note.parameters);
+      const text = texts.get(key) ?? t(keyOfNote(note), { tool, ...note.parameters });
+      texts.set(key, text);
+      return text;
+    },
   );
   return Array.from(byText, ([text, same]) => ({
     code: same[0]?.code,
@@ -99,11 +107,13 @@ function notesOf({ t }: Session, { notes, tool }: Setup, kind: Note['kind']) {
 }
 
 const maxLabels = 20;
+/** `--json` lists all unused keys. */
+const maxKeys = 200;
 
-function someOf({ t }: Session, labels: readonly string[]): string {
+function someOf({ t }: Session, labels: readonly string[], limit = maxLabels): string {
   const all = [...new Set(labels)];
-  const names = all.slice(0, maxLabels).join(', ');
-  const count = all.length - maxLabels;
+  const names = all.slice(0, limit).join(', ');
+  const count = all.length - limit;
   return count > 0 ? t('cli.import.say.more', { names, count }) : names;
 }
 

@@ -58,6 +58,14 @@ describe('syncer import', () => {
     expect(text).toContain(message);
   });
 
+  it('shortens a long list of unused keys, except in JSON', async () => {
+    const file = join(folder, 'values.yaml');
+    const keys = Array.from({ length: 203 }, (_, at) => `k${at}: 1\n`);
+    writeFileSync(file, `syncCatalog: { enabled: true }\n${keys.join('')}`);
+    expect((await importing(file, '--dry-run')).text).toMatch(/k199\s+and\s+3\s+more/);
+    expect((await importing(file, '--dry-run', '--json')).text).toContain('"k202"');
+  });
+
   it('writes nothing in a dry run, and has no password in its JSON', async () => {
     const { text } = await importing(dump, '--dry-run', '--json');
     expect(JSON.parse(text)).toMatchObject({

@@ -48,6 +48,6 @@ export async function runImport(
     if (!mayWrite) throw new SyncerError('import.exists', taken);
     writeSiteFiles(files);
   }
-  printReport(session, setup, files, !options.dryRun);
+  killable(() => printReport(session, setup, files, !options.dryRun));
   return exitCodes.ok;
 }

@@ -1,6 +1,7 @@
 // Collects the sites and transfers of a tool that has a list of tasks. Leaves out, with a note, what a syncer cannot do.
 
 import { unescape } from 'node:querystring';
+import { isDeepStrictEqual } from 'node:util';
 import { withDefaultPort, withPlainScheme, wordsOf } from '../../../proto/text/typed-text.ts';
 import { baseUrl } from '../../config/values.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
@@ -10,6 +11,7 @@ import type { Credentials, Note, Setup, Site, Tool, Transfer } from './setup.ts'
 
 export class SetupBuilder {
   readonly notes: Note[] = [];
+  readonly #notUsed = new Set<string>();
   readonly #sites: Site[] = [];
   readonly #transfers = new Map<string, Transfer>();
 
@@ -26,6 +28,10 @@ export class SetupBuilder {
       return undefined;
     }
     if (addresses.length < typed.length) this.notes.push(differs('bad-address', given.name));
+    if (given.kind !== 'eureka' && typed.some((text) => userInfo.test(text))) {
+      this.notes.push(differs('login-not-used', given.name));
+    }
+    const credentials = given.kind === 'eureka' ? loginIn(typed) : given.credentials;
     const same = this.#sites.find(
       (site) =>
         site.kind === given.kind &&
@@ -35,15 +41,22 @@ export class SetupBuilder {
     if (same !== undefined) {
       // Transfers already refer to this object.
       if (Object.keys(same.credentials).length === 0) {
-        Object.assign(same.credentials, given.credentials);
+        Object.assign(same.credentials, credentials);
+      } else if (!isDeepStrictEqual({ ...same.credentials, ...credentials }, same.credentials)) {
+        this.notes.push(differs('login-not-used', given.name));
       }
+      const places = same.addresses.map(placeOf);
+      this.notUsed(
+        addresses.filter((address) => !places.includes(placeOf(address))),
+        given.name,
+      );
       return same;
     }
     const site = {
       ...given,
       name: this.#freeName(given.name, given.kind, String(namespace)),
       addresses: [...new Set(addresses)],
-      credentials: { ...(given.kind === 'eureka' ? loginIn(typed) : given.credentials) },
+      credentials: { ...credentials },
     };
     this.#sites.push(site);
     return site;
@@ -71,17 +84,28 @@ export class SetupBuilder {
     return isPlain;
   }
 
+  /** Records keys of a task, a registry or the file that have no effect on the result. */
+  notUsed(keys: readonly string[], owner?: string): void {
+    for (const key of keys) this.#notUsed.add(owner === undefined ? key : `${key} (${owner})`);
+  }
+
   finish(tool: Tool): Setup {
     const transfers = [...this.#transfers.values()];
+    // No file is written then, so only the reasons matter.
+    if (transfers.length === 0) {
+      const notes = this.notes.filter(({ kind }) => kind !== 'todo');
+      return { tool, sites: this.#sites, transfers, notes };
+    }
     const used = new Set(transfers.flatMap(({ from, to }) => [from, to]));
     const ofSites = this.#sites.flatMap((site) => {
-      if (!used.has(site)) return transfers.length === 0 ? [] : [differs('unused', site.name)];
+      if (!used.has(site)) return [differs('unused', site.name)];
       const { account, password } = site.credentials;
       return account !== undefined && password === undefined
         ? [todo('password', site.name, { account })]
         : [];
     });
-    return { tool, sites: this.#sites, transfers, notes: [...this.notes, ...ofSites] };
+    const ofKeys = Array.from(this.#notUsed, (key) => differs('not-used', key));
+    return { tool, sites: this.#sites, transfers, notes: [...this.notes, ...ofSites, ...ofKeys] };
   }
 
   /** The name is also part of a file name, of commands and of the patterns in rules. */

@@ -23,6 +23,8 @@ export interface Site {
   readonly options: Readonly<Record<string, string | boolean | readonly string[]>>;
   /** The old tool accepted any certificate of this registry. */
   readonly unverified?: boolean;
+  /** The name that the registry's certificate must be for, instead of the host of its address. */
+  readonly serverName?: string | undefined;
 }
 
 /** Services that are copied from one site to another. */

@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { imported } from './crossing.fixture.ts';
 import { download } from './download.ts';
+import { checkValueCount } from './size-limit.ts';
 
 it('stops a download that has no end', async () => {
   const chunk = new Uint8Array(16 * 1024 * 1024);
@@ -15,4 +17,17 @@ it('stops a download that has no end', async () => {
   await expect(download(url, new AbortController().signal)).rejects.toMatchObject({
     code: 'import.too-large',
   });
+});
+
+it.each([
+  ['a long line', `# ${'a,'.repeat(500_001)}`],
+  ['the output of helm', `USER-SUPPLIED VALUES:\nnote: |\n${' a\n'.repeat(500_001)}`],
+])('imports %s of any length, as 0.2.0 did', (_, start) => {
+  expect(imported(`${start}\nsyncCatalog: { enabled: true }`).sites).toHaveLength(2);
+});
+
+it('refuses more values than fit into memory, and does not count the commas in a text', () => {
+  const list = '1,'.repeat(1_000);
+  expect(() => checkValueCount(`[${list}]`, 'input', 30_000)).toThrow('lines or values');
+  expect(() => checkValueCount(`["${list}"]`, 'input', 30_000)).not.toThrow();
 });
