@@ -14,6 +14,7 @@ import {
   domainName,
   filePath,
   gossipKey,
+  hostName,
   httpHeaders,
   instant,
   issuerUrl,
@@ -108,6 +109,7 @@ export const configSchema = z.strictObject({
       ca: filePath.exactOptional().register(keyFacts, {}),
       cert: filePath.exactOptional().register(keyFacts, {}),
       key: filePath.exactOptional().register(keyFacts, {}),
+      serverName: hostName.exactOptional().register(keyFacts, {}),
       verify: z.boolean().prefault(true).register(keyFacts, {}),
     }),
     credentials: z.strictObject({
