@@ -162,12 +162,12 @@ export function createApi(
           path: listUrl(path, {
             ...query,
             index: String(blocking.index),
-            wait: `${Math.ceil(waitMs)}ms`,
+            // Consul waits up to a sixteenth longer, and a proxy may allow just `waitMs`: nginx's default is ours.
+            wait: `${Math.ceil(waitMs * (7 / 8))}ms`,
           }),
           use: 'watch' as const,
           signal: blocking.signal,
-          // Consul waits up to a sixteenth longer.
-          waitMs: waitMs * (17 / 16),
+          waitMs,
         };
 
   return {
