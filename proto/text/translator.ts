@@ -4,7 +4,7 @@
 import { IntlMessageFormat } from 'intl-messageformat';
 import { formatters } from './formatters.ts';
 import en from '../locales/en.json' with { type: 'json' };
-import type { Translate } from './message-types.ts';
+import type { MessageParameters, Translate } from './message-types.ts';
 import { plainParameters } from './system-reason.ts';
 
 export const locales = ['en', 'zh-CN'] as const;
@@ -37,13 +37,23 @@ export function translatorOf(locale: Locale, catalogue: Catalogue, errors?: 'ver
         formats.set(key, format);
       }
       const plain = errors === 'verbatim' ? parameters : plainParameters(parameters, translate);
-      return String(format.format<string>({ ...plain }));
+      return String(format.format<string>(withoutSecondStops(pattern, plain)));
     } catch {
       // A parameter is missing. The raw text with its braces is still better than a stack trace.
       return pattern;
     }
   };
   return translate;
+}
+
+/** What a server has said may end with a full stop, where the message has its own. */
+function withoutSecondStops(pattern: string, parameters: MessageParameters) {
+  const values = { ...parameters };
+  for (const [, name = ''] of pattern.matchAll(/\{(detail|reason|warnings)\}+[.。]/g)) {
+    const value = values[name];
+    if (typeof value === 'string') values[name] = value.trimEnd().replace(/(?<!\.)[.。]$/, '');
+  }
+  return values;
 }
 
 /**
