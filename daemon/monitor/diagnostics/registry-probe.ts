@@ -28,7 +28,9 @@ export async function askRegistry(
   let dispatcher: Agent | undefined;
   try {
     const { insecure, serverName, ...pems } = tls?.() ?? {};
-    dispatcher = new Agent({ connect: { ...pems, ...trustOptions({ ca: pems.ca, serverName, insecure }) } });
+    dispatcher = new Agent({
+      connect: { ...pems, ...trustOptions({ ca: pems.ca, serverName, insecure }) },
+    });
     const response = await request(new URL('/v4/default/registry/version', address), {
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
       dispatcher,

@@ -101,7 +101,11 @@ function connectorOf(tls: ClientTls, timeout: number) {
     const now = JSON.stringify(pem);
     // Reused while the certificates are the same, because it caches TLS sessions.
     if (connector === undefined || now !== loaded) {
-      connector = buildConnector({ timeout, ...pem, ...trustOptions({ ca: pem.ca, serverName, insecure }) });
+      connector = buildConnector({
+        timeout,
+        ...pem,
+        ...trustOptions({ ca: pem.ca, serverName, insecure }),
+      });
       loaded = now;
     }
     connector(wanted, done);

@@ -5,7 +5,7 @@ import { createServer as createWebServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, createServer, type TLSSocket } from 'node:tls';
+import { connect, createServer, TLSSocket } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { createHttpPools } from './pools.ts';
@@ -49,15 +49,28 @@ it('trusts an intermediate authority and an IPv6 address, but no other authority
 
 it('sends and checks the server name, and names its key if the certificate is for another', async () => {
   const pems = createIssuer()('server', 'subjectAltName=DNS:server.dc1.consul,DNS:localhost');
-  const server = createWebServer(pems, ({ socket }, response) => response.end((socket as TLSSocket).servername));
+  const server = createWebServer(pems, ({ socket }, response) =>
+    response.end(socket instanceof TLSSocket ? socket.servername : ''),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const ask = (serverName?: string): Promise<string> => {
     const tls = { ca: pems.cert, serverName };
-    const pools = createHttpPools({ connections: { read: 1 }, connectTimeoutMs: 60_000, tls, cut: () => undefined });
+    const pools = createHttpPools({
+      connections: { read: 1 },
+      connectTimeoutMs: 60_000,
+      tls,
+      cut: () => undefined,
+    });
     onTestFinished(() => pools.close());
-    return pools.to(origin, 'read').request({ method: 'GET', path: '/' }).then(({ body }) => body.text(), (error: unknown) => pools.failure(error).detail);
+    return pools
+      .to(origin, 'read')
+      .request({ method: 'GET', path: '/' })
+      .then(
+        ({ body }) => body.text(),
+        (error: unknown) => pools.failure(error).detail,
+      );
   };
   expect(await ask('server.dc1.consul')).toBe('server.dc1.consul');
   for (const detail of [await ask(), await ask('server.dc2.consul')]) {

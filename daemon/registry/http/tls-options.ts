@@ -33,7 +33,10 @@ function checkName(name: string, peer: PeerCertificate): Error | undefined {
 }
 
 /** Names the setting, in the words that proto/text/system-reason.ts translates. */
-function withRemedy(error: Error, { subjectaltname = '', subject }: PeerCertificate): Error {
+function withRemedy(
+  error: Error,
+  { subjectaltname = '', subject }: Partial<PeerCertificate>,
+): Error {
   const listed = subjectaltname.match(/(?<=(?:^|, )(?:DNS|IP Address):)[\w.:*-]+/g);
   const names = (listed ?? [subject?.CN ?? []].flat()).slice(0, 4).join(', ');
   if (names === '') return error;

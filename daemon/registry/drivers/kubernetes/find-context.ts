@@ -30,7 +30,10 @@ export function findContext(
   registry: RegistryAccess,
 ): KubeContext {
   const serverName = registry.tls?.serverName;
-  const found = { ...foundContext(file, context, registry), ...(serverName !== undefined && { serverName }) };
+  const found = {
+    ...foundContext(file, context, registry),
+    ...(serverName !== undefined && { serverName }),
+  };
   // A pod needs no proxy to reach the API server of its own cluster.
   if (found.source === podSource) return { ...found, proxy: false };
   const { proxy = '', server } = found;

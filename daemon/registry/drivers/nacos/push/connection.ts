@@ -78,7 +78,9 @@ export async function openConnection(options: ConnectionOptions): Promise<PushCo
     'grpc.enable_retries': 0,
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1,
-    ...(options.serverName !== undefined && { 'grpc.ssl_target_name_override': options.serverName }),
+    ...(options.serverName !== undefined && {
+      'grpc.ssl_target_name_override': options.serverName,
+    }),
   });
   const ended = Promise.withResolvers<Disconnect>();
   let closed = false;
