@@ -240,7 +240,7 @@ describe('errors', () => {
     const shown = [
       ...complaints({ environment: { SYNCER_ENCRYPT: secret } }),
       ...complaints({ yaml: `gossip: { keys: [[${secret}]] }` }),
-      ...complaints({ flags: { scAddr: `http://root:${secret}@a:1` } }),
+      ...complaints({ flags: { scAddr: `http://root:${secret}@a:0` } }),
       ...complaints({ yaml: `registry: { credentials: { account: a, password: [${secret}] } }` }),
     ];
     expect(shown.length).toBeGreaterThanOrEqual(4);

@@ -5,6 +5,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
+import { withAddressSettings } from './address-settings.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
 import { addFormerDefaults, deriveLevel, withFormerOptions } from './compatibility.ts';
@@ -119,7 +120,7 @@ function checkLayers(layers: readonly Layer[], input: ConfigInput) {
   const values = new Map<string, RawValue>();
   const wrong = new Set<string>();
   const variables = { HOME: input.machine.home, ...input.environment };
-  for (const layer of withoutOverrides(layers, notices)) {
+  for (const layer of withAddressSettings(withoutOverrides(layers, notices), notices, problems)) {
     for (const key of configKeys) {
       const given = layer.values.get(key.path);
       if (given === undefined) continue;

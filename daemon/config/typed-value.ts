@@ -9,6 +9,7 @@ import {
   withPlainSigns,
   withDefaultPort,
 } from '../../proto/text/typed-text.ts';
+import { usualPorts } from '../../proto/text/registry-address.ts';
 import { asMeant } from './coerce.ts';
 import { optionsKey } from './driver-options.ts';
 import type { ConfigKey } from './keys.ts';
@@ -70,7 +71,7 @@ function isOddName({ path }: ConfigKey, value: unknown): boolean {
 }
 
 /** Removes comments, which systemd and Docker leave in the values of an env file. */
-function withoutComment(value: unknown): unknown {
+export function withoutComment(value: unknown): unknown {
   return typeof value === 'string' ? value.replace(/(?<=\S)\s+#\s.*$/, '') : value;
 }
 
@@ -96,13 +97,7 @@ function withSchemes(
   if (!isBaseUrls(path) || !Array.isArray(value)) return value;
   return value.map((address: unknown) => {
     if (typeof address !== 'string' || address === '') return address;
-    // Dubbo's own configuration has addresses in this form.
-    const plain = address.replace(/^zookeeper:\/\//i, 'http://');
-    if (plain !== address) {
-      const parameters = { key: path, value: address, source, used: plain };
-      notices.push({ key: 'notices.config.read-as', parameters });
-    }
-    if (address.includes('://')) return plain;
+    if (address.includes('://')) return address;
     const used = withPlainScheme(`http://${address}`);
     if (!URL.canParse(used) || used.includes('@')) return address;
     const parameters = { key: path, value: address, source, used };
@@ -124,7 +119,7 @@ const shortNames: ReadonlyMap<string, DriverName> = new Map([
 ]);
 
 /** Returns the built-in driver for a name, however it is spelt. */
-function builtIn(typed: unknown): DriverName | undefined {
+export function builtIn(typed: unknown): DriverName | undefined {
   const name = withPlainSigns(withoutQuotes(String(typed))).toLowerCase();
   const plain = name.replaceAll(/[-_ ]/g, '');
   return driverNames.find((one) => one === plain) ?? shortNames.get(name);
@@ -159,8 +154,8 @@ export function noticePorts(values: ReadonlyMap<string, RawValue>, notices: Mess
       notices.push({ key: 'notices.config.no-port', parameters });
     }
   };
-  const fallback = kind === undefined ? undefined : new URL(kinds[kind].address.usual);
-  addNotice('registry.addresses', fallback === undefined ? undefined : Number(fallback.port));
+  // The ZooKeeper driver does use its usual port.
+  if (kind !== 'zookeeper') addNotice('registry.addresses', usualPorts.get(kind ?? ''));
   addNotice('cluster.etcd', etcdPort);
 }
 

@@ -351,9 +351,9 @@ describe('is refused by its cause', () => {
 it.each(['ada:hunter2@sc:30100', 'http://ada:hunter2@sc:30100', 'http:/ada:hunter2@sc'])(
   'shows no password that stands in %s',
   (address) => {
-    const { problems, notices } = load({ yaml: `registry: { addresses: ["${address}"] }` });
-    expect(problems).toHaveLength(1);
-    expect(JSON.stringify([problems, notices])).not.toContain('hunter2');
+    const { config, ...shown } = load({ yaml: `registry: { addresses: ["${address}"] }` });
+    expect(config?.registry.credentials).toEqual({ account: 'ada', password: 'hunter2' });
+    expect(JSON.stringify([shown, config?.registry.addresses])).not.toContain('hunter2');
   },
 );
 

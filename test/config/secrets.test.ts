@@ -46,7 +46,7 @@ describe('a mistake does not repeat the secret', () => {
     `registry:\n  credentials: { account: a, password:${secret} }`,
     `registry:\n  credentials: admin:${secret}`,
     `registry:\n  - credentials: { password: ${secret} }`,
-    `registry:\n  addresses: ['http://admin:${secret}/x@sc:30100']`,
+    `registry:\n  addresses: ['http://admin:${secret}/x@sc:0']`,
     `registry:\n  addresses: ['http://sc:30100/?token=${secret}']`,
     `gossip:\n  keys: [*${secret}]`,
     `notify: https://chat.example/hooks/${secret}`,

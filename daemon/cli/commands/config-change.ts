@@ -25,6 +25,7 @@ import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
 import { changesOf, errorsFrom, runningConfig, verdictOf } from '../running-config.ts';
 import type { Session } from '../session.ts';
+import { warnOfUnusedParameters } from '../unused-parameters.ts';
 import { loadChecked } from '../../app/load-checked.ts';
 
 const expectOption: OptionSpec = { flags: '--expect <version>', about: 'cli.option.expect' };
@@ -55,6 +56,9 @@ export const setCommand: CommandSpec = {
       throw new SyncerError('request.missing-argument', parameters);
     }
     const edits = [...args.map(editOf), ...editsIn(given)];
+    for (const { key, value } of edits) {
+      if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
+    }
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
     if (daemon === undefined) {

@@ -12,6 +12,7 @@ import { optionBefore } from '../typed-value.ts';
 import type { ConfigEdit } from './types.ts';
 import { driverNames } from '../../registry/driver-names.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
+import { editsOfWrittenAddress, withPlainAddress } from './address-edits.ts';
 import { editedText, sealedText } from './edit.ts';
 import { replaceConfig } from './replace.ts';
 
@@ -64,16 +65,25 @@ export class ConfigFile {
       ? edits.map(({ key }) => optionBefore(key)).filter((key) => key !== undefined)
       : [];
     const removals = hiding.map((key) => ({ key, value: undefined }));
-    return editedText(text, [...removals, ...this.#lostRules(loaded), ...edits]);
+    const isOfRegistry = edits.some(({ key }) => key.startsWith('registry.'));
+    const plain = editedText(text, isOfRegistry ? editsOfWrittenAddress(text, loaded) : []);
+    return editedText(plain, [
+      ...removals,
+      ...this.#lostRules(loaded),
+      ...withPlainAddress(edits, loaded),
+    ]);
   }
 
   /** With a key to seal with, no secret is written as plain text. */
   sealed(text: string): string {
     const { sealing } = this.#input;
     if (sealing === undefined) return text;
-    const secrets = this.load(text).entries.filter(({ value }) => value === redacted);
+    const loaded = this.load(text);
+    const secrets = loaded.entries.filter(({ value }) => value === redacted);
     const keys = secrets.map(({ key }) => key);
-    return sealedText(text, keys, sealing);
+    const hasLogin = keys.some((key) => key.startsWith('registry.credentials.'));
+    const plain = editedText(text, hasLogin ? editsOfWrittenAddress(text, loaded) : []);
+    return sealedText(plain, keys, sealing);
   }
 
   /** Throws `settings.unwritable`. */
