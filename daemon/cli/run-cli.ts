@@ -15,7 +15,7 @@ import { isGoSyncerFlag } from '../config/go-syncer/keys.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
 import { runProgram } from './program.ts';
-import { secretsIn } from './secret-arguments.ts';
+import { secretsForErrors } from './secret-arguments.ts';
 
 /** Runs a command line (without node and script) and returns the exit code. Never throws. */
 export async function runCli(typed: readonly string[], io: CliIo = processIo()): Promise<number> {
@@ -34,7 +34,7 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
     if (error.code === 'request.cancelled' && io.interrupt.aborted) return 0;
     const { code, parameters, cause } = withTypedOption(error, argv);
     printError(
-      new SyncerError(code, redactValues(parameters, secretsIn(argv)), cause),
+      new SyncerError(code, redactValues(parameters, await secretsForErrors(argv)), cause),
       json,
       io,
       t,

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { isSecretName, redact } from '../../proto/text/redact.ts';
+import { loginsIn } from '../../proto/text/registry-address.ts';
 
 /**
  * The secret keys and flags of the configuration that `isSecretName` does not recognise. They are listed, and compared
@@ -14,6 +15,8 @@ const secretSettings: ReadonlySet<string> = new Set([
   '--notify-url',
   'notify.receivers',
 ]);
+
+const driverOption = /^(?:from\.)?registry\.options(?:\.(\w+)=)?/;
 
 /** Returns the secrets among the words of a command line (without node and script). */
 export function secretsIn(argv: readonly string[]): readonly string[] {
@@ -31,13 +34,23 @@ export function secretsIn(argv: readonly string[]): readonly string[] {
     // An invitation code or a key, wherever it is among the flags.
     if (/^(?:\w{5}-){3}|^[\w+/]{22,43}={1,2}$/.test(word)) secrets.push(word);
   }
-  return secrets.flatMap((secret) => [secret, ...secret.split(',')]);
+  const logins = argv.flatMap((word) => loginsIn(word.replace(/^[\w.-]+=/, '')));
+  return [...secrets.flatMap((secret) => [secret, ...secret.split(',')]), ...logins];
+}
+
+/** Returns those that an error must hide. It has the time to load which options of the built-in drivers are no secrets. */
+export async function secretsForErrors(argv: readonly string[]): Promise<readonly string[]> {
+  if (!argv.some((word) => driverOption.test(word))) return secretsIn(argv);
+  const { kinds } = await import('../registry/catalog/kinds.ts');
+  const open = Object.values(kinds).flatMap(({ options }) =>
+    Object.keys(options).filter((name) => options[name]?.secret !== true),
+  );
+  return secretsIn(argv.filter((word) => !open.includes(driverOption.exec(word)?.[1] ?? '')));
 }
 
 /** `name` is a flag, or a key of `syncer config set`. */
 function takesSecret(name: string): boolean {
-  const isDriverOption = name.startsWith('registry.options');
-  return secretSettings.has(name) || isDriverOption || isSecretName(name);
+  return secretSettings.has(name) || driverOption.test(name) || isSecretName(name);
 }
 
 /** Overwrites the command line that `ps` shows, if it contains a secret. Windows has no way to do so. */
