@@ -16,7 +16,7 @@ import { setConfigAside } from '../daemon/config-file.ts';
 import type { LocalDaemon } from '../daemon/local-daemon.ts';
 import { probeJoin } from '../../proto/probes/join-probe.ts';
 import { probeListen } from '../../proto/probes/listen-probe.ts';
-import { probeRegistry } from '../../proto/probes/registry-probe.ts';
+import { findRegistry } from '../../proto/probes/find-registry.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Updater } from '../update/updater.ts';
 import { pushed } from './pushed.ts';
@@ -83,7 +83,7 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
       return null;
     },
 
-    probeRegistry: ({ address }) => probeRegistry(address),
+    probeRegistry: ({ address }) => findRegistry(address),
     probeJoin: ({ address }) => probeJoin(address),
     probeListen: ({ address }) => probeListen(address),
     probeInvitation: ({ address }) => daemon.probeInvitation(address),

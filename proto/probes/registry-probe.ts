@@ -1,7 +1,8 @@
-// Tries the address of a registry as a person typed it: what answers there, and how fast.
+// Tries one address of a registry: what answers there, and how fast.
 
 import { request } from 'node:https';
 import type { ProbeResult } from './result.ts';
+import { redact } from '../text/redact.ts';
 import { withoutOuterBlanks, withPlainScheme, withPlainSigns } from '../text/typed-text.ts';
 import { askZooKeeper } from './zookeeper-probe.ts';
 
@@ -9,9 +10,17 @@ import { askZooKeeper } from './zookeeper-probe.ts';
 const answerTimeoutMs = 5_000;
 /** Largest answer that is read. */
 const largestAnswerBytes = 16 * 1024 * 1024;
+const usualHeaders = { 'x-domain-name': 'default', accept: 'application/json' };
+
+export interface ProbeHints {
+  readonly kind?: string | undefined;
+  /** Only sent to a server that asks for one, and never with an untrusted certificate. */
+  readonly login?: { readonly account: string; readonly password: string } | undefined;
+}
 
 interface Answer {
   readonly status: number;
+  readonly isTrusted: boolean;
   readonly json: unknown;
 }
 
@@ -68,38 +77,69 @@ const products: readonly Product[] = [
 ];
 
 /** Says which registry answers, and at which address where that is another one. Never rejects. */
-export async function probeRegistry(typed: string): Promise<ProbeResult> {
+export async function probeRegistry(typed: string, hints: ProbeHints = {}): Promise<ProbeResult> {
   const plain = withPlainScheme(withPlainSigns(withoutOuterBlanks(typed)));
   const address = /^\w+:\/\//.test(plain) ? plain : `http://${plain}`;
-  if (!URL.canParse(address) || !/^https?:/.test(address)) return nothing('address', typed);
+  if (!URL.canParse(address) || !/^https?:\/\/[^/@]*(?:\/|$)/.test(address))
+    return nothing('address', redact(typed));
   const base = address.replace(/\/+$/, '');
   const startMs = performance.now();
-  try {
-    const first = await get(base);
-    const tookMs = Math.round(performance.now() - startMs);
-    const found = await Promise.all(products.map((product) => ask(base, product)));
-    const match = found.find((result) => result !== undefined);
-    if (match === undefined) {
-      return { ok: false, found: 'http', detail: { status: first.status, tookMs } };
-    }
-    const { kind, at, facts } = match;
-    const other: Readonly<Record<string, string>> = at === base ? {} : { address: at };
-    const counted = kind === 'servicecenter' ? await countContent(base) : {};
-    return { ok: true, found: kind, detail: { ...facts, ...other, ...counted, tookMs } };
-  } catch (error) {
+  const asZooKeeper = async (): Promise<ProbeResult | undefined> => {
     const version = await askZooKeeper(base);
-    if (version !== undefined) {
-      const tookMs = Math.round(performance.now() - startMs);
-      return { ok: true, found: 'zookeeper', detail: { version, tookMs } };
-    }
-    return nothing('reason', reasonOf(error));
+    const tookMs = Math.round(performance.now() - startMs);
+    return version === undefined
+      ? undefined
+      : { ok: true, found: 'zookeeper', detail: { version, tookMs } };
+  };
+  // Without a port, HTTP would reach another server of that host.
+  const isZooKeeper = hints.kind === 'zookeeper';
+  try {
+    return (isZooKeeper ? await asZooKeeper() : undefined) ?? (await probeHttp(base, hints));
+  } catch (error) {
+    return (isZooKeeper ? undefined : await asZooKeeper()) ?? nothing('reason', reasonOf(error));
   }
 }
 
-async function ask(base: string, { kind, prefix, path, facts }: Product) {
-  const at = base.endsWith(prefix) ? base : base + prefix;
-  const found = await get(at + path).then(facts, () => undefined);
-  return found === undefined ? undefined : { kind, at, facts: found };
+async function probeHttp(base: string, { login }: ProbeHints): Promise<ProbeResult> {
+  const startMs = performance.now();
+  const first = await get(base);
+  const tookMs = Math.round(performance.now() - startMs);
+  const success = ({ product, at, facts }: Asked, more: ProbeResult['detail']): ProbeResult => ({
+    ok: true,
+    found: product.kind,
+    detail: { ...facts, ...(at !== base && { address: at }), ...more, tookMs },
+  });
+  const failure = (detail: ProbeResult['detail']): ProbeResult => ({
+    ok: false,
+    found: 'http',
+    detail: { ...detail, tookMs },
+  });
+  const asked = await Promise.all(products.map((product) => ask(base, product)));
+  const match = asked.find(({ facts }) => facts !== undefined);
+  if (match !== undefined) {
+    return success(match, match.product.kind === 'servicecenter' ? await countContent(base) : {});
+  }
+  // Only the Eureka driver has a Basic login. One attempt does not lock an account.
+  const locked = asked.find(({ product, status }) => product.kind === 'eureka' && status === 401);
+  if (locked === undefined) return failure({ status: first.status });
+  if (login === undefined) return failure({ status: 401, login: 'needed' });
+  if (!first.isTrusted) return failure({ status: 401, login: 'withheld' });
+  const authorization = `Basic ${Buffer.from(`${login.account}:${login.password}`).toString('base64')}`;
+  const again = await ask(base, locked.product, { authorization });
+  if (again.facts !== undefined) return success(again, { login: 'needed' });
+  const { status = first.status } = again;
+  return failure({ status, ...((status === 401 || status === 403) && { login: 'refused' }) });
+}
+
+type Asked = Awaited<ReturnType<typeof ask>>;
+type HeaderValues = Readonly<Record<string, string>>;
+
+async function ask(base: string, product: Product, headers?: HeaderValues) {
+  const { prefix, path, facts } = product;
+  // Netflix's own Eureka has its API at /eureka/v2.
+  const at = base.replace(/\/v2$/, '').endsWith(prefix) ? base : base + prefix;
+  const answer = await get(at + path, headers).catch(() => undefined);
+  return { product, at, status: answer?.status, facts: answer && facts(answer) };
 }
 
 /** Of a ServiceCenter. Its statistics leave out its own service, and every count that is zero. */
@@ -112,11 +152,11 @@ async function countContent(base: string): Promise<Readonly<Record<string, strin
   return { login: 'none', services: count('services'), instances: count('instances') };
 }
 
-async function get(url: string): Promise<Answer> {
+async function get(url: string, headers?: HeaderValues): Promise<Answer> {
   try {
-    return await getTrusted(url);
+    return await getTrusted(url, headers);
   } catch (error) {
-    // We send no secrets here, so the certificate need not be trusted.
+    // Without the headers we send no secrets, so the certificate need not be trusted.
     const { code = '' } = (error instanceof Error ? (error.cause ?? {}) : {}) as { code?: string };
     if (!/SELF_SIGNED|UNABLE_TO|CERT_/.test(code)) throw error;
     return getAnyway(url);
@@ -126,25 +166,29 @@ async function get(url: string): Promise<Answer> {
 function getAnyway(url: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(answerTimeoutMs);
-    const asked = request(url, { rejectUnauthorized: false, signal }, (response) => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', (chunk: string) => {
-        if (text.length <= largestAnswerBytes) text += chunk;
-      });
-      response.on('error', reject);
-      response.on('end', () => {
-        resolve({ status: response.statusCode ?? 0, json: parsed(text) });
-      });
-    });
+    const asked = request(
+      url,
+      { rejectUnauthorized: false, signal, headers: usualHeaders },
+      (response) => {
+        let text = '';
+        response.setEncoding('utf8');
+        response.on('data', (chunk: string) => {
+          if (text.length <= largestAnswerBytes) text += chunk;
+        });
+        response.on('error', reject);
+        response.on('end', () => {
+          resolve({ status: response.statusCode ?? 0, isTrusted: false, json: parsed(text) });
+        });
+      },
+    );
     asked.on('error', reject);
     asked.end();
   });
 }
 
-async function getTrusted(url: string): Promise<Answer> {
+async function getTrusted(url: string, headers?: HeaderValues): Promise<Answer> {
   const response = await fetch(url, {
-    headers: { 'x-domain-name': 'default', accept: 'application/json' },
+    headers: { ...usualHeaders, ...headers },
     signal: AbortSignal.timeout(answerTimeoutMs),
     redirect: 'manual',
   });
@@ -154,7 +198,7 @@ async function getTrusted(url: string): Promise<Answer> {
     text += decoder.decode(chunk as Uint8Array, { stream: true });
     if (text.length > largestAnswerBytes) break;
   }
-  return { status: response.status, json: parsed(text) };
+  return { status: response.status, isTrusted: true, json: parsed(text) };
 }
 
 function parsed(text: string): unknown {

@@ -3,7 +3,18 @@
 import { lookup } from 'node:dns/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { SyncerError } from '../../../proto/errors.ts';
-import { probeRegistry } from '../../../proto/probes/registry-probe.ts';
+import { findRegistry } from '../../../proto/probes/find-registry.ts';
+import type { ProbeResult } from '../../../proto/probes/result.ts';
+import {
+  accountKey,
+  addressesKey,
+  parseRegistryAddress,
+  passwordKey,
+  usualPorts,
+  type RegistryAddress,
+} from '../../../proto/text/registry-address.ts';
+import { withDefaultPort } from '../../../proto/text/typed-text.ts';
+import type { ConfigEdit } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import { likenessOf, sampleOf } from '../../model/registry-sample.ts';
 import type { Instance } from '../../model/service.ts';
@@ -14,33 +25,97 @@ import type { Clock } from '../../support/clock.ts';
 
 type Registry = Config['registry'];
 
-/** What a person has said about a registry. Addresses are separated by commas, and either may be empty. */
+/** What a person has said about a registry. The addresses and the kind may be empty. */
 export interface NamedRegistry {
   readonly addresses: string;
   readonly kind: string;
+  /** They take precedence over what the addresses say. */
+  readonly edits: readonly ConfigEdit[];
 }
 
 const readTimeoutMs = 20_000;
 
-/** Returns the kind and the complete addresses. Rejects with `move.no-registry` or `move.other-kind`. */
-export async function identifyRegistry({ addresses: typed, kind }: NamedRegistry) {
-  const addresses = typed.split(/[\s,]+/).filter((address) => address !== '');
-  const probes = await Promise.all(addresses.map(probeRegistry));
+/** Returns the kind, and all settings of the registry. Rejects with `move.…` or `config.registry-address`. */
+export async function identifyRegistry({ addresses: typed, kind: given, edits }: NamedRegistry) {
+  const parsed = parse(typed, given);
+  const expected = given || parsed.kind;
+  const [account, password] = [accountKey, passwordKey].map(
+    (key) => edits.findLast((edit) => edit.key === key)?.value ?? parsed.settings[key],
+  );
+  const login =
+    typeof account === 'string' && typeof password === 'string' ? { account, password } : undefined;
+  const probes = await Promise.all(
+    parsed.addresses.map((address) => findRegistry(address, { kind: expected, login })),
+  );
   const found = probes.find(({ ok }) => ok)?.found;
   // An external driver may speak to any product, and a registry with a login may not say what it is.
-  const isBuiltIn = /^[a-z]+$/.test(kind);
-  if (found !== undefined && isBuiltIn && found !== kind) {
-    throw new SyncerError('move.other-kind', { address: typed, found, kind });
+  if (
+    found !== undefined &&
+    expected !== undefined &&
+    /^[a-z]+$/.test(expected) &&
+    found !== expected
+  ) {
+    throw new SyncerError('move.other-kind', { address: parsed.shown, found, kind: expected });
   }
-  if (found === undefined && kind === '') {
-    const [first] = probes;
-    const detail = first?.found === 'http' ? `HTTP ${first.detail.status}` : first?.detail.reason;
-    throw new SyncerError('move.no-registry', { address: typed, detail: detail ?? typed });
-  }
-  return {
-    kind: kind === '' ? (found ?? '') : kind,
-    addresses: addresses.map((address, at) => String(probes[at]?.detail.address ?? address)),
+  // The driver has `registry.tls`, so it can try the login that the probe did not send.
+  const isWithheld = probes.some(({ detail }) => detail.login === 'withheld');
+  const kind = given || (found ?? (isWithheld ? 'eureka' : undefined));
+  if (kind === undefined) throw errorOf(parsed.shown, probes);
+  const addresses = completed(parsed.addresses, probes, kind);
+  const settings = {
+    'registry.kind': kind,
+    ...(addresses.length > 0 && { [addressesKey]: addresses }),
+    ...parse(typed, kind).settings,
   };
+  return {
+    kind,
+    edits: [
+      ...Object.entries(settings).map(([key, value]): ConfigEdit => ({ key, value })),
+      ...edits,
+    ],
+  };
+}
+
+function parse(typed: string, kind: string): RegistryAddress {
+  const parsed = parseRegistryAddress(typed, kind);
+  if (parsed.problem === undefined) return parsed;
+  throw new SyncerError('config.registry-address', {
+    value: parsed.shown,
+    source: 'syncer move start',
+    ...parsed.problem,
+  });
+}
+
+/** A server that is down gets the usual port, if another one without a port was found there. */
+function completed(
+  addresses: readonly string[],
+  probes: readonly ProbeResult[],
+  kind: string,
+): readonly string[] {
+  const port = usualPorts.get(kind) ?? 0;
+  const hasPort = (address: unknown): boolean => String(address).includes(`:${port}`);
+  const wasAdded = probes.some(
+    ({ detail }, at) => hasPort(detail.address) && !hasPort(addresses[at]),
+  );
+  return addresses.map((address, at) => {
+    const url = address.includes('://') ? address : `http://${address}`;
+    const isDown = probes[at]?.ok === false;
+    return String(
+      probes[at]?.detail.address ?? (wasAdded && isDown ? withDefaultPort(url, port) : address),
+    );
+  });
+}
+
+/** A server that answers says more than one that is down. */
+function errorOf(address: string, probes: readonly ProbeResult[]): SyncerError {
+  const probe = probes.find(({ found }) => found === 'http') ?? probes[0];
+  const { status, reason, login, instead } = probe?.detail ?? {};
+  const detail = status === undefined ? reason : `HTTP ${status}`;
+  if (detail === undefined) return new SyncerError('move.no-address', { address });
+  if (login !== undefined) return new SyncerError('move.needs-login', { address, detail, login });
+  if (instead !== undefined)
+    return new SyncerError('move.other-address', { address, detail, instead });
+  return new SyncerError('move.no-registry', { address, detail });
 }
 
 /** Reads the registry once with its driver, and returns a sample of it. Rejects with `move.registry-unusable`. */

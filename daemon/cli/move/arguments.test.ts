@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readStartArguments } from './arguments.ts';
+import { isRegistryOf, readStartArguments } from './arguments.ts';
 
 it('tells addresses from the names of sites', () => {
   expect(readStartArguments([], { from: '10.0.0.1', to: '10.0.0.2-8848' })).toMatchObject({
@@ -41,4 +41,34 @@ it('reads the password of the old registry from a file', () => {
     { key: 'registry.credentials.account', value: 'me' },
     { key: 'registry.credentials.password', value: 'secret' },
   ]);
+});
+
+it('takes a host alone for an address where it cannot be a site', () => {
+  const hosts = { from: '10.0.0.1', to: 'nacos.lan' };
+  expect(readStartArguments([], hosts, false)).toMatchObject({
+    old: { addresses: '10.0.0.1' },
+    next: { addresses: 'nacos.lan' },
+  });
+  expect(readStartArguments([], { ...hosts, account: 'me' }).request.registry).toBe('nacos.lan');
+  for (const to of ['e/eureka/', 'n:8848?namespace=a', 'me:secret@e']) {
+    expect(readStartArguments([], { to }).request.registry).toBe(to);
+  }
+});
+
+it.each([
+  ['nacos://me:secret@b?backup=a&namespace=dev', true],
+  ['a:8848', true],
+  ['nacos://a?namespace=prod', false],
+  ['nacos://a:8849', false],
+])('tells whether %s is the registry of a daemon', (from, expected) => {
+  const values = {
+    kind: 'nacos',
+    addresses: ['http://a:8848/nacos'],
+    options: { namespace: 'dev' },
+  };
+  const entries = Object.entries(values).map(([name, value]) => ({
+    key: `registry.${name}`,
+    valueJson: JSON.stringify(value),
+  }));
+  expect(isRegistryOf(entries, from)).toBe(expected);
 });

@@ -41,7 +41,7 @@ export async function planFirstDaemon(
   old: NonNullable<StartArguments['old']>,
   { dataDir }: OptionValues,
 ): Promise<FirstDaemonPlan> {
-  const { kind, addresses } = await identifyRegistry(old);
+  const { kind, edits } = await identifyRegistry(old);
   const input = configInput({ dataDir }, io);
   const file = new ConfigFile(input);
   const before = file.read() ?? '';
@@ -53,8 +53,6 @@ export async function planFirstDaemon(
     file.edited(before, [
       // Settings that somebody has prepared keep their meaning.
       ...(isUsed || before !== '' ? [] : [{ key: levelKey, value: newestLevel }]),
-      { key: 'registry.kind', value: kind },
-      ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
       ...(isUsed
         ? []
         : [
@@ -63,7 +61,7 @@ export async function planFirstDaemon(
           ]),
       // Nobody reads its output.
       { key: 'log.file', value: true },
-      ...old.edits,
+      ...edits,
     ]),
   );
   if (isUsed && known?.join() !== config.registry.addresses.join()) {

@@ -8,7 +8,7 @@ import { textArguments } from '../../../../proto/status/health.ts';
 import type { ProbeResult } from '../../../../proto/probes/result.ts';
 import { probeJoin } from '../../../../proto/probes/join-probe.ts';
 import { probeListen } from '../../../../proto/probes/listen-probe.ts';
-import { probeRegistry } from '../../../../proto/probes/registry-probe.ts';
+import { findRegistry } from '../../../../proto/probes/find-registry.ts';
 import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
 import { accountName } from '../../../../proto/control/caller.ts';
 import { editsOf, errorOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
@@ -81,7 +81,7 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
 }
 
 function probeOf(kind: string): (address: string) => Promise<ProbeResult> {
-  if (kind === 'registry') return probeRegistry;
+  if (kind === 'registry') return findRegistry;
   if (kind === 'join') return probeJoin;
   if (kind === 'listen') return probeListen;
   if (kind === 'invitation') return probeInvitation;
