@@ -158,7 +158,11 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
   if (refused !== undefined) {
     throw wrongArgument('settings', refused.key, 'registry.…, rules.…, gossip.…, rpc.…');
   }
-  const { kind, addresses } = await identifyRegistry({ ...request, addresses: request.registry });
+  const { edits } = await identifyRegistry({
+    ...request,
+    addresses: request.registry,
+    edits: given,
+  });
   const { security } = parts.site;
   const listen: typeof security.listen = (address) => security.listen(address);
   const values = withRulesInForce(configAccess.view().values, rules?.values);
@@ -171,9 +175,7 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
   return secondSettings(input, config.dataDir, [
     ...(await secondEdits(first, name)),
     { key: 'move.since', value: new Date(context.clock.nowMs()).toISOString() },
-    { key: 'registry.kind', value: kind },
-    ...(addresses.length > 0 ? [{ key: 'registry.addresses', value: addresses }] : []),
-    ...given,
+    ...edits,
   ]);
 }
 

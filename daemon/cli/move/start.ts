@@ -14,7 +14,8 @@ import { shellWord } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry } from '../../app/move/check-registry.ts';
 import type { OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';
-import { readStartArguments, type StartArguments } from './arguments.ts';
+import { warnOfUnusedParameters } from '../unused-parameters.ts';
+import { isRegistryOf, readStartArguments, type StartArguments } from './arguments.ts';
 import { planFirstDaemon, startFirstDaemon } from './first-daemon.ts';
 import { planJson, printPlan } from './plan-view.ts';
 
@@ -23,11 +24,15 @@ const pollIntervalMs = 500;
 const progressTimeoutMs = 90_000;
 
 export async function runStart(session: Session, words: readonly string[], options: OptionValues) {
-  const { request, old } = readStartArguments(words, options);
-  const running = await session.connect().catch((error: unknown) => {
+  const connection = session.connect().catch((error: unknown) => {
     if (!(error instanceof SyncerError) || error.code !== 'control.not-running') throw error;
     if (options.socket !== undefined || session.isElsewhere) throw error;
   });
+  // A mistake in the arguments is reported before a failure to connect.
+  const hasDaemon = await connection.then(Boolean, () => true);
+  const { request, old, next } = readStartArguments(words, options, hasDaemon);
+  const running = await connection;
+  for (const one of [old, next]) warnOfUnusedParameters(session, one?.addresses ?? '', one?.kind);
   if (running !== undefined) {
     const stray = old?.edits[0];
     if (stray !== undefined) {
@@ -46,7 +51,7 @@ export async function runStart(session: Session, words: readonly string[], optio
     throw new SyncerError('move.no-daemon');
   }
   const plan = await planFirstDaemon(session, old, options);
-  const { kind } = await identifyRegistry({ ...request, addresses: request.registry });
+  const { kind } = await identifyRegistry(next);
   const { clusterName: from, dataDir: directory, registry } = plan.config;
   const to = request.to || (/^[a-z]+$/.test(kind) && kind !== from ? kind : '');
   if (request.dryRun) {
@@ -99,11 +104,7 @@ async function begin(
 /** A daemon that runs for another registry must not become the old site. */
 async function requireRegistryOf(client: ControlClient, old: NonNullable<StartArguments['old']>) {
   const { entries } = await client.call('getConfig', {});
-  const json = entries.find(({ key }) => key === 'registry.addresses')?.valueJson ?? '';
-  const serversIn = (list: string): string[] =>
-    list.split(',').map((address) => address.replace(/^.*:\/\/|[\s"[\]]/g, '').replace(/\/.*/, ''));
-  const own = serversIn(json);
-  if (serversIn(old.addresses).some((server) => own.includes(server))) return;
+  if (isRegistryOf(entries, old.addresses)) return;
   throw new SyncerError('move.other-daemon', { directory: client.daemon.dataDirectory });
 }
 
