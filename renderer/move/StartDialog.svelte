@@ -1,10 +1,10 @@
 <!-- Starts a move from this site's registry: the daemon sets up a second one for the new registry, and pairs the two. -->
 <script lang="ts">
+  import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import Field from '../wizard/Field.svelte';
-  import { readAddresses } from '../wizard/invitation.ts';
   import RegistryField from '../wizard/RegistryField.svelte';
   import Outcome from './Outcome.svelte';
   import { Step } from './step.svelte.ts';
@@ -23,7 +23,10 @@
   let kind = $state<string>();
   let account = $state('');
   let password = $state('');
-  let namespace = $state('');
+  const typedNamespace = $derived(
+    parseRegistryAddress(typed, 'nacos').settings['registry.options.namespace'],
+  );
+  let namespace = $derived(typedNamespace ?? '');
   let site = $state('');
 
   async function start(): Promise<void> {
@@ -34,7 +37,7 @@
     })
       .filter(([, value]) => value !== '')
       .map(([key, value]) => ({ key, valueJson: JSON.stringify(value) }));
-    const request = { from: '', to: site.trim(), registry: readAddresses(typed).join(), settings };
+    const request = { from: '', to: site.trim(), registry: typed.trim(), settings };
     if (await step.run(daemon.startMove({ ...request, kind: kind ?? '', dryRun: false })))
       onstarted();
   }

@@ -4,6 +4,11 @@
   import Lock from '@lucide/svelte/icons/lock';
   import { levelKey } from '../../proto/compatibility.ts';
   import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
+  import {
+    addressesKey,
+    parseRegistryAddress,
+    unusedParameters,
+  } from '../../proto/text/registry-address.ts';
   import Button from '../components/Button.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
@@ -30,6 +35,9 @@
   const disabled = $derived(entry.locked || !access.may('applyConfig'));
   const otherPage = $derived(otherPageOf(entry, t));
   const isLevel = $derived(entry.key === levelKey);
+  const unused = $derived(
+    entry.key === addressesKey ? unusedParameters(parseRegistryAddress(text)) : undefined,
+  );
   const errors = $derived(
     draft !== undefined && 'unreadable' in draft.meaning
       ? [{ text: unreadableText(), remedy: '' }]
@@ -104,6 +112,9 @@
         <p class="note" data-tone="bad">{error.text} {error.remedy}</p>
       {/each}
     </div>
+    {#if unused !== undefined}
+      <p class="quiet">{t('notices.config.unused-parameters', unused)}</p>
+    {/if}
     {#if entry.effective !== undefined}
       <p class="quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
     {/if}

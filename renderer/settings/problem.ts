@@ -22,7 +22,9 @@ export function problemKeyOf({ key, arguments: list }: ConfigProblem): string {
 export function isNoAddress(problem: ConfigProblem): boolean {
   const value = textArgument({ key: '', arguments: problem.arguments }, 'value') ?? '';
   return (
-    problemKeyOf(problem).startsWith('registry.addresses') && /^(?!https?:)\w+:\/\//i.test(value)
+    problem.code !== 'config.registry-address' &&
+    problemKeyOf(problem).startsWith('registry.addresses') &&
+    /^(?!https?:)\w+:\/\//i.test(value)
   );
 }
 

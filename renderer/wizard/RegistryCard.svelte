@@ -8,7 +8,7 @@
   import { formatCount, formatDelay } from '../lib/format.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import Field from './Field.svelte';
+  import LoginFields from './LoginFields.svelte';
 
   interface Props {
     result: ProbeResult;
@@ -52,19 +52,7 @@
     </span>
   </div>
   {#if hasLogin}
-    <div class="body login">
-      <Field
-        key={isOwn ? 'registry.credentials.account' : undefined}
-        label={t('ui.wizard.registry.account')}
-        bind:value={account}
-      />
-      <Field
-        key={isOwn ? 'registry.credentials.password' : undefined}
-        type="password"
-        label={t('ui.wizard.registry.password')}
-        bind:value={password}
-      />
-    </div>
+    <div class="body"><LoginFields {isOwn} bind:account bind:password /></div>
   {:else}
     <div class="body figures">
       {#each counts as { name, count } (name)}
@@ -97,9 +85,6 @@
     border-top: 1px solid var(--line);
     border-radius: 0 0 var(--radius-large) var(--radius-large);
     background: var(--surface-sunken);
-  }
-  .login {
-    grid-template-columns: 1fr 1fr;
   }
   .figures {
     grid-template-columns: repeat(3, 1fr);

@@ -37,6 +37,7 @@
     bind:account={draft.account}
     bind:password={draft.password}
     onkind={takeKind}
+    onports={(found: Readonly<Record<string, string>>) => (draft.foundAddresses = found)}
   />
   {#if draft.values.has('registry.options.isolate')}
     <div class="note">

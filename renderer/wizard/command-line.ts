@@ -1,5 +1,6 @@
 // The answers of the wizard as the commands that do the same.
 
+import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { shellWord } from '../../proto/text/typed-text.ts';
 
@@ -36,11 +37,13 @@ export function toCommands(
   const parts = [...values].flatMap(([key, value]) => {
     const flag = flags[key];
     const text = Array.isArray(value) ? value.join(',') : String(value);
-    return flag === undefined ? [] : [`${flag} ${shellWord(text)}`];
+    const shown = key === 'registry.addresses' ? parseRegistryAddress(text).shown : text;
+    return flag === undefined ? [] : [`${flag} ${shellWord(shown)}`];
   });
-  const login = values.has('registry.credentials.account')
-    ? [`# ${t('ui.wizard.command.login')}`]
-    : [];
+  const login = [
+    ...(values.has('registry.credentials.account') ? [`# ${t('ui.wizard.command.login')}`] : []),
+    ...(values.has('registry.credentials.token') ? [`# ${t('ui.wizard.command.token')}`] : []),
+  ];
   const join = isCodeUsed
     ? [`# ${t('ui.wizard.command.join-used')}`, 'syncer join CODE']
     : [`# ${t('ui.wizard.command.join')}`, `syncer join ${code.trim().replaceAll(/\W+/g, '-')}`];

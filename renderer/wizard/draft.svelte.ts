@@ -5,6 +5,7 @@ import { levelKey, newestLevel } from '../../proto/compatibility.ts';
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
+import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { safeOptions } from './safe-options.ts';
@@ -56,6 +57,8 @@ const checkAfterMs = 250;
 class Draft {
   registryAddress = $state<string>(fallback.registry);
   registryKind = $state('servicecenter');
+  /** Where the registry has answered, by the addresses that were typed without a port. */
+  foundAddresses = $state.raw<Readonly<Record<string, string>>>({});
   account = $state('');
   /** Empty: the one in force stays. */
   password = $state('');
@@ -147,6 +150,17 @@ class Draft {
     return this.#entries.get(levelKey)?.source === 'default' && !isSetUp && !hasPeers;
   }
 
+  get #addressAnswers(): readonly (readonly [string, unknown])[] {
+    const { addresses, settings, problem } = parseRegistryAddress(
+      this.registryAddress,
+      this.registryKind,
+    );
+    // The daemon says what is wrong with it.
+    if (problem !== undefined) return [['registry.addresses', [this.registryAddress]]];
+    const found = addresses.map((address) => this.foundAddresses[address] ?? address);
+    return [['registry.addresses', found], ...Object.entries(settings)];
+  }
+
   /** Every answer as a key of the configuration; `undefined`: its default. */
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
@@ -156,7 +170,7 @@ class Draft {
       ['clusterName', trimmed(this.site)],
       ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
       ...safeOptions(this.registryKind, this.inForce('registry.kind')),
-      ['registry.addresses', readAddresses(this.registryAddress)],
+      ...this.#addressAnswers,
       ['registry.credentials.account', trimmed(this.account)],
       ...(password === '' ? [] : [['registry.credentials.password', password] as const]),
     ];
