@@ -53,6 +53,7 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly sink: Sink<Raw>;
   readonly traits?: Traits;
   readonly replication?: BuiltInFeatures['replication'];
+  readonly otherContent?: BuiltInFeatures['otherContent'];
   /** Returns `undefined` if the registry does not tell who asks for this service. */
   consumersOf?(service: Service, signal: AbortSignal): Promise<readonly Consumer[] | undefined>;
   /** Closes the connections, which also ends the requests in flight. */
@@ -148,6 +149,11 @@ export function assembleDriver<Raw, Data = undefined>(
       lastListedMs: (ref) => informer.lastListedMs(ref),
       toolCopies: tools.copies,
       replication: parts.replication,
+      async otherContent(signal) {
+        signal.throwIfAborted();
+        const found = (await parts.otherContent?.(signal)) ?? [];
+        return found.toSorted((one, other) => one.name.localeCompare(other.name, 'en'));
+      },
       async consumersOf(ref, signal) {
         const service = informer.context.cacheOf(ref).service(ref.serviceId);
         return service && (await parts.consumersOf?.(service, signal));

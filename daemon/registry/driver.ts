@@ -338,6 +338,19 @@ export interface BuiltInFeatures {
     ref: ServiceRef,
     signal: AbortSignal,
   ) => Promise<readonly Consumer[] | undefined>;
+  /**
+   * Asks the registry what else would be lost if it were switched off, which can take many requests. Rejects if one gets
+   * no answer. A driver that reads everything anyway makes none.
+   */
+  readonly otherContent: (signal: AbortSignal) => Promise<readonly OtherContent[]>;
+}
+
+/** A place in the registry that this syncer does not read. */
+export interface OtherContent {
+  /** `instances`: live registrations of applications. `unreadable`: it may hold either, but cannot be listed. */
+  readonly kind: 'instances' | 'configuration' | 'unreadable';
+  /** In the registry's own terms, for readers of any language: `default/prod`, `/config`, `public:config`. */
+  readonly name: string;
 }
 
 /** Places in the registry whose instances are not exported, as people name them. */

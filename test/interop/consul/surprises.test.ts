@@ -65,6 +65,14 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     };
     expect(observed.instance(billing)).toBeDefined();
     await withCopies(observed, 2);
+    const otherContent = ({ driver }: ObservedDriver) => driver.builtIn!.otherContent(never);
+    await at('/kv/vault/key', {});
+    expect(await otherContent(observed)).toEqual([]);
+    await at('/kv/config/billing/data', {});
+    expect(await otherContent(observed)).toEqual([{ kind: 'unreadable', name: 'config/' }]);
+    expect(
+      await otherContent(driverAt(consul.url, { credentials: { token: management } })),
+    ).toEqual([{ kind: 'configuration', name: 'config/' }]);
     const other = await call(
       consul.url,
       'PUT',

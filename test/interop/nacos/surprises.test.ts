@@ -77,6 +77,45 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     return ((await answer.json()) as { hosts: Host[] }).hosts.filter(({ enabled }) => enabled);
   };
 
+  it('other content is found in all namespaces, also in those that nobody has created', async () => {
+    const { observed, namespace } = await world();
+    const [prod, dubbo, uncreated] = [`${namespace}-prod`, `${namespace}-dubbo`, `${namespace}-x`];
+    // Other tests share the server.
+    const found = async () =>
+      (await observed.driver.builtIn!.otherContent(never))
+        .filter(({ kind, name }) => kind === 'unreadable' || name.startsWith(namespace))
+        .map(({ kind, name }) => `${kind} ${name}`)
+        .sort();
+    const publish = async (namespaceId: string, groupName: string, dataId: string) => {
+      const body = new URLSearchParams({ namespaceId, groupName, dataId, content: 'shop' });
+      const answer = await fetch(`${server.url}/v3/admin/cs/config`, { method: 'POST', body });
+      expect(await answer.json()).toMatchObject({ code: 0 });
+    };
+    await createNamespaces(server.url, prod, dubbo);
+    await publish(dubbo, 'mapping', 'com.acme.Api');
+    await publish(dubbo, 'dubbo', 'com.acme.Api:::provider:shop');
+    await publish(dubbo, '0123456789abcdef0123456789abcdef', 'shop');
+    expect(await found()).toEqual([]);
+
+    await publish(namespace, 'DEFAULT_GROUP', 'orders.yaml');
+    const address = { serviceName: 'orders', ip: '127.0.0.1', port: String(server.port) };
+    for (const namespaceId of [namespace, prod, uncreated]) await post({ ...address, namespaceId });
+    await post({
+      ...address,
+      namespaceId: namespace,
+      groupName: 'mcp-endpoints',
+      ephemeral: 'false',
+    });
+    await expect
+      .poll(found, { timeout: limitMs, interval: 500 })
+      .toEqual([
+        `configuration ${namespace}`,
+        `instances ${prod}`,
+        `instances ${uncreated}`,
+        `instances ${namespace}:mcp-endpoints`,
+      ]);
+  });
+
   it('the filter of the list takes alternatives', async () => {
     const namespaceId = 'alternatives';
     for (const serviceName of ['orders', 'billing', 'shipping']) {

@@ -40,6 +40,22 @@ const copyFor = (serviceId: string, change: Partial<Instance> = {}) => {
 };
 
 describe.skipIf(skipped !== '')(`access to a ZooKeeper${skipped}`, () => {
+  it('names other content outside its root folder, and rejects without a server', async () => {
+    const zookeeper = await startZooKeeper();
+    onTestFinished(() => zookeeper.close());
+    const servers = `127.0.0.1:${zookeeper.port}`;
+    const application = new ZooKeeperClient({ servers });
+    onTestFinished(() => application.close());
+    const data = Buffer.alloc(0);
+    await application.write({ kind: 'create', path: '/site', data });
+    const { otherContent } = driverAt({ addresses: [`http://${servers}/site`] }).driver.builtIn!;
+    expect(await otherContent(soon())).toEqual([]);
+    await application.write({ kind: 'create', path: '/controller', data, mode: 'ephemeral' });
+    expect(await otherContent(soon())).toEqual([{ kind: 'instances', name: '/controller' }]);
+    await zookeeper.close();
+    await expect(otherContent(soon())).rejects.toThrow(Error);
+  });
+
   it('uses TLS with a client certificate, and reports why a connection fails', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'zookeeper-tls-'));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));

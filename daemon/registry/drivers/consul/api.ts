@@ -4,7 +4,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { StringMap } from '../../../model/service.ts';
 import type { HttpRequest } from '../../http/client.ts';
-import { decoded } from '../../http/json.ts';
+import { decoded, listIn, objectOf, stringAt, stringsIn } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import type { Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
@@ -88,6 +88,10 @@ export interface ConsulApi {
   token(): Promise<Result<'valid' | 'off'>>;
   /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
   nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
+  /** Returns the keys of the key/value store with this prefix. Needs no permission if there are none. */
+  keys(prefix: string, signal: AbortSignal): Promise<Result<readonly string[]>>;
+  /** Returns the names of all namespaces. Only Consul Enterprise has any. */
+  namespaces(signal: AbortSignal): Promise<Result<readonly string[]>>;
   /** Returns an operation in the format for `transact`. */
   readonly encode: (operation: Operation) => EncodedOperation;
   /** Applies all of the operations, or none. */
@@ -245,6 +249,27 @@ export function createApi(
       return answer.ok ? { ok: true, value: answer.value.value } : answer;
     },
 
+    async keys(prefix, signal) {
+      const path = url(`/v1/kv/${prefix}`, { keys: '' });
+      const listed = await read({ path, signal }, (body) => stringsIn(body, 'keys'));
+      if (listed.ok) return { ok: true, value: listed.value.value };
+      if (!isNotFound(listed.error)) return listed;
+      // The status is the same if the token may see none of the keys. A transaction succeeds, and says if it was filtered.
+      const where = { Key: prefix, Namespace: namespace, Partition: partition };
+      const body = JSON.stringify([{ KV: { Verb: 'get-tree', ...where } }]);
+      const answer = await http.call({ method: 'PUT', path: url('/v1/txn'), body, signal });
+      const error = answer.kind === 'ok' ? incompleteness(answer.headers) : answer;
+      return error === undefined ? { ok: true, value: [] } : { ok: false, error };
+    },
+
+    async namespaces(signal) {
+      const listed = await read({ path: url('/v1/namespaces'), signal }, (body) =>
+        listIn(body, 'namespaces').map((each) => stringAt(objectOf(each, 'namespace'), 'Name')),
+      );
+      if (listed.ok) return { ok: true, value: listed.value.value };
+      return isNotFound(listed.error) ? { ok: true, value: [] } : listed;
+    },
+
     encode: (operation) => encodeOperation(operation, settings),
 
     async transact(operations, signal) {
@@ -284,6 +309,10 @@ function isUnaddressable(name: string, error: RegistryError): boolean {
   if (error.status === 400) return !printable.test(name);
   // It redirects to a path without empty parts and dots. Before 1.19, escaping does not help.
   return [301, 307].includes(error.status) && /(^|\/)\.{0,2}(\/|$)/.test(name);
+}
+
+function isNotFound(error: RegistryError): boolean {
+  return error.kind === 'refused' && error.status === 404;
 }
 
 const noLeader: RegistryError = {

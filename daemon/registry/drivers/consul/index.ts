@@ -15,6 +15,7 @@ import { normaliseInstance, type EntryData } from './codec.ts';
 import { consumerView } from './consumer-view.ts';
 import * as fieldRows from './field-table.ts';
 import { consul, consulSettings } from './options.ts';
+import { otherContent } from './other-content.ts';
 import { createOwnNode } from './own-node.ts';
 import { createServerCheck } from './server-check.ts';
 import { createSink, type ExistingEntry } from './sink.ts';
@@ -70,6 +71,14 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         carried: (_copy, _service, content) => contentTextOf(content),
       }),
       consumerView,
+      otherContent: (signal) =>
+        otherContent({
+          apiIn: (namespace) =>
+            createApi(client, namespace === undefined ? settings : { ...settings, namespace }),
+          namespace: settings.namespace,
+          tools,
+          signal,
+        }),
       close() {
         transactions.stop();
         return client.close();

@@ -19,6 +19,7 @@ import { followHosts } from './host-follower.ts';
 import { createLogins } from './login.ts';
 import { ManagedServices } from './services/managed-services.ts';
 import { kubernetes, type KubernetesOptions } from './options.ts';
+import { otherContent } from './other-content.ts';
 import { createOwnerLease } from './owner-lease.ts';
 import { Placement, preferredPlace } from './services/placement.ts';
 import { Relocation } from './services/relocation.ts';
@@ -110,6 +111,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           changed: consumerViewChanged,
         }),
         blindSpots: () => source.blindSpots,
+        otherContent: (signal) => otherContent(shared, signal),
         close() {
           managed.stop();
           stopFollowing();

@@ -119,33 +119,11 @@ export function createResourceWatch<T extends Named>(
       if (!found.ok) return found.error;
       path = found.value;
     }
-    const found = new Map<string, T>();
-    let next = '';
     writes.confirmBefore('', clock.monotonicMs());
-    do {
-      const query = `?limit=${pageSize}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`;
-      const answer = await client.call('GET', path + query, undefined, stopping.signal);
-      if (!answer.ok) {
-        // All pages show the same moment, which is too long ago by now. So start again with the
-        // first page.
-        const isOld = answer.error.kind === 'refused' && answer.error.status === 410;
-        if (!isOld || next === '') return answer.error;
-        next = '';
-        found.clear();
-        continue;
-      }
-      const page = listShape.safeParse(answer.value);
-      if (!page.success) return badAnswer(`${path} gave no list`);
-      for (const item of page.data.items ?? []) {
-        const object = shape.safeParse(item);
-        if (!object.success) return badAnswer(`${path}: ${object.error.issues[0]?.message}`);
-        found.set(objectKey(object.data.metadata), object.data);
-      }
-      next = page.data.metadata.continue ?? '';
-      version = page.data.metadata.resourceVersion;
-      // Let other work run, because a list may be long.
-      await turn();
-    } while (next !== '');
+    const listed = await listAll(client, path, shape, stopping.signal);
+    if (!listed.ok) return listed.error;
+    const { found } = listed.value;
+    version = listed.value.version;
     for (const [key, object] of objects) {
       const isNewer =
         writeOf(object) !== undefined && Number(object.metadata.resourceVersion) > Number(version);
@@ -265,4 +243,37 @@ export function createResourceWatch<T extends Named>(
  */
 function isOlder(left: Named, right: Named): boolean {
   return Number(left.metadata.resourceVersion) < Number(right.metadata.resourceVersion);
+}
+
+/** Reads all pages of a list. Returns the objects by key, and the version that they show. */
+export async function listAll<T extends Named>(
+  client: Client,
+  path: string,
+  shape: ResourceWatchOptions<T>['shape'],
+  signal: AbortSignal,
+): Promise<Result<{ readonly found: ReadonlyMap<string, T>; readonly version: string }>> {
+  const found = new Map<string, T>();
+  for (let next = ''; ;) {
+    const query = `?limit=${pageSize}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`;
+    const answer = await client.call('GET', path + query, undefined, signal);
+    if (!answer.ok) {
+      // All pages show the same moment, which is too long ago by now. So start again with the first page.
+      const isOld = answer.error.kind === 'refused' && answer.error.status === 410;
+      return isOld && next !== '' ? listAll(client, path, shape, signal) : answer;
+    }
+    const page = listShape.safeParse(answer.value);
+    if (!page.success) return { ok: false, error: badAnswer(`${path} gave no list`) };
+    for (const item of page.data.items ?? []) {
+      const object = shape.safeParse(item);
+      if (!object.success) {
+        return { ok: false, error: badAnswer(`${path}: ${object.error.issues[0]?.message}`) };
+      }
+      found.set(objectKey(object.data.metadata), object.data);
+    }
+    const { metadata } = page.data;
+    next = metadata.continue ?? '';
+    // Let other work run, because a list may be long.
+    await turn();
+    if (next === '') return { ok: true, value: { found, version: metadata.resourceVersion } };
+  }
 }

@@ -74,6 +74,11 @@ export interface NacosApi {
   state(): Promise<ServerState | undefined>;
   /** Returns the servers of the cluster as `host:port`. This needs an administrator. */
   members(): Promise<Result<readonly string[]>>;
+  /** Sends any read, in the version of the API that earlier calls have found. */
+  read<T>(
+    request: (dialect: ReadDialect) => ApiRequest<T>,
+    signal: AbortSignal,
+  ): Promise<Result<T>>;
 }
 
 /** How many times all pages are read, at most, until they match each other. */
@@ -239,6 +244,7 @@ export function createApi(
     deleteService: (location, signal) =>
       send(reads.current.deleteService(location, namespaceOf(location.project)), { signal }),
     members: () => send(reads.current.members()),
+    read: (request, signal) => send(request(reads.current), { signal }),
     async interfacesOf(project, application) {
       const namespace = namespaceOf(project);
       const listed = await send(reads.current.mappings(application, namespace));

@@ -15,6 +15,7 @@ import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
 import { Observations } from './observations.ts';
 import { nacos, nacosSettings } from './options.ts';
+import { otherContent } from './other-content.ts';
 import { persistenceWarnings } from './persistence.ts';
 import { createRegistrar } from './registrar.ts';
 import { connect } from './servers.ts';
@@ -120,6 +121,12 @@ export function createDriver(
           const location = parseServiceId(serviceId)?.location;
           const read = location && (await api.subscribers(location, signal));
           return read?.ok === true ? read.value : undefined;
+        },
+        otherContent(signal) {
+          const copies = [...informer.cache.entries()].flatMap(({ origin, data }) =>
+            origin === undefined ? [] : data,
+          );
+          return otherContent({ api, settings, tools, copies, signal });
         },
         close() {
           closing.abort(new Error('the driver stops'));

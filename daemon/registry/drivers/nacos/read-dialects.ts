@@ -2,7 +2,7 @@
 // are in write-dialects.ts.
 
 import type { Consumer } from '../../driver.ts';
-import { listIn, objectOf, stringAt } from '../../http/json.ts';
+import { listIn, numberAt, objectOf, stringAt, stringsIn } from '../../http/json.ts';
 import type { Call } from './client.ts';
 import {
   clientName,
@@ -36,7 +36,16 @@ export interface PageQuery {
   /** Patterns for the name and the group. If they are empty, all services match. */
   readonly name: string;
   readonly group: string;
+  /** Includes the addresses of MCP servers, which are never exported. */
+  readonly withMcp?: boolean;
 }
+
+export interface Configuration {
+  readonly group: string;
+  readonly dataId: string;
+}
+
+type ConfigurationPage = Pick<Page<Configuration>, 'pages' | 'items'>;
 
 /** What a server reports about itself. */
 export interface ServerState {
@@ -51,6 +60,11 @@ export interface ReadDialect {
   counts(query: PageQuery): ApiRequest<Page<ServiceCount>>;
   subscribers(location: ServiceLocation, namespace: string): ApiRequest<readonly Consumer[]>;
   namespaces(): ApiRequest<readonly Namespace[]>;
+  /** Lists the ids of all connections, and of all addresses that were registered over HTTP. */
+  clients(): ApiRequest<readonly string[]>;
+  /** Lists the namespaces in which a client has registered. */
+  namespacesOf(clientId: string): ApiRequest<readonly string[]>;
+  configurations(query: Pick<PageQuery, 'namespace' | 'number'>): ApiRequest<ConfigurationPage>;
   state(): ApiRequest<ServerState>;
   /** Lists the servers of the cluster, as `host:port`. */
   members(): ApiRequest<readonly string[]>;
@@ -84,7 +98,7 @@ const subscriberPage = { pageNo: '1', pageSize: '1000' } as const;
 export const readsV3: ReadDialect = {
   instances: (query) => ({
     call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'true' }),
-    decode: (body) => decodeInstances(decodeData(body), query.project),
+    decode: (body) => decodeInstances(decodeData(body), query.project, query.withMcp),
   }),
   counts: (query) => ({
     call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'false' }),
@@ -102,6 +116,20 @@ export const readsV3: ReadDialect = {
   namespaces: () => ({
     call: read('/v3/admin/core/namespace/list', {}),
     decode: (body) => decodeNamespaces(decodeData(body)),
+  }),
+  clients: () => ({ call: read('/v3/admin/ns/client/list', {}), decode: clientsIn }),
+  namespacesOf: (clientId) => ({
+    call: read('/v3/admin/ns/client/publish/list', { clientId }),
+    decode: (body) => namespacesIn(body, 'namespaceId'),
+  }),
+  configurations: ({ namespace: namespaceId, number }) => ({
+    call: read('/v3/admin/cs/config/list', {
+      ...configurationPage(number),
+      namespaceId,
+      groupName: '',
+      configDetail: '',
+    }),
+    decode: (body) => configurationsIn(decodeData(body), 'groupName'),
   }),
   state: () => ({
     call: read('/v3/admin/core/state', {}),
@@ -152,7 +180,7 @@ export const readsV2: ReadDialect = {
     decode(body) {
       const total = Array.isArray(body) ? body.length : 0;
       const page = { totalCount: total, pagesAvailable: 1, pageItems: body };
-      return decodeInstances(page, query.project);
+      return decodeInstances(page, query.project, query.withMcp);
     },
   }),
   counts: (query) => ({
@@ -178,6 +206,19 @@ export const readsV2: ReadDialect = {
   namespaces: () => ({
     call: read('/v1/console/namespaces', {}),
     decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
+  }),
+  clients: () => ({ call: read('/v2/ns/client/list', {}), decode: clientsIn }),
+  namespacesOf: (clientId) => ({
+    call: read('/v2/ns/client/publish/list', { clientId }),
+    decode: (body) => namespacesIn(body, 'namespace'),
+  }),
+  configurations: ({ namespace, number }) => ({
+    call: read('/v1/cs/configs', {
+      ...configurationPage(number),
+      ...mappingFormV2(namespace),
+      group: '',
+    }),
+    decode: (body) => configurationsIn(body, 'group'),
   }),
   state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
   members: () => ({ call: read('/v1/core/cluster/nodes', {}), decode: membersIn }),
@@ -216,6 +257,29 @@ function mappingsIn(page: unknown): readonly Mapping[] {
     const item = objectOf(each, 'configuration');
     return { name: stringAt(item, 'dataId'), content: stringAt(item, 'content') };
   });
+}
+
+/** Pages are small, because 2.x sends the content, too. */
+function configurationPage(number: number): Record<string, string> {
+  return { ...mappingPage, pageNo: String(number), pageSize: '200' };
+}
+
+function configurationsIn(data: unknown, groupKey: string): ConfigurationPage {
+  const page = objectOf(data, 'page');
+  const items = listIn(page.pageItems, 'pageItems').map((each) => {
+    const item = objectOf(each, 'configuration');
+    return { group: stringAt(item, groupKey), dataId: stringAt(item, 'dataId') };
+  });
+  return { pages: numberAt(page, 'pagesAvailable'), items };
+}
+
+function clientsIn(body: unknown): readonly string[] {
+  return stringsIn(decodeData(body), 'clients');
+}
+
+function namespacesIn(body: unknown, key: string): readonly string[] {
+  const services = listIn(decodeData(body), 'services');
+  return services.map((each) => stringAt(objectOf(each, 'service'), key) || 'public');
 }
 
 function editedForm(edited: NacosInstance, namespace: string): Record<string, string> {

@@ -91,10 +91,14 @@ export function decodeData(body: unknown): unknown {
  * Nacos 3 keeps the addresses of its MCP servers here, as persistent instances. A copy would prevent
  * another Nacos from creating an MCP server of that name.
  */
-const mcpGroup = 'mcp-endpoints';
+export const mcpGroup = 'mcp-endpoints';
 
-/** Returns a page of services with their instances, without those that belong to Nacos itself. */
-export function decodeInstances(data: unknown, project: string): Page<NacosInstance> {
+/** Returns a page of services with their instances. Those of MCP servers need `withMcp`. */
+export function decodeInstances(
+  data: unknown,
+  project: string,
+  withMcp = false,
+): Page<NacosInstance> {
   return decodePage(data, (service) => {
     const location = {
       project,
@@ -109,7 +113,7 @@ export function decodeInstances(data: unknown, project: string): Page<NacosInsta
     );
     const isOwn = ({ ephemeral }: NacosInstance): boolean =>
       location.group === mcpGroup && !ephemeral;
-    return { location, items: items.filter((each) => !isOwn(each)) };
+    return { location, items: items.filter((each) => withMcp || !isOwn(each)) };
   });
 }
 

@@ -112,7 +112,7 @@ export interface ServiceCenterApi {
     address?: string,
   ): Promise<Result<{ readonly services: number; readonly instances: number }>>;
   /** Returns the `cache` part of the dump, with all domains and projects. */
-  dump(): Promise<Result<Readonly<Record<string, unknown>>>>;
+  dump(signal?: AbortSignal): Promise<Result<Readonly<Record<string, unknown>>>>;
   /** Sends any call below `/v4/{project}`. `path` begins with `/`. */
   raw(
     tenant: Tenant,
@@ -264,8 +264,8 @@ export function createApi(http: Client): ServiceCenterApi {
         await get(tenant, '/govern/microservices?options=statistics', { address }),
         decodeStatistics,
       ),
-    dump: async () =>
-      decodeAnswer(await get(home, '/admin/dump', { large: true }), (body) =>
+    dump: async (signal) =>
+      decodeAnswer(await get(home, '/admin/dump', { large: true, signal }), (body) =>
         objectOf(objectOf(body, 'dump').cache, 'dump.cache'),
       ),
     raw: (tenant, method, path, body, signal) =>

@@ -66,19 +66,6 @@ export function isOfMongo(cache: Readonly<Record<string, unknown>>): boolean {
   return cache.services !== undefined && cache.serviceIndexes === undefined;
 }
 
-/** Returns `domain/project` of all tenants in which an application has created a service. */
-export function tenantsIn(cache: Readonly<Record<string, unknown>>): ReadonlySet<string> {
-  const tenants = new Set<string>();
-  for (const element of listIn(cache.services, 'dump list')) {
-    const { key, value } = objectOf(element, 'dump element');
-    const [, tenant] = /\/ms\/files\/(.+)\/[^/]+$/.exec(String(key)) ?? [];
-    const { serviceName } = (value ?? {}) as { readonly serviceName?: unknown };
-    // Every ServiceCenter registers itself.
-    if (tenant !== undefined && serviceName !== 'SERVICECENTER') tenants.add(tenant);
-  }
-  return tenants;
-}
-
 /** Keys are `/cse-sr/{inst|ms}/{kind}/{domain}/{project}/...`. A domain may contain `/`. */
 function* elements(
   list: unknown,

@@ -8,7 +8,13 @@ import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
 import { consumerView } from './consumer-view.ts';
 import { MongoDb } from './mongodb.ts';
-import { servicecenter, serviceCenterSettings, type ServiceCenterSettings } from './options.ts';
+import {
+  servicecenter,
+  serviceCenterSettings,
+  tenantsOf,
+  type ServiceCenterSettings,
+} from './options.ts';
+import { otherContent } from './other-content.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { createSink, renewBatchSize } from './sink.ts';
 import { ServiceCenterSource, type SourceOptions } from './source.ts';
@@ -73,6 +79,7 @@ export function createDriver(
         const read = await api.consumers(service, service.serviceId, signal);
         return read.ok ? read.value : undefined;
       },
+      otherContent: (signal) => otherContent(api, tenantsOf(settings), signal),
       close: () => client.close(),
     };
   });

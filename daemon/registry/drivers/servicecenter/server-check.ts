@@ -6,8 +6,9 @@ import type { Logger } from '../../../support/logger.ts';
 import type { Read, Step } from '../../assemble.ts';
 import { AnswerError } from '../../http/json.ts';
 import type { ServiceCenterApi } from './api.ts';
-import { isOfMongo, readDump, tenantsIn } from './details.ts';
+import { isOfMongo, readDump } from './details.ts';
 import type { ServiceCenterSettings, Tenant } from './options.ts';
+import { otherTenants } from './other-content.ts';
 import type { ServiceCatalog } from './service-catalog.ts';
 
 /** With more instances, a dump costs more than it is worth (§11: 10,000 take 6.6 MB). */
@@ -153,8 +154,8 @@ export class ServerCheck {
       this.#dumpUnusable = undefined;
       if (isOfMongo(dump)) this.#suspendDump('without tags, as with every MongoDB');
       else for (const catalog of catalogs) catalog.compareDump(readDump(dump, catalog.tenant));
-      const own = new Set(catalogs.map(({ tenant }) => `${tenant.domain}/${tenant.project}`));
-      this.#otherTenants = [...tenantsIn(dump)].filter((tenant) => !own.has(tenant));
+      const own = catalogs.map(({ tenant }) => tenant);
+      this.#otherTenants = otherTenants(dump, own);
     } catch (error) {
       if (!(error instanceof AnswerError)) throw error;
       this.#suspendDump(`refused: ${error.message}`);

@@ -184,8 +184,9 @@ export class FakeServer implements Calls {
     return held;
   }
   #statOf(path: string): Stat {
-    const { version, created } = this.#at(path);
+    const { version, created, mode } = this.#at(path);
+    const owner = mode === 'ephemeral' ? 1n : 0n;
     const children = this.paths.filter((each) => each !== '/' && parentOf(each) === path).length;
-    return { created, modified: created, createdMs: 0, version, owner: 0n, children };
+    return { created, modified: created, createdMs: 0, version, owner, children };
   }
 }

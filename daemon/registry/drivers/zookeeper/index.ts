@@ -11,6 +11,7 @@ import type { Instance } from '../../../model/service.ts';
 import { consumersOf } from './consumers.ts';
 import { createContext } from './context.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
+import { otherContent } from './other-content.ts';
 import { createReconciler } from './reconciler.ts';
 import { consumerNameOf } from './service-id.ts';
 import { Session } from './session.ts';
@@ -79,6 +80,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         consumerView: (copy, service) => survey.consumerView(copy, service),
         blindSpots: () => ({ unreadable: source.deniedSample(), unexported: survey.unexported }),
         consumersOf: (service, signal) => consumersOf(context, service, signal),
+        otherContent: (signal) => otherContent(settings, tools, signal),
         close: () => session.close(),
       };
     },

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { Client } from './client.ts';
+import { never, putPods, server, start, useApiServer } from './index.fixture.ts';
+import { listAll } from './resource-watch.ts';
+import { serviceExportShape } from './wire.ts';
+
+useApiServer();
+
+it('names a namespace that is left out while it has ready pods', async () => {
+  const { otherContent } = start({ namespaces: ['apps'] }).driver.builtIn!;
+  putPods('orders', { a: { conditions: { ready: false } } });
+  expect(await otherContent(never)).toEqual([]);
+  putPods('orders', { a: {} });
+  expect(await otherContent(never)).toEqual([{ kind: 'instances', name: 'shop' }]);
+  server.forbidden.add('list endpointslices');
+  expect(await otherContent(never)).toEqual([{ kind: 'unreadable', name: 'namespaces' }]);
+});
+
+it.for([[], ['shop']])('names no namespace that is read: %j', async (namespaces) => {
+  putPods('orders', { a: {} });
+  expect(await start({ namespaces }).driver.builtIn!.otherContent(never)).toEqual([]);
+});
+
+it('starts a list again if its next page has expired, and does not take it for empty', async () => {
+  const page = (name: string, next: string) => ({
+    ok: true,
+    value: {
+      metadata: { resourceVersion: '1', continue: next },
+      items: [{ metadata: { name, namespace: 'shop', uid: name, resourceVersion: '1' } }],
+    },
+  });
+  const expired = { ok: false, error: { kind: 'refused', status: 410 } };
+  const answers = [page('gone', 'more'), expired, page('orders', '')];
+  const client = { call: async () => answers.shift() } as unknown as Client;
+  const listed = await listAll(client, '/list', serviceExportShape, never);
+  expect(listed.ok && [...listed.value.found.keys()]).toEqual(['shop/orders']);
+});
