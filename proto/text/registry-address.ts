@@ -22,7 +22,10 @@ const loginKeys = { username: accountKey, password: passwordKey };
 /** The keys for the parameters of Dubbo's URLs, by kind. */
 const parameterKeys = new Map<string, Readonly<Record<string, string>>>([
   ['zookeeper', { ...loginKeys, group: 'registry.options.dubboRoot' }],
-  ['nacos', { ...loginKeys, namespace: 'registry.options.namespace' }],
+  [
+    'nacos',
+    { ...loginKeys, namespace: 'registry.options.namespace', group: 'registry.options.group' },
+  ],
   ['consul', { token: 'registry.credentials.token' }],
 ]);
 
@@ -118,7 +121,7 @@ export function parseRegistryAddress(typed: string, givenKind = ''): RegistryAdd
 /** Returns the parameters of the message `notices.config.unused-parameters`, if there are any such. */
 export function unusedParameters({ unused }: RegistryAddress) {
   if (unused.length === 0) return undefined;
-  return { names: unused.join(', '), group: unused.includes('group') ? 'yes' : 'no' };
+  return { names: unused.join(', ') };
 }
 
 /** Returns the logins in a text, as they are written there. */

@@ -160,8 +160,10 @@ describe('at a site of the move', () => {
   ])(
     'exports a service under its former app, unless it was here before: %s',
     async (wasHere, app) => {
-      const { engine, offer, register } = await site();
+      const { engine, clock, offer, register } = await site();
       if (wasHere) await register();
+      // Without another site, the registry is read less often.
+      await clock.advanceAsync(15_000);
       await offer('b', {}, { app: 'default' }, { from: 'b', to: 'a' });
       if (!wasHere) await register();
       expect([...engine.lookup('orders', undefined)]).toMatchObject([{ service: { app } }]);
