@@ -20,6 +20,7 @@ export interface AnswerFormat {
   readonly errorOf?: (
     text: string,
     status: number,
+    headers: IncomingHttpHeaders,
   ) => { readonly message: string; readonly code?: string; readonly status?: number };
   /** Reads the body of a 2xx response, or throws. The default is JSON, and `undefined` for an empty body. */
   readonly parse?: (text: string, headers: IncomingHttpHeaders) => unknown;
@@ -32,7 +33,7 @@ export async function readAnswer(
   const { status, headers } = response;
   const text = await textOf(response);
   if (status < 200 || status > 299) {
-    const error = errorOf?.(text, status) ?? { message: text.trim().slice(0, 200) };
+    const error = errorOf?.(text, status, headers) ?? { message: text.trim().slice(0, 200) };
     const { code = '', message } = error;
     return { kind: 'refused', status: error.status ?? status, code, message };
   }

@@ -24,6 +24,10 @@ import {
 } from './world.ts';
 
 const management = '0b7e0ef4-6cf4-4b29-9a5c-2c1f5d0f7a11';
+/** The manual says that these rules are enough. */
+const whole =
+  'service_prefix "" { policy = "write" } node_prefix "" { policy = "read" } ' +
+  'node_prefix "syncer-" { policy = "write" }';
 /** A lease of 6 s. */
 const shortCheck = { mode: 'push', port: 0, interval: 2, times: 2, url: '' } as const;
 
@@ -32,10 +36,6 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const consul = await server({ managementToken: management });
     const at = (path: string, body: object) => call(consul.url, 'PUT', path, body, management);
     const policy = (rules: string, path: string) => at(path, { Name: 'syncer', Rules: rules });
-    const whole =
-      'service_prefix "" { policy = "write" } node_prefix "" { policy = "read" } ' +
-      'node_prefix "syncer-" { policy = "write" }';
-    // The manual says that these rules are enough.
     const made = JSON.parse((await policy(whole, '/acl/policy')).text) as { ID: string };
     const token = JSON.parse((await at('/acl/token', { Policies: [{ ID: made.ID }] })).text) as {
       SecretID: string;
@@ -65,14 +65,6 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     };
     expect(observed.instance(billing)).toBeDefined();
     await withCopies(observed, 2);
-    const otherContent = ({ driver }: ObservedDriver) => driver.builtIn!.otherContent(never);
-    await at('/kv/vault/key', {});
-    expect(await otherContent(observed)).toEqual([]);
-    await at('/kv/config/billing/data', {});
-    expect(await otherContent(observed)).toEqual([{ kind: 'unreadable', name: 'config/' }]);
-    expect(
-      await otherContent(driverAt(consul.url, { credentials: { token: management } })),
-    ).toEqual([{ kind: 'configuration', name: 'config/' }]);
     const other = await call(
       consul.url,
       'PUT',
@@ -91,6 +83,21 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     await observed.untilCondition('answering', limitMs);
     expect(observed.removed).toHaveLength(removedBefore);
     expect(observed.instance(billing)).toBeDefined();
+  });
+
+  it('configuration is noticed with the policy of the manual, which may not read it', async () => {
+    const consul = await server({ managementToken: management });
+    const at = (path: string, body: object) => call(consul.url, 'PUT', path, body, management);
+    await at('/acl/policy', { Name: 'syncer', Rules: whole });
+    const made = await at('/acl/token', { Policies: [{ Name: 'syncer' }] });
+    const { SecretID } = JSON.parse(made.text) as { SecretID: string };
+    const foundWith = (token: string) =>
+      driverAt(consul.url, { credentials: { token } }).driver.builtIn!.otherContent(never);
+    await at('/kv/vault/key', {});
+    expect(await foundWith(SecretID)).toEqual([]);
+    await at('/kv/config/billing/data', {});
+    expect(await foundWith(SecretID)).toEqual([{ kind: 'unreadable', name: 'config/' }]);
+    expect(await foundWith(management)).toEqual([{ kind: 'configuration', name: 'config/' }]);
   });
 
   it('a Consul with too many connections is reported as failing until it answers again', async () => {

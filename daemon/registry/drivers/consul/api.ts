@@ -6,7 +6,7 @@ import type { StringMap } from '../../../model/service.ts';
 import type { HttpRequest } from '../../http/client.ts';
 import { decoded, listIn, objectOf, stringAt, stringsIn } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
-import type { Client } from './client.ts';
+import { isFiltered, type Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
 import {
   decodeTransactionErrors,
@@ -253,13 +253,7 @@ export function createApi(
       const path = url(`/v1/kv/${prefix}`, { keys: '' });
       const listed = await read({ path, signal }, (body) => stringsIn(body, 'keys'));
       if (listed.ok) return { ok: true, value: listed.value.value };
-      if (!isNotFound(listed.error)) return listed;
-      // The status is the same if the token may see none of the keys. A transaction succeeds, and says if it was filtered.
-      const where = { Key: prefix, Namespace: namespace, Partition: partition };
-      const body = JSON.stringify([{ KV: { Verb: 'get-tree', ...where } }]);
-      const answer = await http.call({ method: 'PUT', path: url('/v1/txn'), body, signal });
-      const error = answer.kind === 'ok' ? incompleteness(answer.headers) : answer;
-      return error === undefined ? { ok: true, value: [] } : { ok: false, error };
+      return isNotFound(listed.error) ? { ok: true, value: [] } : listed;
     },
 
     async namespaces(signal) {
@@ -329,7 +323,7 @@ function indexIn(headers: IncomingHttpHeaders): number {
 
 /** Returns why an answer may be incomplete or outdated. */
 function incompleteness(headers: IncomingHttpHeaders): RegistryError | undefined {
-  if (headers['x-consul-results-filtered-by-acls'] === 'true') {
+  if (isFiltered(headers)) {
     return permissionError('the answer is filtered: the token may not read every service and node');
   }
   return headers['x-consul-knownleader'] === 'false' ? noLeader : undefined;

@@ -1,5 +1,6 @@
 // The HTTP client for the agents or servers of one Consul datacenter. It adds the token, and knows Consul's errors.
 
+import type { IncomingHttpHeaders } from 'node:http';
 import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { TokenCache, tokenIn } from '../../http/login.ts';
@@ -41,7 +42,18 @@ export function createClient(
   };
 }
 
-function errorOf(body: string, status: number): { message: string; status: number } {
+/** Whether Consul has left out what the token may not read. */
+export function isFiltered(headers: IncomingHttpHeaders): boolean {
+  return headers['x-consul-results-filtered-by-acls'] === 'true';
+}
+
+function errorOf(
+  body: string,
+  status: number,
+  headers: IncomingHttpHeaders,
+): { message: string; status: number } {
+  // The key/value store also answers 404 if the token may see none of the keys.
+  if (status === 404 && isFiltered(headers)) return { message: 'Permission denied', status: 403 };
   // The body of a rejected transaction names the operations that failed, so it is not truncated.
   const message = status === 409 ? body : body.trim().slice(0, 500);
   // The leader limits writes (`request_limits`). It is there, and no other server can write.

@@ -16,9 +16,9 @@ it('names a namespace that is left out while it has ready pods', async () => {
   expect(await otherContent(never)).toEqual([{ kind: 'unreadable', name: 'namespaces' }]);
 });
 
-it.for([[], ['shop']])('names no namespace that is read: %j', async (namespaces) => {
+it.for([{}, { namespaces: ['shop'] }])('names no namespace that is read: %j', async (options) => {
   putPods('orders', { a: {} });
-  expect(await start({ namespaces }).driver.builtIn!.otherContent(never)).toEqual([]);
+  expect(await start(options).driver.builtIn!.otherContent(never)).toEqual([]);
 });
 
 it('starts a list again if its next page has expired, and does not take it for empty', async () => {
