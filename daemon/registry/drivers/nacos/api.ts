@@ -14,6 +14,7 @@ import {
 import type { Call, NacosClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { readServices } from './service-filter.ts';
+import { withOwnGroup } from './service-id.ts';
 import {
   type Address,
   type NacosInstance,
@@ -91,7 +92,7 @@ const othersTimeoutMs = 2_000;
 
 export function createApi(
   http: NacosClient,
-  settings: Pick<NacosSettings, 'addresses' | 'namespace' | 'pageSize'>,
+  settings: Pick<NacosSettings, 'addresses' | 'namespace' | 'group' | 'pageSize'>,
 ): NacosApi {
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
@@ -158,10 +159,21 @@ export function createApi(
     return { ok: false, error: error };
   };
 
-  const services: NacosApi['services'] = (locations, options) =>
-    readServices(locations, (filter) =>
-      pages(filter.project, filter, (dialect, query) => dialect.instances(query), options),
+  const instances = async (
+    filter: Pick<PageQuery, 'project' | 'name' | 'group'>,
+    options?: ReadOptions,
+  ): Promise<Result<readonly NacosInstance[]>> => {
+    const read = await pages(
+      filter.project,
+      filter,
+      (dialect, query) => dialect.instances(query),
+      options,
     );
+    if (!read.ok) return read;
+    return { ok: true, value: read.value.map((each) => withOwnGroup(each, settings.group)) };
+  };
+  const services: NacosApi['services'] = (locations, options) =>
+    readServices(locations, (filter) => instances(filter, options));
 
   const known = new Set(['public']);
   /**
@@ -185,12 +197,7 @@ export function createApi(
 
   return {
     async all(project, options) {
-      const read = await pages(
-        project,
-        allServices,
-        (dialect, query) => dialect.instances(query),
-        options,
-      );
+      const read = await instances({ project, ...allServices }, options);
       if (!read.ok) return read;
       // Applications can use a namespace that nobody has created, or that the server has lost.
       if (read.value.length > 0) known.add(namespaceOf(project));

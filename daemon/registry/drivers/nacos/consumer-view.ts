@@ -30,10 +30,10 @@ export interface Observed {
 export function consumerViewAt(
   copy: Instance,
   service: Service,
-  { projects }: Pick<NacosSettings, 'projects'>,
+  { projects, group }: Pick<NacosSettings, 'projects'> & Partial<Pick<NacosSettings, 'group'>>,
   observed?: Observed,
 ): ConsumerView {
-  const identity = identityFor(service, projects);
+  const identity = identityFor(service, projects, group);
   const { location } = identity;
   const held = normaliseInstance(copy);
   const namespace = location.project === 'default' ? '' : `${location.project}/`;

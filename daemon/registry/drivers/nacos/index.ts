@@ -14,13 +14,13 @@ import { Converter } from './conversion.ts';
 import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
 import { Observations } from './observations.ts';
-import { nacos, nacosSettings } from './options.ts';
+import { nacos, nacosSettings, type NacosSettings } from './options.ts';
 import { otherContent } from './other-content.ts';
 import { persistenceWarnings } from './persistence.ts';
 import { createRegistrar } from './registrar.ts';
 import { connect } from './servers.ts';
 import { carriedContent } from './service-content.ts';
-import { identityFor, parseServiceId } from './service-id.ts';
+import { identityFor, idsWith } from './service-id.ts';
 import { ServiceLists } from './service-lists.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
@@ -38,11 +38,11 @@ export const driver = defineDriver({
     createDriver(options, environment, connect),
 });
 
-const losses = (projects: readonly string[]) =>
+const losses = ({ projects, group }: NacosSettings) =>
   createLosses(fieldRows, {
     normalise: normaliseInstance,
     carried: (copy, service, content) =>
-      carriedContent(encodeInstance(copy, identityFor(service, projects), content)),
+      carriedContent(encodeInstance(copy, identityFor(service, projects, group), content)),
   });
 
 /** Tests that count calls pass simulated servers. */
@@ -53,8 +53,9 @@ export function createDriver(
 ): BuiltInDriver {
   const settings = nacosSettings({ ...options, ...environment.registry });
   const { clock, background } = environment;
+  const ids = idsWith(settings.group);
   const placeOf = (service: Parameters<typeof identityFor>[0]): string =>
-    locationKey(identityFor(service, settings.projects).location);
+    locationKey(identityFor(service, settings.projects, settings.group).location);
 
   return assembleDriver<Found, Listing>(
     environment,
@@ -78,6 +79,7 @@ export function createDriver(
       const { states, levels } = observations;
       const source: NacosSource = new NacosSource({
         api,
+        ids,
         informer,
         tools,
         settings,
@@ -111,14 +113,24 @@ export function createDriver(
       const observed = { settings, states, levels };
       return {
         source,
-        sink: createSink({ api, registrar, history, lists, settings, states, converter, context }),
+        sink: createSink({
+          api,
+          ids,
+          registrar,
+          history,
+          lists,
+          settings,
+          states,
+          converter,
+          context,
+        }),
         traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
         normalise: normaliseInstance,
-        losses: losses(settings.projects),
+        losses: losses(settings),
         consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed),
         blindSpots: () => ({ unexported: levels.unexported() }),
         async consumersOf({ serviceId }, signal) {
-          const location = parseServiceId(serviceId)?.location;
+          const location = ids.parseServiceId(serviceId)?.location;
           const read = location && (await api.subscribers(location, signal));
           return read?.ok === true ? read.value : undefined;
         },

@@ -9,6 +9,7 @@ import {
 import { serverAt, urlOf, type ServerAddress } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
+import { defaultGroup, groupPattern } from './service-id.ts';
 
 export const nacos = {
   kind: 'nacos',
@@ -22,6 +23,14 @@ export const nacos = {
       about: {
         en: 'Id of the namespace that stands for the project `default`',
         'zh-CN': '项目 `default` 对应的命名空间 ID',
+      },
+    },
+    group: {
+      type: 'text',
+      default: defaultGroup,
+      about: {
+        en: 'Group that stands for the app `default`',
+        'zh-CN': '应用 `default` 对应的分组',
       },
     },
     requestTimeoutMs,
@@ -106,6 +115,10 @@ export function nacosSettings(options: unknown): NacosSettings {
     throw new InvalidSettingError('namespace', `'${rest.namespace}' is no id of one; ${idRule}`, {
       is: 'namespace',
     });
+  }
+  if (!groupPattern.test(rest.group)) {
+    const reason = `'${rest.group}' is no name of a group; use letters, digits, _, -, . and :, 128 at most`;
+    throw new InvalidSettingError('group', reason, { is: 'usable', reason });
   }
   const pattern = rest.persistentServices.find((each) => !/^([^*\s]+\*?|\*)$/.test(each));
   if (pattern !== undefined) {

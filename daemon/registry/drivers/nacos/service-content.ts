@@ -10,7 +10,7 @@ import {
   originClusterIn,
   identityKeys,
 } from './metadata-keys.ts';
-import { defaultGroup, providersPrefix } from './service-id.ts';
+import { isInOwnGroup, providersPrefix } from './service-id.ts';
 import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /** Returns the metadata with as much of its service's content as fits. */
@@ -30,19 +30,33 @@ export function withContent(
 
 /** Returns what an instance carries of its service. */
 export function carriedContent(instance: NacosInstance): string | undefined {
-  return instance.metadata[contentKeys.service] ?? impliedContent(instance, instance.metadata);
+  const text = instance.metadata[contentKeys.service];
+  if (text !== undefined && !isInFormerGroup(instance, text)) return text;
+  return impliedContent(instance, instance.metadata) ?? text;
+}
+
+const namesGroup = new RegExp(`"${dubboGroupKey}":"(?!default")`);
+
+/** Whether the option `group` has changed since a Dubbo copy was written. The engine moves it only if its content differs. */
+function isInFormerGroup(location: ServiceLocation, content: string): boolean {
+  return (
+    !isInOwnGroup(location) &&
+    content.includes(`"${dubboServiceKey}":`) &&
+    !namesGroup.test(content)
+  );
 }
 
 /**
  * Returns the content that follows from where the copy of a Dubbo provider is, as `contentTextOf` would write it. These
  * copies need all their room.
  */
-function impliedContent({ group, name }: ServiceLocation, metadata: StringMap): string | undefined {
+function impliedContent(location: ServiceLocation, metadata: StringMap): string | undefined {
+  const { group, name } = location;
   if (!name.startsWith(providersPrefix) || !(identityKeys.name in metadata)) return undefined;
   return JSON.stringify({
     from: originClusterIn(metadata),
     properties: {
-      [dubboGroupKey]: group === defaultGroup ? undefined : group,
+      [dubboGroupKey]: isInOwnGroup(location) ? undefined : group,
       [dubboServiceKey]: name.slice(providersPrefix.length),
     },
   });

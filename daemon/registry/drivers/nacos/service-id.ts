@@ -3,7 +3,7 @@
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
-import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey, type ServiceIds } from '../../codec/service-ids.ts';
 import { identityKeys } from './metadata-keys.ts';
 import type { ServiceLocation } from './wire.ts';
 
@@ -18,54 +18,74 @@ export const providersPrefix = 'providers:';
 export const defaultGroup = 'DEFAULT_GROUP';
 const defaultProject = 'default';
 /** What Nacos accepts as a group (docs/protocols/nacos.md, "Checks"). */
-const groupPattern = /^[\w.:-]{1,128}$/;
+export const groupPattern = /^[\w.:-]{1,128}$/;
 
-const ids = createServiceIds<Pick<Identity, 'location'>>({
-  keys: identityKeys,
-  // A group corresponds to an app.
-  defaultKeyAt: ({ location: { project, group, name } }) => ({
-    ...defaultKey,
-    project,
-    name,
-    app: group === defaultGroup ? defaultKey.app : group,
-  }),
-  textsOf: ({ location: { project, group, name } }) => [
-    name,
-    group === defaultGroup ? '' : group,
-    project === defaultProject ? '' : project,
-  ],
-  placeIn([name = '', group = '', project = '']) {
-    if (name === '') return undefined;
-    return { location: { project: project || defaultProject, group: group || defaultGroup, name } };
-  },
-});
+/** Returns a location or an instance as it is meant with this value of the option `group`. */
+export function withOwnGroup<T extends ServiceLocation>(location: T, ownGroup = defaultGroup): T {
+  return ownGroup === defaultGroup ? location : { ...location, ownGroup };
+}
+
+export function isInOwnGroup({ group, ownGroup = defaultGroup }: ServiceLocation): boolean {
+  return group === ownGroup;
+}
+
+export type NacosIds = ServiceIds<Pick<Identity, 'location'>>;
+
+/** Only parsing needs the option `group`: an id stays the same when that changes, and stands for another key. */
+export function idsWith(ownGroup: string): NacosIds {
+  return createServiceIds<Pick<Identity, 'location'>>({
+    keys: identityKeys,
+    // A group corresponds to an app.
+    defaultKeyAt: ({ location }) => ({
+      ...defaultKey,
+      project: location.project,
+      name: location.name,
+      app: isInOwnGroup(location) ? defaultKey.app : location.group,
+    }),
+    textsOf: ({ location: { project, group, name } }) => [
+      name,
+      group === defaultGroup ? '' : group,
+      project === defaultProject ? '' : project,
+    ],
+    placeIn([name = '', group = '', project = '']) {
+      if (name === '') return undefined;
+      const location = { project: project || defaultProject, group: group || defaultGroup, name };
+      return { location: withOwnGroup(location, ownGroup) };
+    },
+  });
+}
+
+const ids = idsWith(defaultGroup);
 export const { identityMetadata, serviceIdOf, parseServiceId, locate } = ids;
 
 /** Returns the service of an instance with this location and metadata. */
 export function identityOf(
-  { project, group, name }: ServiceLocation,
+  { project, group, name, ownGroup }: ServiceLocation,
   metadata: StringMap,
 ): Identity {
-  return ids.identityOf({ location: { project, group, name } }, metadata);
+  return ids.identityOf({ location: withOwnGroup({ project, group, name }, ownGroup) }, metadata);
 }
 
 /**
  * Returns where to create a service. `projects` are those with a namespace. A Dubbo service is
- * created where its consumers look for it: in the group that a rule names, or else in the default one.
+ * created where its consumers look for it: in the group that a rule names, or else in `ownGroup`.
  */
 export function identityFor(
   service: ServiceKey & { readonly properties?: StringMap },
   projects: readonly string[],
+  ownGroup = defaultGroup,
 ): Identity {
   const { domain, project, environment, app, name, version, properties } = service;
   const ofDubbo = properties?.[dubboServiceKey];
-  const group = ofDubbo === undefined ? app : (properties?.[dubboGroupKey] ?? '');
+  const group = ofDubbo === undefined ? app : (properties?.[dubboGroupKey] ?? defaultKey.app);
+  const accepted = groupPattern.test(group) ? group : defaultGroup;
+  const location = {
+    project: projects.includes(project) ? project : (projects[0] ?? defaultProject),
+    group: group === defaultKey.app ? ownGroup : accepted,
+    name: ofDubbo === undefined ? name : providersPrefix + ofDubbo,
+  };
   return {
-    location: {
-      project: projects.includes(project) ? project : (projects[0] ?? defaultProject),
-      group: groupPattern.test(group) && group !== 'default' ? group : defaultGroup,
-      name: ofDubbo === undefined ? name : providersPrefix + ofDubbo,
-    },
+    location: withOwnGroup(location, ownGroup),
     key: { domain, project, environment, app, name, version },
   };
 }

@@ -31,7 +31,7 @@ import {
   type PersistenceSettings,
 } from './persistence.ts';
 import { isMarked, isNotReplicated, isOtherType, type Registrar } from './registrar.ts';
-import { identityFor, locate, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
+import { identityFor, nameProblem, serviceIdOf, type NacosIds } from './service-id.ts';
 import type { ServiceLists } from './service-lists.ts';
 import type { ServiceStates } from './service-states.ts';
 import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
@@ -50,10 +50,14 @@ export interface Found {
 
 export interface SinkOptions {
   readonly api: Pick<NacosApi, 'renew'>;
+  readonly ids: NacosIds;
   readonly registrar: Registrar;
   readonly history: WriteHistory;
   readonly lists: Pick<ServiceLists, 'recent'>;
-  readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'> &
+  readonly settings: Pick<
+    NacosSettings,
+    'addresses' | 'projects' | 'group' | 'longestSilenceSeconds'
+  > &
     PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
   readonly converter: Pick<Converter, 'convert'>;
@@ -61,10 +65,10 @@ export interface SinkOptions {
 }
 
 export function createSink(options: SinkOptions): Sink<Found> {
-  const { registrar, history, settings, context } = options;
+  const { registrar, history, settings, context, ids } = options;
   return {
     async get({ serviceId, instanceId }, signal) {
-      const listed = await registrar.list(locate(serviceId).location, signal);
+      const listed = await registrar.list(ids.locate(serviceId).location, signal);
       if (!listed.ok) return listed;
       const siblings = listed.value;
       const value = withId(siblings, instanceId).map((instance) => ({ instance, siblings }));
@@ -74,7 +78,7 @@ export function createSink(options: SinkOptions): Sink<Found> {
     peek(ref, intent) {
       if (intent === 'delete') return recentlyListed(options, ref);
       if (intent !== 'put') return undefined;
-      const { location } = locate(ref.serviceId);
+      const { location } = ids.locate(ref.serviceId);
       const instance = history.recentById(location, ref.instanceId);
       if (instance !== undefined) return [{ instance, siblings: [] }];
       // Another version of the service may have this id.
@@ -86,7 +90,7 @@ export function createSink(options: SinkOptions): Sink<Found> {
     stampOf: ({ instance }) => stampIn(instance),
 
     async read({ serviceId, instanceId }, signal) {
-      const { location } = locate(serviceId);
+      const { location } = ids.locate(serviceId);
       const listed = await registrar.listVisible(location, new Set([instanceId]), signal);
       if (!listed.ok) return listed;
       const [found] = withId(listed.value, instanceId);
@@ -113,10 +117,10 @@ export function createSink(options: SinkOptions): Sink<Found> {
 
 /** A list only has to tell a removal where the copy is. The registrar proves whose that address is now. */
 function recentlyListed(
-  { lists, history }: SinkOptions,
+  { lists, history, ids }: SinkOptions,
   { serviceId, instanceId }: InstanceRef,
 ): readonly Found[] | undefined {
-  const { location } = locate(serviceId);
+  const { location } = ids.locate(serviceId);
   const listed = lists.recent(location);
   if (listed === undefined) return undefined;
   const siblings = history.applyTo(location, listed);
@@ -126,15 +130,15 @@ function recentlyListed(
 }
 
 async function putCopy(
-  { registrar, settings, states, context }: SinkOptions,
+  { registrar, settings, states, context, ids }: SinkOptions,
   { ref, copy, existing, service }: Put<Found>,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const held = locate(ref.serviceId);
+  const held = ids.locate(ref.serviceId);
   // A rule, or an upgrade, can give a Dubbo service another group although its key stays.
   const { group } =
     service !== undefined && dubboServiceKey in service.service.properties
-      ? identityFor(service.service, settings.projects).location
+      ? identityFor(service.service, settings.projects, settings.group).location
       : held.location;
   const location = { ...held.location, group };
   const isMove = group !== held.location.group;
@@ -167,12 +171,12 @@ async function putCopy(
 }
 
 async function renewAll(
-  { api, registrar, history, context, settings, states, converter }: SinkOptions,
+  { api, registrar, history, context, settings, states, converter, ids }: SinkOptions,
   refs: readonly InstanceRef[],
   signal: AbortSignal,
 ): Promise<Result<readonly InstanceRef[]>> {
   const targetOf = ({ serviceId, instanceId }: InstanceRef) => {
-    const location = parseServiceId(serviceId)?.location;
+    const location = ids.parseServiceId(serviceId)?.location;
     if (location === undefined) return undefined;
     const written = history.recentById(location, instanceId);
     if (written !== undefined) return written;
@@ -218,31 +222,31 @@ async function renewAll(
   return error === undefined ? { ok: true, value: missing } : { ok: false, error };
 }
 
-function impliedServices({ registrar, settings }: SinkOptions): ImpliedServices<Found> {
+function impliedServices({ registrar, settings, ids }: SinkOptions): ImpliedServices<Found> {
   return {
     kind: 'implied',
     validate: validateName,
-    idOf: (service) => serviceIdOf(identityFor(service, settings.projects)),
-    keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+    idOf: (service) => serviceIdOf(identityFor(service, settings.projects, settings.group)),
+    keyOf: (serviceId) => ids.parseServiceId(serviceId)?.key,
     async list(serviceId, signal) {
-      const listed = await registrar.list(locate(serviceId).location, signal);
+      const listed = await registrar.list(ids.locate(serviceId).location, signal);
       if (!listed.ok) return listed;
       const siblings = listed.value;
       const members = siblings.filter((each) => refOf(each).serviceId === serviceId);
       return { ok: true, value: members.map((instance) => ({ instance, siblings })) };
     },
     flush(serviceId, copies, signal) {
-      const ids = new Set(copies.map(({ instance }) => idOf(instance)));
-      return registrar.listVisible(locate(serviceId).location, ids, signal);
+      const instanceIds = new Set(copies.map(({ instance }) => idOf(instance)));
+      return registrar.listVisible(ids.locate(serviceId).location, instanceIds, signal);
     },
   };
 }
 
 /** The source reads all servers anyway, so the writer need not probe them. */
-function replicas({ registrar, history, settings }: SinkOptions): Replicas<Found> {
+function replicas({ registrar, history, settings, ids }: SinkOptions): Replicas<Found> {
   return {
     delete: ({ instance }, _server, signal) => registrar.removeStale(instance, signal),
-    keyOf: ({ serviceId, instanceId }) => keyAt(locate(serviceId).location, instanceId),
+    keyOf: ({ serviceId, instanceId }) => keyAt(ids.locate(serviceId).location, instanceId),
     isCurrent: ({ instance }) => history.isRegistered(instance),
     maxAgeMs: settings.longestSilenceSeconds * 1_000,
   };

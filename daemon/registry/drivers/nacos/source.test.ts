@@ -11,6 +11,7 @@ import { badAnswer } from '../../result.ts';
 import type { Listing } from './entries.ts';
 import { nacosSettings } from './options.ts';
 import type { PushEvents } from './push/subscriptions.ts';
+import { idsWith } from './service-id.ts';
 import { NacosSource, type SourceOptions } from './source.ts';
 import type { NacosInstance } from './wire.ts';
 
@@ -63,6 +64,7 @@ async function setUp() {
     (context) =>
       new NacosSource({
         api,
+        ids: idsWith('DEFAULT_GROUP'),
         settings,
         clock,
         informer: context,

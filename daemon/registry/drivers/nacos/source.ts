@@ -29,7 +29,7 @@ import { lookUp } from './lookup.ts';
 import type { Observations } from './observations.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
-import { parseServiceId } from './service-id.ts';
+import type { NacosIds } from './service-id.ts';
 import type { ServiceLists } from './service-lists.ts';
 import { freedCopies, toolEntryOf, toolIn, withoutToolCopies } from './tool-copies.ts';
 import {
@@ -56,6 +56,7 @@ const pushReplicationMs = 2_000;
 export interface SourceOptions {
   readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state' | 'members'>;
   readonly informer: InformerContext<Listing>;
+  readonly ids: NacosIds;
   readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
@@ -157,7 +158,7 @@ export class NacosSource implements Source<Listing> {
   }
 
   groupOf(serviceId: string): Group | undefined {
-    const identity = parseServiceId(serviceId);
+    const identity = this.#options.ids.parseServiceId(serviceId);
     return identity && locationKey(identity.location);
   }
 

@@ -13,6 +13,8 @@ export interface ServiceLocation {
   readonly project: string;
   readonly group: string;
   readonly name: string;
+  /** The group that stands for the app `default`, unless that is `DEFAULT_GROUP`. The key of the service depends on it. */
+  readonly ownGroup?: string;
 }
 
 /**
