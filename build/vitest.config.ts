@@ -37,6 +37,7 @@ const usingSqlite = [
   'daemon/support/sqlite/open.test.ts',
   'daemon/store/{sqlite,go-syncer}/*.test.ts',
   'daemon/config/data-dir.test.ts',
+  'daemon/app/move/carry-history.test.ts',
 ];
 const alone = [
   'test/gossip/flood.test.ts',

@@ -22,6 +22,7 @@ import { readRulesRecord } from '../../config/rules-record.ts';
 import { declarationOf, type DataFileName } from '../../store/data-dir/table.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import { loadChecked } from '../load-checked.ts';
+import { carryHistory } from './carry-history.ts';
 import {
   readMoveRecord,
   secondDirectory,
@@ -56,6 +57,7 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
     const text = file.edited(readConfigText(file.path), newSiteEdits(dataDir, current));
     // As the previous version too: going back to the settings of the old site would mix the two.
     file.write(text, text);
+    carryHistory(backup, dataDir, { from: from.name, to: to.name });
     const finished = { from, to, backup, finishedMs: Date.now() };
     updateMoveRecord(dataDir, { current: undefined, finished });
     removeSecondDirectory(dataDir);
