@@ -58,3 +58,8 @@ export function textOption(options: OptionValues, name: string): string | undefi
   const value = options[name];
   return typeof value === 'string' ? value : undefined;
 }
+
+/** Returns the words of an option that are separated by commas. */
+export function listOption(options: OptionValues, name: string): string[] {
+  return (textOption(options, name) ?? '').split(',').flatMap((word) => word.trim() || []);
+}

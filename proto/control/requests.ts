@@ -102,7 +102,8 @@ const probe = (kind: string) => ({
   }),
 });
 
-const endMove = body({ dryRun: z.boolean(), force: z.boolean() });
+const endMove = { dryRun: z.boolean(), force: z.boolean() };
+const except = z.array(name).max(1000).optional();
 
 export const requests = {
   getVersion: {
@@ -234,7 +235,7 @@ export const requests = {
           to: name,
           text: name,
           states: z.array(name).max(10),
-          except: z.array(name).max(1000).optional(),
+          except,
         }),
         (given) => ({ ...given, except: given.except ?? [] }),
       ),
@@ -255,8 +256,16 @@ export const requests = {
       }),
     },
   },
-  finishMove: { role: 'administrator', routes: { finishMove: endMove } },
-  cancelMove: { role: 'administrator', routes: { cancelMove: endMove } },
+  finishMove: {
+    role: 'administrator',
+    routes: {
+      finishMove: mapped(z.strictObject({ ...endMove, except }), (given) => ({
+        ...given,
+        except: given.except ?? [],
+      })),
+    },
+  },
+  cancelMove: { role: 'administrator', routes: { cancelMove: body(endMove) } },
 
   listMembers: { role: 'viewer' },
   query: {

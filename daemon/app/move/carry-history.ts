@@ -7,7 +7,7 @@ import { readReason } from '../../model/reason.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { operationWriter, readState, verifyRows } from '../../store/sqlite/rows.ts';
 import { openSqlite, type Database } from '../../support/sqlite/open.ts';
-import { mergeHistory, sameEventMs, type Succession } from './merge-history.ts';
+import { mergeHistory, sameEventMs, type MovedSites } from './merge-history.ts';
 
 const markerKey = 'history-carried-from';
 const columns = 'time_ms, action, cluster, service, instance, reason';
@@ -18,7 +18,7 @@ const absences = new Set(['silent', 'left', 'heard', 'origin-away', 'origin-wait
 export function carryHistory(
   oldDirectory: string,
   dataDir: string,
-  sites: Pick<Succession, 'from' | 'to'>,
+  sites: Pick<MovedSites, 'from' | 'to'>,
 ): string | undefined {
   try {
     withStateFile(dataDir, false, (own) => {
@@ -28,10 +28,10 @@ export function carryHistory(
       own.pragma('synchronous = FULL');
       withStateFile(oldDirectory, true, (old) =>
         own.transaction(() => {
-          const succession = { ...sites, startMs: ofAudit(own, 'min(time_ms)') ?? Infinity };
-          const merged = mergeHistory(new Map(readState(old)), state, succession);
+          const moved = { ...sites, startMs: ofAudit(own, 'min(time_ms)') ?? Infinity };
+          const merged = mergeHistory(new Map(readState(old)), state, moved);
           replaceState(own, state, new Map(merged).set(markerKey, sites.from));
-          mergeAudit(old, own, succession);
+          mergeAudit(old, own, moved);
         }),
       );
     });
@@ -72,7 +72,7 @@ function replaceState(
 }
 
 /** Works in SQL, because each log can have 200,000 entries. */
-function mergeAudit(old: Database, own: Database, { to, startMs }: Succession): void {
+function mergeAudit(old: Database, own: Database, { to, startMs }: MovedSites): void {
   const lastOwnId = ofAudit(own, 'max(id)') ?? 0;
   own.exec('CREATE INDEX audit_event ON audit (action, cluster, service, instance, time_ms)');
   const twin = own.prepare(

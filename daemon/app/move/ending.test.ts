@@ -12,7 +12,7 @@ import { secondDirectory, updateMoveRecord } from './record.ts';
 import { MoveRun } from './run.ts';
 
 const by = Person.create();
-const forced = { dryRun: false, force: true };
+const forced = { dryRun: false, force: true, except: [] };
 const move = { from: 'old', to: 'new' };
 const reportWith = (state: string) => () =>
   Promise.resolve(MoveReport.create({ verdict: 'yes', from: { state: 'current' }, to: { state } }));

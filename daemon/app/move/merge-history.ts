@@ -6,7 +6,7 @@ import { change, clip, decodeTrack, encodeTrack, fill } from '../../sync/measure
 
 type State = ReadonlyMap<string, string>;
 
-export interface Succession {
+export interface MovedSites {
   readonly from: string;
   readonly to: string;
   /** When the successor began to record. */
@@ -24,7 +24,7 @@ const objectivePrefix = 'objective/';
 const aliveKey = 'alive';
 
 /** Returns the small values of the successor, with the history in those of the old site. */
-export function mergeHistory(old: State, own: State, sites: Succession): State {
+export function mergeHistory(old: State, own: State, sites: MovedSites): State {
   const merged = new Map([...own].filter(([key]) => !incidentKey.test(key)));
   for (const [index, { prefix, ...incident }] of mergeIncidents(old, own, sites).entries()) {
     merged.set(`${prefix}${index + 1}`, JSON.stringify({ ...incident, id: index + 1 }));
@@ -64,7 +64,7 @@ function mergeTrack(old: string, untilMs: number, own: string | undefined): stri
 }
 
 /** The old site's figures about itself become those of the successor, and replace those of the link to it. */
-function renamedSample(text: string, { from, to }: Succession): string {
+function renamedSample(text: string, { from, to }: MovedSites): string {
   const [oldName, newName] = [`${JSON.stringify(from)} `, `${JSON.stringify(to)} `];
   return text
     .split('\n')
@@ -83,7 +83,7 @@ type Stored = Omit<Incident, 'counters'> & {
 const absences: ReadonlySet<IncidentKind> = new Set(['silent', 'away', 'origin']);
 
 /** Returns them oldest first. */
-function mergeIncidents(old: State, own: State, sites: Succession): readonly Stored[] {
+function mergeIncidents(old: State, own: State, sites: MovedSites): readonly Stored[] {
   const endMs = Number.parseInt(old.get(aliveKey) ?? '0', 10);
   const unmatched = new Set(incidentsIn(own));
   const carried = incidentsIn(old)
@@ -118,7 +118,7 @@ function haveOneSubject(one: Stored, other: Stored): boolean {
   return one.kind === other.kind && one.cluster === other.cluster && one.service === other.service;
 }
 
-function isSame(old: Stored, own: Stored, { from, startMs }: Succession): boolean {
+function isSame(old: Stored, own: Stored, { from, startMs }: MovedSites): boolean {
   const [oldEndMs, ownEndMs] = [old.toMs ?? Infinity, own.toMs ?? Infinity];
   const overlap = Math.max(old.fromMs, own.fromMs) <= Math.min(oldEndMs, ownEndMs) + sameEventMs;
   // Changes from before the move are not in the successor's counts.

@@ -70,7 +70,9 @@ function watchRetirements(run: MoveRun): void {
   let hasAnnounced = false;
   const check = (): void => {
     const status = parts.engine.status();
-    const { close, leaves, move } = retirementOf(status);
+    const { close, leaves, move } = retirementOf(status, (site) =>
+      parts.site.directory.successors.successorsOf(site),
+    );
     for (const site of close) {
       if (closed.includes(site) || status.retired?.includes(site) === true) continue;
       logger.info({ site }, `${site} was retired by a move, and its copies are removed`);

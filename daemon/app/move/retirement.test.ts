@@ -74,3 +74,8 @@ it('ends the move at the new site, and forgets it once the old name is in use ag
   expect(at(finished, peer('old', 'connected', finished))).toBe(finished);
   expect(at(finished, peer('old', 'connected'))).toBeUndefined();
 });
+
+it('takes the word of a successor at a site that has missed the whole move', () => {
+  const peers = [peer('old', 'silent'), peer('new', 'connected', finished)];
+  expect(retirementOf({ cluster: 'far', peers }, () => ['new']).close).toEqual(['old']);
+});

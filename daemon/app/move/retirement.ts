@@ -22,14 +22,19 @@ export interface Retirement {
   readonly move: Move | undefined;
 }
 
-export function retirementOf({ cluster: own, move, peers }: RetirementFacts): Retirement {
+export function retirementOf(
+  { cluster: own, move, peers }: RetirementFacts,
+  successorsOf: (site: string) => readonly string[] = () => [],
+): Retirement {
   const peerOf = (site: string | undefined) => peers.find(({ cluster }) => cluster === site);
   const isGone = ({ from, to, retired }: Move): boolean =>
     (retired === from || retired === to) &&
     retired !== own &&
     peerOf(retired)?.link !== 'connected';
-  // Anybody can announce a move. So a site loses copies on the word of another only if it has named that move, too.
+  // Anybody can announce a move. So a site loses copies on the word of another only if it has named that move, too,
+  // or if the other is its successor.
   const hasAgreed = ({ from, to, retired }: Move): boolean => {
+    if (retired === from && successorsOf(from).includes(to)) return true;
     const peer = peerOf(retired);
     return peer?.copies === 0 || (peer?.move !== undefined && isBetween(peer.move, from, to));
   };

@@ -57,7 +57,9 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
     const text = file.edited(readConfigText(file.path), newSiteEdits(file.path, dataDir, current));
     // As the previous version too: going back to the settings of the old site would mix the two.
     file.write(text, text);
-    carryHistory(backup, dataDir, { from: from.name, to: to.name });
+    const failure = carryHistory(backup, dataDir, { from: from.name, to: to.name });
+    // No log is open yet.
+    if (failure !== undefined) process.emitWarning(`the history stays in ${backup}: ${failure}`);
     const finished = { from, to, backup, finishedMs: Date.now() };
     updateMoveRecord(dataDir, { current: undefined, finished });
     removeSecondDirectory(dataDir);

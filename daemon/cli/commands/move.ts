@@ -17,7 +17,7 @@ import {
   obstacleText,
   sideName,
 } from '../../../proto/text/move-text.ts';
-import { textOption, type CommandSpec } from '../command.ts';
+import { listOption, textOption, type CommandSpec } from '../command.ts';
 import { moveStepCommands } from '../move/commands.ts';
 import { pageFrom, printRemainder } from '../paging.ts';
 import type { Session } from '../session.ts';
@@ -52,14 +52,12 @@ const statusCommand: CommandSpec = {
     const isCsv = options.csv === true;
     if (isCsv && session.json) throw wrongArgument('--csv', '--json', '--csv | --json');
     const page = pageFrom(options);
-    const listOf = (name: string): string[] =>
-      (textOption(options, name) ?? '').split(',').flatMap((word) => word.trim() || []);
     const request = {
       from: textOption(options, 'from') ?? '',
       to: textOption(options, 'to') ?? '',
       text: textOption(options, 'service') ?? '',
-      states: listOf('state'),
-      except: listOf('except'),
+      states: listOption(options, 'state'),
+      except: listOption(options, 'except'),
       offset: page.offset,
       // A file is expected to be complete.
       limit: page.limit || (isCsv ? largestPage : 0),

@@ -48,7 +48,12 @@ export const moveStepCommands: readonly CommandSpec[] = [
     name: 'finish',
     about: 'cli.about.move-finish',
     examples: ['syncer move finish', 'syncer move finish --dry-run', 'syncer move finish --yes'],
-    options: [yes, { flags: '--force', about: 'cli.option.move-finish-force' }, dryRun],
+    options: [
+      yes,
+      { flags: '--except <names>', about: 'cli.option.move-except' },
+      { flags: '--force', about: 'cli.option.move-finish-force' },
+      dryRun,
+    ],
     exits: ['notFound'],
     run: (session, _words, options) => runEnd(session, 'finishMove', options),
   },

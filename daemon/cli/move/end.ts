@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, isErrorCode, SyncerError } from '../../../proto/errors.ts';
 import type { ListMovesResponse, MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';
-import type { OptionValues } from '../command.ts';
+import { listOption, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import type { Session } from '../session.ts';
 import { planJson, printPlan } from './plan-view.ts';
@@ -20,8 +20,12 @@ export async function runEnd(
 ): Promise<number> {
   const { t, json } = session;
   const [force, isDry] = [options.force === true, options.dryRun === true];
+  const request = {
+    force,
+    ...(method === 'finishMove' && { except: listOption(options, 'except') }),
+  };
   const client = await session.connect();
-  const { steps, refusal } = await client.call(method, { dryRun: true, force });
+  const { steps, refusal } = await client.call(method, { ...request, dryRun: true });
   const plan = { steps: planJson(session, steps) };
   if (!json) printPlan(session, steps);
   if (refusal !== undefined && !force) throw errorOf(refusal);
@@ -31,7 +35,7 @@ export async function runEnd(
     return exitCodes.ok;
   }
   const before = await client.call('listMoves', {});
-  await client.call(method, { dryRun: false, force });
+  await client.call(method, { ...request, dryRun: false });
   const after = await waitUntil(session, client, ({ finished, secondDaemon }) =>
     method === 'finishMove'
       ? finished?.finishedMs !== before.finished?.finishedMs

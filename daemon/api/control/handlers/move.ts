@@ -7,8 +7,8 @@ import type { Serve } from '../serve.ts';
 
 export function moveHandlers(backend: ControlBackend, serve: Serve) {
   const { moves } = backend;
-  const report = (from: string, to: string) =>
-    moveReport(backend, { from, to, text: '', states: [], except: [], offset: 0, limit: 1 });
+  const reportWithout = (except: string[]) => (from: string, to: string) =>
+    moveReport(backend, { from, to, text: '', states: [], except, offset: 0, limit: 1 });
   return {
     listMoves: serve.unary(() => ({
       ...listMoves(backend),
@@ -17,7 +17,9 @@ export function moveHandlers(backend: ControlBackend, serve: Serve) {
     })),
     getMove: serve.unary((request, _signal, _by, inTurn) => moveReport(backend, request, inTurn)),
     startMove: serve.unary((request, _signal, by) => moves.start(request, by)),
-    finishMove: serve.unary((request, _signal, by) => moves.finish(request, by, report)),
-    cancelMove: serve.unary((request, _signal, by) => moves.cancel(request, by, report)),
+    finishMove: serve.unary((request, _signal, by) =>
+      moves.finish(request, by, reportWithout(request.except)),
+    ),
+    cancelMove: serve.unary((request, _signal, by) => moves.cancel(request, by, reportWithout([]))),
   } satisfies Partial<ControlServiceServer>;
 }

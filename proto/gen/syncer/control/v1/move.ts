@@ -71,7 +71,7 @@ export interface MoveRequest {
   offset: number;
   /** 1 to 10,000; 0: 200. */
   limit: number;
-  /** Names of services that end with the old registry. They are left out of the report and its verdict. */
+  /** Names of services, clients and places that end with the old registry. They are left out of the report and its verdict. */
   except: string[];
 }
 
@@ -265,6 +265,8 @@ export interface FinishMoveRequest {
   dryRun: boolean;
   /** Finishes although the verdict is not `yes`. */
   force: boolean;
+  /** As in `MoveRequest`. */
+  except: string[];
 }
 
 export interface FinishMoveResponse {
@@ -2373,7 +2375,7 @@ export const MoveStep_NumbersEntry: MessageFns<MoveStep_NumbersEntry> = {
 };
 
 function createBaseFinishMoveRequest(): FinishMoveRequest {
-  return { dryRun: false, force: false };
+  return { dryRun: false, force: false, except: [] };
 }
 
 export const FinishMoveRequest: MessageFns<FinishMoveRequest> = {
@@ -2383,6 +2385,9 @@ export const FinishMoveRequest: MessageFns<FinishMoveRequest> = {
     }
     if (message.force !== false) {
       writer.uint32(16).bool(message.force);
+    }
+    for (const v of message.except) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -2416,6 +2421,14 @@ export const FinishMoveRequest: MessageFns<FinishMoveRequest> = {
             message.force = reader.bool();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.except.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2435,6 +2448,7 @@ export const FinishMoveRequest: MessageFns<FinishMoveRequest> = {
     const message = createBaseFinishMoveRequest();
     message.dryRun = object.dryRun ?? false;
     message.force = object.force ?? false;
+    message.except = object.except?.map((e) => e) || [];
     return message;
   },
 };
