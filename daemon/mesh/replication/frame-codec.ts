@@ -7,40 +7,27 @@ import {
   ImporterFrame as ImporterMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type {
-  Canary as CanaryMessage,
   ExporterFrame as ExporterUnion,
-  Health as HealthMessage,
-  Follower as FollowerMessage,
   Heartbeat as HeartbeatMessage,
-  ImportReport as ReportMessage,
   Predecessors,
   Relayed as RelayedMessage,
-  SiteLink as SiteLinkMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
-import type { Move } from '../../model/move.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
-import type {
-  CanaryChange,
-  ExportHealth,
-  StreamState,
-  ReportedImport,
-} from '../../model/records.ts';
 import { maxPredecessors } from '../../model/succession.ts';
 import { FrameError } from './frame-error.ts';
+import { name, optionalName, optionalTime, shorten, time } from './frame-fields.ts';
 import type {
   ExporterContent,
   ExporterFrame,
-  Follower,
   HeartbeatContent,
   ImporterFrame,
   Relayed,
 } from './frames.ts';
 import { endCode } from './grpc-service.ts';
-import { maxNameLength, maxReasonLength, quietGridMs } from './limits.ts';
+import { quietGridMs } from './limits.ts';
 import { decodeRecordFrame } from './record-decoding.ts';
 import { encodeRecordFrame } from './record-encoding.ts';
-import { unexportedMessage, unexportedOf } from './unexported.ts';
+import { follower, healthMessage, healthOf, importReport, maxSites } from './report-codec.ts';
 
 export function encodeExporterFrame(frame: ExporterFrame): Buffer {
   if (frame.type === 'records' || frame.type === 'bucket-content') return encodeRecordFrame(frame);
@@ -116,54 +103,6 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
     case undefined:
       throw new FrameError('importer frame without a content that is known');
   }
-}
-
-function importReport(message: ReportMessage | undefined): ImportReport | undefined {
-  const lag = message?.lag;
-  if (message === undefined || lag === undefined) return undefined;
-  return {
-    copies: message.copies,
-    paused: message.paused,
-    pausedSinceMs: optionalTime('paused_since_ms', message.pausedSinceMs),
-    ...(message.refused === undefined ? {} : { refused: message.refused }),
-    ...(message.differences === undefined ? {} : { differences: message.differences }),
-    ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
-    ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),
-    ...(message.impaired === undefined ? {} : { impaired: message.impaired }),
-    ...(message.renamed === undefined ? {} : { renamed: message.renamed }),
-    ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
-    backlogWrites: message.backlogWrites,
-    backlogMs: optionalTime('backlog_ms', message.backlogMs),
-    lag: {
-      windowSeconds: time('window_seconds', lag.windowSeconds),
-      samples: lag.samples,
-      p50Ms: optionalTime('p50_ms', lag.p50Ms),
-      p99Ms: optionalTime('p99_ms', lag.p99Ms),
-      worstMs: optionalTime('worst_ms', lag.worstMs),
-      lastSampleMs: optionalTime('last_sample_ms', lag.lastSampleMs),
-      p50ErrorMs: optionalTime('p50_error_ms', lag.p50ErrorMs),
-      p99ErrorMs: optionalTime('p99_error_ms', lag.p99ErrorMs),
-      worstErrorMs: optionalTime('worst_error_ms', lag.worstErrorMs),
-    },
-  };
-}
-
-/** Ignores an origin with too many exceptions. Cutting them off would make the report untrue. */
-function coverageOf({ origins }: Coverage): Coverage {
-  return {
-    origins: origins
-      .slice(0, maxLinks)
-      .filter(({ leftOut, incomplete }) => leftOut.length + incomplete.length <= maxGaps),
-  };
-}
-
-function follower(message: FollowerMessage): Follower {
-  return {
-    cluster: name('cluster', message.cluster),
-    node: name('node', message.node),
-    report: importReport(message.report),
-    provenEqualMs: optionalTime('proven_equal_ms', message.provenEqualMs),
-  };
 }
 
 function relayedMessage({ stream, content }: Relayed): RelayedMessage {
@@ -342,81 +281,6 @@ function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
   }
 }
 
-/** More links than a page can draw. Further ones are ignored. */
-const maxLinks = 64;
-/** The most sites of a pool. */
-const maxSites = 1_000;
-const streamStates: readonly StreamState[] = ['connecting', 'connected', 'silent', 'left'];
-
-function healthMessage(health: ExportHealth): HealthMessage {
-  const { state, reason, withheld, links = [], unmeasured = [], canary, limited = false } = health;
-  return {
-    healthy: state === 'healthy',
-    reason,
-    withheld,
-    canary,
-    limited,
-    links: [...links],
-    unmeasured: [...unmeasured],
-    registryVersion: health.registryVersion ?? '',
-    held: health.held && { waiting: { ...health.held } },
-    move: health.move,
-    unexported: health.unexported && unexportedMessage(health.unexported),
-    registryNames: health.registryNames,
-  };
-}
-
-/** A peer that does not report its health is `unknown`. */
-function healthOf(message: HealthMessage | undefined): ExportHealth {
-  if (message === undefined) return { state: 'unknown', reason: 'the peer does not say' };
-  const { healthy, reason, withheld, links, unmeasured, canary, limited, registryVersion } =
-    message;
-  const names = message.registryNames;
-  return {
-    state: healthy ? 'healthy' : 'unknown',
-    reason: shorten(reason),
-    ...(withheld === undefined ? {} : { withheld }),
-    ...(links.length === 0 ? {} : { links: links.slice(0, maxLinks).flatMap(linkOf) }),
-    ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, maxSites).map(shorten) }),
-    ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
-    ...(limited ? { limited } : {}),
-    ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
-    ...(message.held === undefined ? {} : { held: heldOf(message.held.waiting) }),
-    ...(names === undefined ? {} : { registryNames: { ...names, kind: shorten(names.kind) } }),
-    ...(message.move === undefined ? {} : { move: moveIn(message.move) }),
-    ...(message.unexported === undefined ? {} : { unexported: unexportedOf(message.unexported) }),
-  };
-}
-
-function moveIn({ from, to, sinceMs, retired }: Move): Move {
-  return {
-    from: shorten(from),
-    to: shorten(to),
-    sinceMs: Number.isFinite(sinceMs) ? sinceMs : undefined,
-    retired: retired && shorten(retired),
-  };
-}
-
-function heldOf(waiting: Readonly<Record<string, number>>): Record<string, number> {
-  const counts = Object.entries(waiting).slice(0, maxSites);
-  return Object.fromEntries(counts.map(([cluster, count]) => [shorten(cluster), count]));
-}
-
-function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
-  return {
-    originTimeMs: time('origin_time_ms', originTimeMs),
-    spreadMs: time('spread_ms', spreadMs),
-  };
-}
-
-/** Ignores states that a later version may have added. */
-function linkOf({ cluster, state, sinceMs, absence }: SiteLinkMessage): readonly ReportedImport[] {
-  const known = streamStates.find((each) => each === state);
-  return known === undefined || ![sinceMs, ...Object.values({ ...absence })].every(Number.isFinite)
-    ? []
-    : [{ cluster: shorten(cluster), state: known, sinceMs, ...(absence && { absence }) }];
-}
-
 function digestList(digests: readonly number[]): readonly number[] {
   if (digests.length !== bucketCount) {
     throw new FrameError(`${digests.length} digests instead of ${bucketCount}`);
@@ -429,31 +293,6 @@ function digestList(digests: readonly number[]): readonly number[] {
 
 function checkBucket(bucket: number): void {
   if (bucket >= bucketCount) throw new FrameError(`bucket ${bucket} of ${bucketCount}`);
-}
-
-function name(field: string, value: string): string {
-  if (value === '') throw new FrameError(`'${field}' is empty`);
-  return optionalName(field, value);
-}
-
-function optionalName(field: string, value: string): string {
-  if (value.length > maxNameLength) {
-    throw new FrameError(`'${field}' of ${value.length} characters; ${maxNameLength} are allowed`);
-  }
-  return value;
-}
-
-function shorten(reason: string): string {
-  return reason.length > maxReasonLength ? `${reason.slice(0, maxReasonLength)}…` : reason;
-}
-
-function time(field: string, value: number): number {
-  if (!Number.isFinite(value)) throw new FrameError(`'${field}' is ${value}`);
-  return value;
-}
-
-function optionalTime(field: string, value: number | undefined): number | undefined {
-  return value === undefined ? undefined : time(field, value);
 }
 
 function parse<T>(decode: () => T): T {
