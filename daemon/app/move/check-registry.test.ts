@@ -1,12 +1,8 @@
 // The network is simulated, because these addresses have the usual ports.
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import * as zookeeper from '../../../proto/probes/zookeeper-probe.ts';
 import { identifyRegistry } from './check-registry.ts';
-
-vi.mock('../../../proto/probes/zookeeper-probe.ts', () => ({
-  askZooKeeper: async (address: string) =>
-    /^http:\/\/(?:zk|mixed)(?::2181|\/|$)/.test(address) ? '3.8.0' : undefined,
-}));
 
 const answers: Readonly<Record<string, unknown>> = {
   'http://eureka:8761/eureka/apps/delta': { applications: {} },
@@ -18,6 +14,9 @@ const answers: Readonly<Record<string, unknown>> = {
 };
 
 beforeEach(() => {
+  vi.spyOn(zookeeper, 'askZooKeeper').mockImplementation(async (address) =>
+    /^http:\/\/(?:zk|mixed)(?::2181|\/|$)/.test(address) ? '3.8.0' : undefined,
+  );
   vi.stubGlobal('fetch', async (url: string, { headers }: RequestInit) => {
     const { origin, hostname } = new URL(url);
     if (!Object.keys(answers).some((known) => known.startsWith(`${origin}/`)))
@@ -27,7 +26,7 @@ beforeEach(() => {
     return Response.json(answers[url] ?? null, { status: url in answers ? 200 : 404 });
   });
 });
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(() => void vi.unstubAllGlobals().restoreAllMocks());
 
 async function settingsOf(addresses: string, given: object = {}, kind = '') {
   const own = Object.entries(given).map(([name, value]: [string, unknown]) => ({

@@ -26,7 +26,13 @@ export function directoryWith({
   const { site = 'beijing' } = options;
   const [events, changes] = [new Emitter<[PoolEvent]>(), new Emitter<[unknown]>()];
   const has = (name: string) => admitted?.includes(name);
-  const roster = { isClosed: true, siteNames: admitted, expelled: new Map(), has };
+  const roster = {
+    isClosed: true,
+    siteNames: admitted,
+    expelled: new Map(),
+    has,
+    successions: () => new Map(),
+  };
   const closedPool = admitted && ({ site, roster, onChange: changes.on } as unknown as ClosedPool);
   const directory = new Directory({
     site,

@@ -1,6 +1,6 @@
 // One registry may have the host name of an instance, and the other one its address. DNS tells that they are the same.
 
-import { lookup } from 'node:dns/promises';
+import dns from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { SiteService } from '../../../model/move.ts';
@@ -53,7 +53,7 @@ export function withResolvedHosts(service: SiteService): SiteService {
 /** One at a time, because each takes one of the few threads that connections to the registry need, too. */
 async function resolveEach(hosts: Iterable<string>): Promise<void> {
   for (const host of hosts) {
-    const found = await lookup(host, { all: true }).catch(() => []);
+    const found = await dns.lookup(host, { all: true }).catch(() => []);
     resolved.set(
       host,
       found.map(({ address }) => address),
