@@ -32,7 +32,7 @@ const layout = {
     rules: under('rules', 'export', 'import'),
     copies: ['rules.absence', 'rules.unreachable', 'reach.try'],
     guard: under('guard', 'share', 'count', 'windowSeconds'),
-    move: under('move', 'from', 'to', 'since', 'retired'),
+    move: under('move', 'from', 'to', 'since', 'retired', 'succeeds'),
     delay: ['objectives', 'canary.everySeconds'],
   },
   cluster: {

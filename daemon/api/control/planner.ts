@@ -113,8 +113,9 @@ export function createPlanner({
         names,
       };
     }
+    const draft = { ...given, moves: inventory.rules.moves };
     const rules = await turn.inTurn(() =>
-      withTimeout(() => editedRules(text, sharingEdits(given, sharing, inventory.subjects))),
+      withTimeout(() => editedRules(text, sharingEdits(draft, sharing, inventory.subjects))),
     );
     return { ...(await preview({ rules }, turn)), rules };
   };

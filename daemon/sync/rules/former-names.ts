@@ -68,6 +68,12 @@ export class FormerIndex {
 
   /** Returns the versions that a service had at the old registry; none if it is new, or could be one of several. */
   versionsOf(service: Registered, assumeMoved = false): readonly FormerService[] {
+    const candidates = this.candidatesOf(service, assumeMoved);
+    return new Set(candidates.map(nameText)).size === 1 ? candidates : [];
+  }
+
+  /** Returns all services of the old registry that could register like this one. */
+  candidatesOf(service: Registered, assumeMoved = false): readonly FormerService[] {
     const namesakes = this.namesakesOf(service);
     if (namesakes.length === 0) return namesakes;
     const text = nameText(service);
@@ -75,10 +81,9 @@ export class FormerIndex {
     if (hasMoved === false) return [];
     const same = namesakes.filter((former) => nameText(former.registered ?? former) === text);
     if (same.length > 0 || !this.#names.isOtherKind) return same;
-    const possible = namesakes.filter((former) =>
+    return namesakes.filter((former) =>
       mayBe(service, former.registered ?? former, hasMoved ?? assumeMoved),
     );
-    return new Set(possible.map(nameText)).size === 1 ? possible : [];
   }
 
   /** Returns the service as its callers know it; the same object if it has not moved here, or has lost nothing. */

@@ -8,6 +8,7 @@ import { admits, awaitsGrant } from './audience.ts';
 import { blankService } from './copy.ts';
 import { asFormer, nameText } from './former-names.ts';
 import { compileRules, nameUnder } from './rules.ts';
+import { sharingEdits } from './sharing.ts';
 
 const stock = (more: Partial<Service> = {}): Service => ({
   ...blankService,
@@ -88,6 +89,32 @@ describe('a service that has moved', () => {
   ])('is exported despite the exclusion of %j: %s', (match, included) => {
     const rules = rulesWith(after([shop]), { export: [{ match, action: 'exclude' }] });
     expect(rules.exportVerdict(stock()).included).toBe(included);
+  });
+
+  it('stays hidden while it may be a service that was', () => {
+    const rules = rulesWith(after([shop, stock({ app: 'bank' })]), {
+      export: [{ match: { app: 'bank' }, action: 'exclude' }],
+    });
+    expect([stock(), shop].map((one) => rules.exportVerdict(one).included)).toEqual([false, true]);
+  });
+
+  it('is shared with a successor by a rule with its former name', () => {
+    const successions = new Map([['new', { predecessors: ['old'], isProven: true }]]);
+    const { source } = rulesWith(
+      { ...after([shop]), successions },
+      { export: [{ match: { app: 'shop' }, action: 'include', except: ['old'] }] },
+    );
+    const sharing = {
+      direction: 'export',
+      site: 'new',
+      share: true,
+      name: 'stock',
+      app: 'default',
+    };
+    const subject = { cluster: '', service: stock(), size: 1, instances: () => [] };
+    expect(sharingEdits(source, sharing, [subject])).toMatchObject([
+      { index: 0, rule: { match: { service: 'stock', app: 'shop' }, to: ['*', 'new'] } },
+    ]);
   });
 
   it('returns to the old registry under its own name, whatever the rules say', () => {

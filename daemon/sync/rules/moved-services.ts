@@ -30,7 +30,17 @@ export function exportingMoved(
       : { included: true, choose: undefined, offeredTo: [predecessor] };
   });
   return (service) => {
-    if (former.versionsOf(service).length === 0) return plain(service);
+    if (former.versionsOf(service).length === 0) {
+      // If it may be one of several, it stays as hidden as any of them.
+      const verdicts = isSuccessor
+        ? former.candidatesOf(service).map((one) => plain(one, service))
+        : [];
+      return (
+        verdicts.find(({ included }) => !included) ??
+        verdicts.find(({ offeredTo }) => offeredTo) ??
+        plain(service)
+      );
+    }
     const known = former.known(service);
     if (known === service) return returned(plain(service));
     return returned(renamed(isSuccessor ? plain(known, service) : plain(service)));

@@ -8,7 +8,8 @@ import type { RuleEdit } from '../../../proto/rules/rules-text.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
-import { admits, offeredToOf } from './audience.ts';
+import type { Successions } from '../../model/succession.ts';
+import { admits, offeredToOf, withoutSuccessors } from './audience.ts';
 import { compilePattern } from './patterns.ts';
 import { compileMatch, compileRules, matchedName, nameUnder, partOf, verdictOn } from './rules.ts';
 
@@ -49,8 +50,17 @@ export function sharingEdits(
         cluster,
       ),
   );
+  // The rules of a successor know a service that has moved by its former name.
+  const moved =
+    rules.moves?.isSuccessor === true
+      ? present.map(({ service }) => compiled.former.known(service))
+      : [];
+  const ownTargets =
+    moved.length === 0
+      ? [wanted]
+      : moved.map((service) => partsOf(service, (field) => field in wanted));
   const targets =
-    direction === 'export' ? [wanted] : present.map((each) => foreignTarget(wanted, each, rules));
+    direction === 'export' ? ownTargets : present.map((each) => foreignTarget(wanted, each, rules));
   const names = [wanted, ...targets].flatMap((target) =>
     Object.values<string | undefined>({ ...target }),
   );
@@ -92,7 +102,7 @@ export function sharingEdits(
       const following = candidatesFor(list, target, nameIn, index + 1);
       const changed =
         direction === 'export'
-          ? exportRule(rule, site, share, earlier)
+          ? exportRule(rule, { site, share, successions: rules.moves?.successions }, earlier)
           : includingRule(rule, following, target, nameIn);
       if (changed === undefined) continue;
       const narrow = narrowed(changed, target, nameIn);
@@ -116,10 +126,15 @@ function foreignTarget(wanted: Target, { cluster, service }: RuleSubject, rules:
       rule.rename !== undefined &&
       compileMatch(rule.match, rules.compatibility, rule.action)(service, cluster),
   );
-  const fields = (['service', 'app', 'environment', 'version'] as const).filter(
-    (field) => field in wanted || (isRenaming && field !== 'version'),
-  );
-  return { cluster, ...Object.fromEntries(fields.map((field) => [field, service[partOf[field]]])) };
+  return {
+    cluster,
+    ...partsOf(service, (field) => field in wanted || (isRenaming && field !== 'version')),
+  };
+}
+
+function partsOf(service: RuleSubject['service'], isNamed: (field: string) => boolean): Target {
+  const fields = (['service', 'app', 'environment', 'version'] as const).filter(isNamed);
+  return Object.fromEntries(fields.map((field) => [field, service[partOf[field]]]));
 }
 
 interface Candidate {
@@ -159,21 +174,26 @@ function candidatesFor(
 /** Returns the rule with `site` added to its audience or taken out; `undefined` if that is so already. */
 function exportRule(
   rule: Rule,
-  site: string,
-  share: boolean,
+  {
+    site,
+    share,
+    successions,
+  }: Pick<Sharing, 'site' | 'share'> & { readonly successions: Successions | undefined },
   earlier: readonly Rule[],
 ): Rule | undefined {
   // Instances that an earlier rule includes go to the audience of this rule, even if it excludes the others.
   const offersSome = [rule, ...earlier].some(({ action }) => action === 'include');
   if (!offersSome) return share ? { match: rule.match, action: 'include', to: [site] } : undefined;
-  if (admits(offeredToOf(rule), site) === share) return undefined;
+  const offers = (audience: Pick<Rule, 'to' | 'except'>): boolean =>
+    admits(withoutSuccessors(offeredToOf(audience), successions), site);
+  if (offers(rule) === share) return undefined;
   const { to, except = [], ...rest } = rule;
   const others = (sites: readonly string[]) => sites.filter((each) => each !== site);
   if (share) {
     const remaining = others(except);
     return defined({
       ...rest,
-      to: admits(to, site) ? to : [...(to ?? []), site],
+      to: offers({ ...rule, except: remaining }) ? to : [...(to ?? ['*']), site],
       except: remaining.length > 0 ? remaining : undefined,
     });
   }

@@ -61,7 +61,10 @@ export function noLongerNative(
   rules: Rules,
   tools: ExportedTools,
 ): readonly { readonly service: Service; readonly count: number }[] {
-  const both = [compileRules(inventory.rules), compileRules(rules)];
+  const both = [
+    compileRules(inventory.rules),
+    compileRules({ ...rules, moves: inventory.rules.moves }),
+  ];
   return finish(toolSubjects(inventory.subjects, [], tools)).flatMap((subject) => {
     const { service, only } = subject;
     if (only !== 'before') return [];
