@@ -31,6 +31,8 @@ export const serviceCenter2Missing =
 export interface ServiceCenterSettings {
   /** Another binary than that of SERVICECENTER_BIN. */
   readonly binary?: string | undefined;
+  /** The address to listen on, for hosts of `netns.ts`. The default is loopback. */
+  readonly host?: string;
   /** Further files in `conf`, by name. */
   readonly files?: Readonly<Record<string, string>>;
   /** Additional or different keys of `conf/app.conf` (`enable_cache: 0`). 2.x knows some of them. */
@@ -97,7 +99,7 @@ export async function startServiceCenter(
   const { tls } = settings;
   const tlsConf = tls === undefined ? {} : { ssl_mode: 1, ssl_verify_client: 1 };
   const withLogin = settings.rootPassword !== undefined;
-  const { joins } = settings;
+  const { joins, host = '127.0.0.1' } = settings;
   const loginConf = withLogin
     ? {
         rbac_enabled: 'true',
@@ -105,9 +107,14 @@ export async function startServiceCenter(
         rbac_rsa_private_key_file: './private.key',
       }
     : {};
-  const keys = confKeys(httpPort, peerPort, { ...tlsConf, ...loginConf, ...settings.conf });
+  const keys = confKeys(httpPort, peerPort, {
+    httpaddr: host,
+    ...tlsConf,
+    ...loginConf,
+    ...settings.conf,
+  });
   if (tls !== undefined) await putCertificates(join(home, 'ssl'), tls.server);
-  const address = `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${httpPort}`;
+  const address = `${tls === undefined ? 'http' : 'https'}://${host}:${httpPort}`;
   const logPath = join(home, 'stdout.log');
   let child: ChildProcess | undefined;
 
@@ -288,7 +295,6 @@ function confKeys(httpPort: number, peerPort: number, changes: ConfKeys): ConfKe
   const peer = `http://127.0.0.1:${peerPort}`;
   return {
     runmode: 'prod',
-    httpaddr: '127.0.0.1',
     httpport: httpPort,
     frontend_host_ip: '127.0.0.1',
     frontend_host_port: 0,

@@ -215,5 +215,10 @@ async function versionOf(folder: string, artifact: string): Promise<string> {
   const version = [...versions].at(-1)?.[1];
   if (version === undefined)
     throw new Error(`${join(folder, 'pom.xml')} names no version of ${artifact}`);
-  return `${artifact} ${version}`;
+  // The first value of a property, because later ones are those of profiles.
+  const resolved = version.replace(
+    /\$\{(.+)\}/,
+    (text, name: string) => new RegExp(`<${name}>([^<]+)`).exec(pom)?.[1] ?? text,
+  );
+  return `${artifact} ${resolved}`;
 }

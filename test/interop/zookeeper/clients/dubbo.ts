@@ -42,6 +42,8 @@ export interface DubboOptions {
   readonly registerMode?: 'all' | 'interface' | 'instance';
   /** System properties, such as `dubbo.application.service-discovery.migration`. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The port for operators' commands, such as `offline`. Not for Dubbo 2.6. */
+  readonly qosPort?: number;
   readonly provides?: readonly Provided[];
 }
 
@@ -54,18 +56,22 @@ interface Directory {
 export interface DubboApplication {
   /** The `host:port` of its providers. */
   readonly address: string;
+  /** Makes one call, and returns the answer. */
+  call(api: Api | string): Promise<string>;
   /** Makes 40 calls, and returns the different answers, sorted. Rejects if a call fails. */
   answers(api: Api | string): Promise<readonly string[]>;
   /** Repeats the calls until all of these providers answer, and no others. */
   untilAnswers(api: Api | string, texts: readonly string[]): Promise<void>;
   /** Returns where its consumer looks for providers, and what it has found. Not for Dubbo 2.6. */
   directory(api: Api | string): Promise<Directory>;
+  /** Deregisters and ends, as on SIGTERM. Not for Dubbo 2.6. */
+  shutDown(): Promise<void>;
   close(): Promise<void>;
 }
 
 const limitMs = 90_000;
 /** Enough for a load balancer to choose each of a few providers. */
-const times = 40;
+const manyTimes = 40;
 
 /** Resolves when the application has started. */
 export async function startDubbo(options: DubboOptions): Promise<DubboApplication> {
@@ -79,12 +85,13 @@ export async function startDubbo(options: DubboOptions): Promise<DubboApplicatio
     [JSON.stringify({ ...options, port, properties })],
     profile,
   );
-  const ask = (command: string, api: Api | string): Promise<unknown> =>
+  const ask = (command: string, api: Api | string, times = manyTimes): Promise<unknown> =>
     java.ask(command, { api: typeof api === 'string' ? { interface: api } : api, times }, limitMs);
   const answers = async (api: Api | string): Promise<readonly string[]> =>
     [...new Set((await ask('call', api)) as readonly string[])].sort();
   return {
     address: `127.0.0.1:${port}`,
+    call: async (api) => String(await ask('call', api, 1)),
     answers,
     async untilAnswers(api, texts) {
       const check = async (): Promise<true> => {
@@ -94,6 +101,10 @@ export async function startDubbo(options: DubboOptions): Promise<DubboApplicatio
       await poll(check, limitMs, 500);
     },
     directory: async (api) => (await ask('directory', api)) as Directory,
+    async shutDown() {
+      await java.ask('shut-down', {}, limitMs);
+      await java.close();
+    },
     close: () => java.close(),
   };
 }

@@ -4,24 +4,26 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.7</version>
-    <relativePath/>
-  </parent>
   <groupId>syncer.interop</groupId>
   <artifactId>spring-cloud-client</artifactId>
   <version>1</version>
   <properties>
-    <java.version>17</java.version>
+    <boot.version>3.5.7</boot.version>
+    <cloud.version>2025.0.0</cloud.version>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-dependencies</artifactId>
-        <version>2025.0.0</version>
+        <version>${cloud.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -72,6 +74,33 @@
           <groupId>com.alibaba.cloud</groupId>
           <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
           <version>2025.0.0.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>servicecenter</id>
+      <properties>
+        <boot.version>2.7.18</boot.version>
+        <cloud.version>2021.0.9</cloud.version>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.huaweicloud</groupId>
+          <artifactId>spring-cloud-starter-huawei-discovery</artifactId>
+          <version>1.10.9-2021.0.x</version>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-bootstrap</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>consul</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-discovery</artifactId>
         </dependency>
       </dependencies>
     </profile>

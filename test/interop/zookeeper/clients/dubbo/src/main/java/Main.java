@@ -44,7 +44,11 @@ public class Main {
     stayOnLoopback();
 
     ApplicationConfig application = new ApplicationConfig(options.path("name").asText());
-    application.setQosEnable(false);
+    application.setQosEnable(options.has("qosPort"));
+    if (options.has("qosPort")) {
+      application.setQosHost("127.0.0.1");
+      application.setQosPort(options.path("qosPort").asInt());
+    }
     RegistryConfig registry = new RegistryConfig(options.path("registry").asText());
     registry.setTimeout(20_000);
     if (options.has("group")) registry.setGroup(options.path("group").asText());
@@ -70,6 +74,10 @@ public class Main {
   }
 
   private static JsonNode run(JsonNode order) throws Exception {
+    if (order.path("command").asText().equals("shut-down")) {
+      DubboBootstrap.getInstance().destroy();
+      return JSON.getNodeFactory().booleanNode(true);
+    }
     ReferenceConfig<GenericService> reference =
         REFERENCES.computeIfAbsent(order.path("api").toString(), key -> refer(order.path("api")));
     GenericService service = reference.get();
