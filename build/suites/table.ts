@@ -44,7 +44,12 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   move: {
     tests: ['test/interop/{move,import}/**'],
-    paths: ['daemon/{app,api/control,cli}/move', 'daemon/cli/import', 'daemon/model/move*'],
+    paths: [
+      'daemon/{app,api/control,cli}/move',
+      'daemon/cli/import',
+      'daemon/{model,sync}/move*',
+      'daemon/sync/rules/former-names.ts',
+    ],
   },
   replicas: {
     tests: ['test/interop/cluster/**', 'test/cluster/**'],
