@@ -89,9 +89,11 @@ export function callerObstacles({ obstacles }: MoveReport): readonly MoveObstacl
   );
 }
 
-/** Returns what a caller that has moved asks for, unless that is simply the name of the service. */
+/** Returns what a caller that has moved asks for, unless that is the name of the service, or one that Dubbo makes. */
 export function newNameText({ name, newNames }: MoveService, t: Translate): string {
-  return newNames.every((each) => each === name) ? '' : listOf(newNames, t);
+  return newNames.every((each) => each === name || each.startsWith('providers:'))
+    ? ''
+    : listOf(newNames, t);
 }
 
 /** Returns the state of the copies, of the providers and of the consumers. */
