@@ -27,7 +27,7 @@ const isAllAt = (site: Site, registry: string | undefined): boolean =>
 /** Like an operator, it waits a while for a plan without an objection, and never forces. */
 async function end({ syncer }: RealTarget, verb: 'finish' | 'cancel'): Promise<Outcome> {
   await within(20_000, async () => {
-    const plan = await syncer.read(`${verb}Move`, { dryRun: true, force: false });
+    const plan = await syncer.read(`${verb}Move`, { dryRun: true, force: false, except: [] });
     return plan !== undefined && plan.refusal === undefined;
   });
   const { isOk, error } = await syncer.run(`move ${verb} --yes`);
