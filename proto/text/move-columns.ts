@@ -43,12 +43,6 @@ export function moveColumns(
       json: (row) => row.callers?.names,
     },
     { id: 'nextStep', title: t('move.column.next'), value: (row) => nextStepText(row, report, t) },
-    {
-      id: 'newNames',
-      title: t('move.column.new-name', fresh),
-      value: (row) => row.newNames.join(' '),
-      json: (row) => row.newNames,
-    },
   ];
 }
 
