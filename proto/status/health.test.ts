@@ -32,3 +32,10 @@ it('names the year of a date that is far from now', () => {
   expect(timeOfDay(inYears(1), t, now)).toBe('Dec 22, 2027 16:30');
   expect(timeOfDay(now + 30 * 86_400_000, t, now)).toBe('Jan 21 16:30');
 });
+
+it.each([
+  textOf('health.remedy.peer-foreign-version', {}),
+  textOf('health.remedy.pool-waiting', { why: 'lost', files: 'data.closed' }),
+])('renders $key as version 0.2.0 sends it', (text) => {
+  expect(renderText(text, createTranslator('en'), 0)).not.toContain('{');
+});

@@ -178,9 +178,16 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
   return value?.$case === 'text' ? value.text : undefined;
 }
 
+/** What a daemon of an earlier version does not send, by the key of the text. */
+const laterParameters: Readonly<Record<string, MessageParameters>> = {
+  'health.remedy.peer-foreign-version': { why: 'other' },
+  'health.remedy.pool-waiting': { mode: 'other' },
+};
+
 /** Returns the text in the translator's language; instants are counted from `nowMs`. */
 export function renderText(text: Text, translate: Translate, nowMs: number): string {
-  return translate(text.key as MessageKey, parametersOf(text.arguments, translate, nowMs));
+  const parameters = parametersOf(text.arguments, translate, nowMs);
+  return translate(text.key as MessageKey, { ...laterParameters[text.key], ...parameters });
 }
 
 /** Returns the clauses as one sentence. */
