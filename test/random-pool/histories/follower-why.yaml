@@ -2,6 +2,7 @@ about: Every replica knows that another site has paused its import, not only the
 expected:
   failures: [replicas-differ:why]
   after: [pause]
+  isRace: true
 isClosed: false
 sites:
   - { id: oslo, hasReplicas: true }
