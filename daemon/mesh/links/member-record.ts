@@ -23,13 +23,15 @@ export function isGenuineMember(member: Member, roster: Roster): boolean {
 
 /**
  * Returns the name by which the pool may know a member. The new site of a move runs under the name of the old one's
- * syncer, which it must not be able to speak for. So it keeps the name with which it was admitted.
+ * syncer. It may speak for that name only if the old site signed it as its successor, and otherwise keeps the name with
+ * which it was admitted.
  */
 export function provenName({ site, node, root }: Member, roster: Roster): string {
   const admitted = roster.admissionOf(root)?.node ?? node;
   if (admitted === node) return node;
+  const own = [site, ...(roster.successions().get(site) ?? [])];
   const isTaken = roster.sites.some(
-    ({ name, members }) => name !== site && members.some((one) => one.node === node),
+    ({ name, members }) => !own.includes(name) && members.some((one) => one.node === node),
   );
   return isTaken ? admitted : node;
 }
