@@ -103,6 +103,7 @@ export const errorTable = {
   'cluster.single-mode': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.no-leader': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'cluster.nobody-else': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'cluster.cannot-lead': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.no-answer': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'cluster.not-safe': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.upgrade-stopped': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },

@@ -62,6 +62,7 @@ export function controlBackend(
     config: context.configAccess,
     clock,
     replicas: parts.replicas,
+    replicaCalls: parts.coordinator.replicaCalls,
     guide: parts.guide,
     logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),

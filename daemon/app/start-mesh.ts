@@ -252,10 +252,10 @@ export function startMembership(context: StartContext, parts: WithGossip) {
 
 /** Returns the operations of `syncer cluster …`, if there are any. */
 export function startCoordinator({ rules, onStop }: StartContext, parts: MeshParts) {
-  const { site, coordinator, gossip: pool, membership, replication, engine } = parts;
+  const { site, coordinator, gossip: pool, membership, replication, transport, engine } = parts;
   const isIsolated = site.claimStore.isDuplicate || site.security.mode === 'waiting';
   onStop('cluster', () => coordinator.stop());
-  return coordinator.start({ pool, membership, replication, engine, rules, isIsolated });
+  return coordinator.start({ pool, membership, replication, transport, engine, rules, isIsolated });
 }
 
 export function startPoolAdmin(context: StartContext, parts: MeshParts) {

@@ -6,6 +6,7 @@ import type { GossipPool } from '../mesh/gossip/pool.ts';
 import type { Membership } from '../mesh/membership/membership.ts';
 import type { SyncerTags } from '../mesh/directory/tags.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
+import type { Transport } from '../mesh/transport/transport.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { LocalOverrides } from '../store/overrides.ts';
 import type { HeldRemoval } from '../store/ports.ts';
@@ -13,6 +14,7 @@ import type { HistoryStore } from '../store/site-history.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import type { EngineCoordinator } from '../sync/role.ts';
 import type { ClusterOperations } from './operations.ts';
+import type { ReplicaCalls } from './replica-calls.ts';
 
 export interface Coordinator extends EngineCoordinator {
   /** What it publishes in the pool. A `clusterPort` of 0 says that it runs alone, and replicas wait for it. */
@@ -21,6 +23,8 @@ export interface Coordinator extends EngineCoordinator {
   readonly preferredHost: string | undefined;
   /** Whether it rejoins the pool after a restart even though it had left. */
   readonly alwaysRejoins: boolean;
+  /** Only of a replica that has started. */
+  readonly replicaCalls?: ReplicaCalls | undefined;
   /** Only of a single syncer: its `overrides`, for the other daemon of a move. */
   readonly localOverrides?: LocalOverrides;
   /** Resolves when every other replica can read the overrides that were set here. */
@@ -45,6 +49,7 @@ export interface CoordinatorContext {
   readonly pool: GossipPool;
   readonly membership: Membership;
   readonly replication: Replication;
+  readonly transport: Transport;
   readonly engine: ReplicaEngine;
   /** Replicas share them. Missing if they cannot change. */
   readonly rules: ActiveRules | undefined;

@@ -13,6 +13,7 @@ import { forgetAdmission } from './etcd-member/admission.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
+import { createHandOver } from './hand-over.ts';
 import { forgetSingleSyncer } from './single-syncer-watch.ts';
 import {
   diagnoseCluster,
@@ -62,8 +63,8 @@ export interface ClusterView {
 /** What the control API can ask of a cluster. Rejects with `cluster.*` errors. */
 export interface ClusterOperations {
   view(): ClusterView;
-  /** Resolves when another replica leads. */
-  transferLeader(): Promise<{ readonly from: string; readonly to: string }>;
+  /** Resolves when `to`, or else any other replica, leads. */
+  transferLeader(to?: string): Promise<{ readonly from: string; readonly to: string }>;
   /**
    * Removes a replica's etcd member. With `rejoin`, the replica starts again with an empty member,
    * at once if it runs. Otherwise it must have stopped, and is also removed from the pool.
@@ -82,6 +83,7 @@ export interface OperationsOptions {
         readonly leaderlessMs: number | undefined;
         readonly foreign: string | undefined;
         handOver(): Promise<boolean>;
+        prefer(node: string): void;
       }
     | undefined;
   readonly etcd: () => EtcdClient | undefined;
@@ -106,10 +108,6 @@ export interface OperationsOptions {
   readonly logger: Logger;
 }
 
-const handOverQuery = 'syncer-hand-over';
-const queryTimeoutMs = 2_000;
-/** How long to wait for the next leader. */
-const nextLeaderTimeoutMs = 15_000;
 /** etcd refuses to remove a member until it has heard all members for 5 s (its strict reconfiguration check). */
 const removeAttempts = 10;
 const forgetAttempts = 5;
@@ -120,13 +118,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
   const alive = (): readonly PoolMember[] =>
     options.replicas().filter(({ status }) => status === 'alive');
 
-  pool.answer(handOverQuery, ({ from }) => {
-    if (!alive().some(({ name }) => name === from)) return undefined;
-    // Answer at once, because the hand-over may take longer than the query. The other side sees the
-    // result in etcd.
-    void options.leadership()?.handOver();
-    return Buffer.from('understood');
-  });
+  const transferLeader = createHandOver({ ...options, alive });
 
   const view = (): ClusterView => {
     const etcd = options.etcdView();
@@ -208,37 +200,6 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
     return answering <= members / 2 && members > 0
       ? { type: 'quorum', answering, members }
       : { type: 'away', detail: options.memberError() ?? etcd.error };
-  };
-
-  const transferLeader: ClusterOperations['transferLeader'] = async () => {
-    const leadership = options.leadership();
-    const before = leadership?.leader;
-    if (leadership === undefined || before === undefined)
-      throw new SyncerError('cluster.no-leader');
-    if (alive().filter(({ name }) => name !== before.node).length === 0) {
-      throw new SyncerError('cluster.nobody-else', { node: before.node });
-    }
-    let isRequested = before.node === node;
-    if (isRequested) await leadership.handOver();
-    const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
-    for (;;) {
-      const { leader } = leadership;
-      if (leader !== undefined && leader.lease !== before.lease) {
-        return { from: before.node, to: leader.node };
-      }
-      if (clock.monotonicMs() >= endMs) {
-        throw isRequested
-          ? new SyncerError('cluster.no-leader')
-          : new SyncerError('cluster.no-answer', { node: before.node });
-      }
-      if (!isRequested) {
-        // Gossip may lose a query. A repeated one has no further effect.
-        const options = { timeoutMs: queryTimeoutMs, filterNodes: [before.node] };
-        const { responses } = await pool.query(handOverQuery, new Uint8Array(), options);
-        isRequested = responses.length > 0;
-      }
-      await sleep(clock, 50);
-    }
   };
 
   const remove: ClusterOperations['remove'] = async (name, rejoin) => {

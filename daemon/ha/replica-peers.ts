@@ -55,7 +55,7 @@ export class ReplicaPeers {
   }
 
   readonly probe = async (node: string): Promise<Liveness> => {
-    const rpc = this.#rpcOf(node);
+    const rpc = this.rpcOf(node);
     return rpc === undefined ? 'silent' : probeTcp(rpc.host, rpc.port, rpc.tls);
   };
 
@@ -64,7 +64,7 @@ export class ReplicaPeers {
     const { cluster, node, registry } = this.#own;
     const { replication } = this.#mesh;
     const writer = this.singleSyncer ?? leader;
-    const rpc = writer === undefined || writer === node ? undefined : this.#rpcOf(writer);
+    const rpc = writer === undefined || writer === node ? undefined : this.rpcOf(writer);
     const address = rpc === undefined ? '' : hostPort(rpc.host, rpc.port);
     if (address === this.#followed) return;
     if (this.#followed !== '') replication.disconnect(cluster, false);
@@ -73,7 +73,7 @@ export class ReplicaPeers {
     replication.connect({ cluster, addresses: [address], tls: rpc.tls, registry, push: 'never' });
   }
 
-  #rpcOf(
+  rpcOf(
     node: string,
   ): { readonly host: string; readonly port: number; readonly tls: boolean } | undefined {
     const member = this.all.find(({ name }) => name === node);

@@ -23,6 +23,7 @@ import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts
 import { prepareManagedEtcd } from './etcd-member/managed-etcd.ts';
 import { GoMembers } from './go-members.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
+import { createReplicaCalls, type ReplicaCalls } from './replica-calls.ts';
 import { createElection, isReachable, type ReplicaElection } from './replica-election.ts';
 import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
 import { followRetireEvents } from './replica-retire-events.ts';
@@ -61,6 +62,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const roleChanges = new Emitter();
   // These come to exist in this order, as the replica joins its cluster.
   let peers: ReplicaPeers | undefined;
+  let replicaCalls: ReplicaCalls | undefined;
   let goMembers: GoMembers | undefined;
   let connection: { readonly etcd: EtcdClient; readonly maintenance: Maintenance } | undefined;
   let registration: Registration | undefined;
@@ -222,6 +224,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     preferredHost: managed?.host,
     // Otherwise the first replica, whose only join address is its own, would find nobody after a restart.
     alwaysRejoins: true,
+    get replicaCalls() {
+      return replicaCalls;
+    },
     flushOverrides: () => overrides.flush(),
     async inherit(removals) {
       if ((await readSingleOverrides?.()) !== true) throw new Error('the pauses could not be read');
@@ -235,7 +240,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       }),
 
     start(context) {
-      const { pool, membership, engine, rules } = context;
+      const { pool, membership, transport, engine, rules } = context;
       followRetireEvents(options, engine, pool);
       if (rules !== undefined) {
         shareRules({
@@ -269,7 +274,16 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         return true;
       });
       join(context, peers).catch(failed);
-      return operations(context);
+      const started = operations(context);
+      const otherLeader = (): string | undefined => {
+        const { leader, trouble } = started.view();
+        return trouble === undefined && leader?.node !== node ? leader?.node : undefined;
+      };
+      replicaCalls = createReplicaCalls(
+        { site: cluster, transport, peers, otherLeader, secret: () => registration?.secret },
+        signal,
+      );
+      return started;
     },
 
     async stop() {

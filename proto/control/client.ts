@@ -11,7 +11,7 @@ import { timeoutMsOf } from './timeouts.ts';
 import { defaultTimeoutMs, type Transport } from './transport.ts';
 import { socketTransport } from './socket-transport.ts';
 
-type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
+export type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
 
 export interface ControlClient {
   /** What the daemon said of itself. */
@@ -89,7 +89,8 @@ export async function connectOver(
   }
 }
 
-function callOn(transport: Transport, caller: Caller): ControlClient['call'] {
+/** Returns a function that sends requests without a handshake. */
+export function callOn(transport: Transport, caller: Caller): ControlClient['call'] {
   return async <Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,

@@ -37,6 +37,11 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
   readonly role: Role;
   /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
   readonly stream?: boolean;
+  /**
+   * Set if it reads about the site and not about one machine. Only these requests may be sent from one replica to another.
+   * `leader`: a follower forwards it. `merged`: its handler joins the answers of several replicas.
+   */
+  readonly replicas?: 'leader' | 'merged';
   /** By their names in the HTTP API. */
   readonly routes?: Readonly<
     Record<string, Route<Request, Request, Response> | MappedRoute<Request, Response>>
@@ -116,18 +121,27 @@ export const requests = {
       })),
     },
   },
-  getState: { role: 'viewer' },
+  getState: { role: 'viewer', replicas: 'merged' },
   watchState: {
     role: 'viewer',
     stream: true,
     routes: { watchState: body({ minIntervalMs: z.number().min(0) }) },
   },
   getTopology: { role: 'viewer', routes: { topology: empty } },
-  getSiteHistory: { role: 'viewer', routes: { siteHistory: body({ site: name }) } },
+  getSiteHistory: {
+    role: 'viewer',
+    replicas: 'leader',
+    routes: { siteHistory: body({ site: name }) },
+  },
 
-  listServices: { role: 'viewer', routes: { services: body({ page, text: name, cluster: name }) } },
+  listServices: {
+    role: 'viewer',
+    replicas: 'leader',
+    routes: { services: body({ page, text: name, cluster: name }) },
+  },
   getServiceMatrix: {
     role: 'viewer',
+    replicas: 'leader',
     routes: {
       serviceMatrix: body({
         ...page.pick({ offset: true, limit: true }).shape,
@@ -142,6 +156,7 @@ export const requests = {
   },
   listInstances: {
     role: 'viewer',
+    replicas: 'leader',
     routes: {
       instances: body({
         page,
@@ -155,12 +170,14 @@ export const requests = {
   },
   getInstance: {
     role: 'viewer',
+    replicas: 'leader',
     routes: { instance: body({ instanceId: name, serviceId: name }) },
   },
-  explain: { role: 'viewer', routes: { explain: body({ subject: name }) } },
-  why: { role: 'viewer', routes: { why: body({ subject: name }) } },
+  explain: { role: 'viewer', replicas: 'leader', routes: { explain: body({ subject: name }) } },
+  why: { role: 'viewer', replicas: 'leader', routes: { why: body({ subject: name }) } },
   getImpact: {
     role: 'viewer',
+    replicas: 'leader',
     routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
   },
   suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
@@ -180,6 +197,7 @@ export const requests = {
   planCompatibility: { role: 'viewer', routes: { compatibility: body({ level: name }) } },
   listDifferences: {
     role: 'viewer',
+    replicas: 'leader',
     routes: {
       differences: body({
         cluster: name,
@@ -190,9 +208,10 @@ export const requests = {
   },
 
   listHeld: { role: 'viewer', routes: { held: body({ cluster: name }) } },
-  reviewHeld: { role: 'viewer', routes: { reviewHeld: body(heldPage) } },
+  reviewHeld: { role: 'viewer', replicas: 'leader', routes: { reviewHeld: body(heldPage) } },
   listHeldCopies: {
     role: 'viewer',
+    replicas: 'leader',
     routes: { heldCopies: body({ ...heldPage, originServiceId: name }) },
   },
   approve: {
@@ -310,7 +329,7 @@ export const requests = {
   },
 
   getCluster: { role: 'viewer', routes: { cluster: empty } },
-  transferLeader: { role: 'operator', routes: { transferLeader: empty } },
+  transferLeader: { role: 'operator', routes: { transferLeader: body({ to: name.optional() }) } },
   removeReplica: { role: 'administrator' },
   getReplicaSetup: { role: 'viewer', routes: { replicaSetup: empty } },
   inviteReplicas: {
@@ -322,6 +341,7 @@ export const requests = {
 
   listActivity: {
     role: 'viewer',
+    replicas: 'leader',
     routes: {
       activity: body({
         cluster: name,
@@ -335,6 +355,7 @@ export const requests = {
   },
   listIncidents: {
     role: 'viewer',
+    replicas: 'leader',
     routes: {
       incidents: body({ cluster: name, limit: z.int().min(1).max(1000), troubles: z.boolean() }),
     },

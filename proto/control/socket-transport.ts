@@ -1,4 +1,4 @@
-// Sends requests to a daemon on this machine, with gRPC over its socket.
+// Sends requests to a daemon with gRPC: over its socket on this machine, or from one replica to another.
 
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { SyncerError } from '../errors.ts';
@@ -16,12 +16,15 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 
 /** Rejects with `control.not-running` or `control.refused`. */
 export async function socketTransport(target: ControlAddress): Promise<Transport> {
-  const endpoint = await endpointOf(target);
-  const address = target.path;
+  return grpcTransport(await endpointOf(target), target.path);
+}
+
+/** Connects with the first request. `address` is for the texts of failures. */
+export function grpcTransport(endpoint: Endpoint, address: string): Transport {
   const client = new Client(endpoint.target, endpoint.credentials, {
     ...endpoint.options,
     'grpc.max_receive_message_length': largestAnswerBytes,
-    // A local socket answers at once or not at all: waiting for it to come back is the caller's.
+    // The caller decides whether to wait for a daemon to come back.
     'grpc.enable_retries': 0,
   });
   return {

@@ -62,6 +62,7 @@ export const healthTable = {
   'no-leader': 'error',
   'etcd-away': 'error',
   'waits-for-single': 'info',
+  'follower-view': 'info',
   'name-refused': 'error',
   'peer-name-refused': 'error',
   'etcd-tls-waits': 'info',

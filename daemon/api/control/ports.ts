@@ -1,6 +1,7 @@
 // The interface between the control API and the rest of the daemon. `syncer.ts` provides the real
 // one, and tests a small one of their own.
 
+import type { ReplicaCalls } from '../../ha/replica-calls.ts';
 import type { Directory } from '../../mesh/directory/directory.ts';
 import type { ReplicaGuide } from '../../ha/guide/guide.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
@@ -117,6 +118,8 @@ export interface ControlBackend {
   readonly logger: Logger;
   /** `undefined` for a single syncer (`mode: single`). */
   readonly replicas: ClusterOperations | undefined;
+  /** Missing for a single syncer, and while another replica is being answered. */
+  readonly replicaCalls?: ReplicaCalls | undefined;
   readonly guide: ReplicaGuide;
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;

@@ -7,15 +7,16 @@ import type {
   ServerWritableStream,
 } from '@grpc/grpc-js';
 import { once } from 'node:events';
+import type { UnaryMethod } from '../../../proto/control/client.ts';
+import { requests, type ControlMethod, type RequestSpec } from '../../../proto/control/requests.ts';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
-import { requests, type ControlMethod } from '../../../proto/control/requests.ts';
 import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { ControlBackend } from './ports.ts';
-import { RequestScheduler } from './scheduler.ts';
+import type { RequestScheduler } from './scheduler.ts';
 
 /** The longest name or search text in a read-only request. Only the rules of a plan may be longer. */
 const maxTextLength = 4_096;
@@ -45,11 +46,11 @@ export interface Serve {
 
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. */
 export function createServe(
-  backend: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'clock' | 'engine'>,
+  backend: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls'>,
+  scheduler: RequestScheduler,
   closing: AbortSignal,
 ): Serve {
-  const { logger, auth, identity, clock, engine } = backend;
-  const scheduler = new RequestScheduler(clock);
+  const { logger, auth, identity, engine, replicaCalls } = backend;
   const turnOf =
     ({ name }: Person, signal: AbortSignal): InTurn =>
     (work) =>
@@ -73,6 +74,15 @@ export function createServe(
     return access;
   };
 
+  /** Returns the leader's answer, or `undefined` if this syncer is to answer. The state says when a follower has to. */
+  const forward = (call: Asked): Promise<unknown> | undefined => {
+    const method = methodOf(call) as UnaryMethod;
+    const { replicas }: Pick<RequestSpec, 'role' | 'replicas'> = requests[method];
+    const leader = replicas === 'leader' ? replicaCalls?.otherLeader() : undefined;
+    if (leader === undefined) return undefined;
+    return replicaCalls?.call(leader, method, call.request as never).catch(() => undefined);
+  };
+
   return {
     unary: (answer) => (call, callback) => {
       const cancelled = new AbortController();
@@ -82,7 +92,10 @@ export function createServe(
         const inTurn = turnOf(person, cancelled.signal);
         const work = () => answer(call.request, cancelled.signal, person, inTurn);
         // A command never waits for read-only requests.
-        return isReadOnly(call) ? inTurn(work) : work();
+        if (!isReadOnly(call)) return work();
+        return (
+          ((await forward(call)) as Awaited<ReturnType<typeof work>> | undefined) ?? inTurn(work)
+        );
       })().then(
         // Encoding a long list costs as much as making it.
         (response) => scheduler.charge(() => callback(null, response)),

@@ -9,6 +9,8 @@ import { grpcTarget, type ControlAddress } from '../../../proto/control/address.
 import { createHandlers } from './handlers/index.ts';
 import { openToOperators, type Bind } from './operator-server.ts';
 import type { ControlBackend } from './ports.ts';
+import { serveReplicas } from './replica-server.ts';
+import { RequestScheduler } from './scheduler.ts';
 import { createServe } from './serve.ts';
 import { closeToOthers, preparePipe, prepareSocket, removeSocket } from './socket.ts';
 
@@ -36,9 +38,11 @@ export async function startControlServer(
   else await preparePipe(address);
   const closing = new AbortController();
   const server = new Server({ 'grpc.max_receive_message_length': largestRequestBytes });
+  const scheduler = new RequestScheduler(backend.clock);
+  serveReplicas(backend, scheduler, closing.signal);
   server.addService(
     ControlServiceService,
-    createHandlers(backend, createServe(backend, closing.signal)),
+    createHandlers(backend, createServe(backend, scheduler, closing.signal)),
   );
   const bind = binder(server);
   await bind(grpcTarget(address.path));

@@ -2,9 +2,9 @@
 
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { sleep } from '../../support/clock.ts';
+import { viewSiteState } from './follower-state.ts';
 import type { ControlBackend } from './ports.ts';
 import type { InTurn } from './serve.ts';
-import { viewState } from './state-view.ts';
 
 const defaultIntervalMs = 250;
 /**
@@ -47,7 +47,8 @@ export async function* watchState(
     while (!signal.aborted) {
       const nowMs = backend.clock.monotonicMs();
       const areTimesDue = nowMs - roundTimesSentMs >= roundTimesMs;
-      const changed = await inTurn(() => changedSections(viewState(backend), sent, areTimesDue));
+      const state = await inTurn(() => viewSiteState(backend));
+      const changed = await inTurn(() => changedSections(state, sent, areTimesDue));
       if (changed?.registry !== undefined) roundTimesSentMs = nowMs;
       if (changed !== undefined) yield changed;
       if (!(await pause(backend, gapMs, signal))) return;

@@ -41,13 +41,15 @@ const statusCommand: CommandSpec = {
 
 const transferCommand: CommandSpec = {
   name: 'transfer-leader',
+  arguments: '[node]',
   about: 'cli.about.cluster-transfer',
-  examples: ['syncer cluster transfer-leader'],
+  examples: ['syncer cluster transfer-leader', 'syncer cluster transfer-leader syncer012'],
   exits: ['failure', 'unavailable'],
-  async run(session) {
+  async run(session, [to]) {
     const client = await session.connect();
-    const outcome = await client.call('transferLeader', {});
+    const outcome = await client.call('transferLeader', { to });
     if (session.json) session.printJson(outcome);
+    else if (outcome.from === to) session.line(session.t('cli.say.cluster-leads-already', { to }));
     else session.line(session.t('cli.say.cluster-transferred', { ...outcome }));
   },
 };

@@ -29,6 +29,8 @@ const renewEveryMs = 250;
 const slowAnswersLimit = 4;
 /** How long a replica that handed the lead over does not campaign. */
 const yieldMs = 5_000;
+/** How long the others leave the next term to a chosen replica. If it cannot lead, writes wait that long. */
+const preferenceMs = 3_000;
 /** How long a stop waits for a campaign under way. After that, its lease ends by itself. */
 const campaignEndsMs = 1_000;
 /**
@@ -153,6 +155,11 @@ export class Leadership implements Fence {
     this.#yieldsUntilMs = this.#nowMs + yieldMs;
     await this.#release({ type: 'yield' });
     return true;
+  }
+
+  /** Lets that replica campaign first after the hand-over that follows. */
+  prefer(node: string): void {
+    this.#yieldsUntilMs = this.#nowMs + (node === this.#options.node ? 0 : preferenceMs);
   }
 
   /**

@@ -1,6 +1,7 @@
 // Registers a replica in etcd while it runs. This ensures that an etcd serves one cluster with one
 // registry and at most three replicas. The entry ends with the replica's lease.
 
+import { randomBytes } from 'node:crypto';
 import { SyncerError } from '../../../proto/errors.ts';
 import { ownPrefix } from '../../store/etcd/mapping.ts';
 import type { EtcdEntry } from '../../support/etcd/kv.ts';
@@ -20,6 +21,7 @@ export interface Registrant {
 }
 
 const replicaPrefix = `${ownPrefix}replicas/`;
+const secretKey = `${ownPrefix}replica-secret`;
 const maxReplicas = 3;
 /** How long a dead replica keeps its slot. */
 const leaseSeconds = 30;
@@ -32,8 +34,15 @@ type RegistrationEtcd = Pick<
 >;
 
 export interface Registration {
+  /** The same at all replicas. They prove with it that they belong to this site, also in an open pool. */
+  readonly secret: string;
   /** Frees the slot at once for another replica. Never rejects. */
   leave(): Promise<void>;
+}
+
+interface Entry {
+  readonly lease: string;
+  readonly secret: string;
 }
 
 /**
@@ -64,49 +73,57 @@ export async function register(
 function keepRegistered(
   etcd: RegistrationEtcd,
   who: Registrant,
-  first: string,
+  first: Entry,
   { clock, logger, signal }: Parameters<typeof register>[2],
 ): Registration {
-  let lease = first;
+  let entry = first;
   const renew = async (): Promise<void> => {
     try {
       // The lease is gone: etcd was away for longer than it lasts, or lost its data.
-      if ((await etcd.keepAlive(lease)) <= 0) lease = await createEntry(etcd, who);
+      if ((await etcd.keepAlive(entry.lease)) <= 0) entry = await createEntry(etcd, who);
     } catch (error) {
       logger.debug({ error: String(error) }, 'could not renew the registration in etcd');
     }
     if (!signal.aborted) clock.after(renewEveryMs, () => void renew());
   };
   clock.after(renewEveryMs, () => void renew());
-  return { leave: () => etcd.revoke(lease).catch(() => undefined) };
+  return {
+    get secret() {
+      return entry.secret;
+    },
+    leave: () => etcd.revoke(entry.lease).catch(() => undefined),
+  };
 }
 
-/** Writes the replica's entry and checks the others. Returns its lease. */
-async function createEntry(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
+/** Writes the replica's entry and checks the others. */
+async function createEntry(etcd: RegistrationEtcd, who: Registrant): Promise<Entry> {
   const { version } = await etcd.status();
   if (version !== '' && !isSupportedEtcd(version)) {
     throw new SyncerError('etcd.unsupported', { binary: '--etcd-addr', version });
   }
-  await etcd.commit(
-    [{ key: clusterKey, createdRevision: 0 }],
-    [{ type: 'put', key: clusterKey, value: who.cluster }],
-  );
-  const { entry } = await etcd.get(clusterKey);
-  const other = entry === undefined ? who.cluster : Buffer.from(entry.value).toString();
+  const other = await putIfAbsent(etcd, clusterKey, who.cluster);
   if (other !== who.cluster) {
     throw new SyncerError('cluster.other-cluster', { cluster: who.cluster, other });
   }
+  const secret = await putIfAbsent(etcd, secretKey, randomBytes(32).toString('hex'));
   const lease = await etcd.grant(leaseSeconds);
   try {
     const { registry } = who;
     const value = JSON.stringify({ registry });
     await etcd.commit([], [{ type: 'put', key: replicaPrefix + who.node, value, lease }]);
     checkAdmissible((await etcd.read(replicaPrefix)).entries, who);
-    return lease;
+    return { lease, secret };
   } catch (error) {
     await etcd.revoke(lease).catch(() => undefined);
     throw error;
   }
+}
+
+/** Returns the value that the key has afterwards. */
+async function putIfAbsent(etcd: RegistrationEtcd, key: string, value: string): Promise<string> {
+  await etcd.commit([{ key, createdRevision: 0 }], [{ type: 'put', key, value }]);
+  const { entry } = await etcd.get(key);
+  return entry === undefined ? value : Buffer.from(entry.value).toString();
 }
 
 /** Throws if this replica may not stay. Of several that register at once, the earlier ones stay. */

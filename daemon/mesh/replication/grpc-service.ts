@@ -6,6 +6,7 @@ import { Metadata, status } from '@grpc/grpc-js';
 import type { ServiceDefinition, StatusObject } from '@grpc/grpc-js';
 import { ReplicationServiceService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
+import { clientOptions } from '../transport/grpc-client.ts';
 import type { Caller } from '../transport/types.ts';
 import type { StreamEnd } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
@@ -34,12 +35,7 @@ export function channelOptions(limits: ReplicationLimits): Record<string, number
     'grpc.max_send_message_length': limits.messageBytes,
     // The default HTTP/2 window of 64 KB would stop the stream after every third frame.
     'grpc-node.flow_control_window': limits.windowBytes,
-    // We retry ourselves. gRPC would keep copies of everything sent.
-    'grpc.enable_retries': 0,
-    'grpc.enable_http_proxy': 0,
-    'grpc.service_config_disable_resolution': 1,
-    // An IP address is not a valid server name (RFC 6066). `certificates.ts` checks who answers.
-    'grpc.ssl_target_name_override': 'syncer',
+    ...clientOptions,
   };
 }
 

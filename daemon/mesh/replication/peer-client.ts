@@ -138,8 +138,6 @@ async function withClient<T>(
   const client = new Client(address, credentials, {
     ...channelOptions(limits),
     ...more,
-    // Use a separate connection, which closes with the client and has the present certificates.
-    'grpc.use_local_subchannel_pool': 1,
   });
   try {
     return await use(client);

@@ -2,6 +2,7 @@
 
 import { Client, Metadata, status, type ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../../support/clock.ts';
+import { clientOptions } from '../transport/grpc-client.ts';
 import { replicationService } from './grpc-service.ts';
 
 const clusterHeader = 'syncer-cluster-bin';
@@ -34,13 +35,7 @@ export function probeRpc(
   clock: Clock,
   timeoutMs: number,
 ): Promise<RpcAnswer> {
-  const client = new Client(`dns:${address}`, credentials, {
-    'grpc.use_local_subchannel_pool': 1,
-    'grpc.enable_http_proxy': 0,
-    'grpc.service_config_disable_resolution': 1,
-    // An IP address is not a valid server name (RFC 6066). The credentials check who answers.
-    'grpc.ssl_target_name_override': 'syncer',
-  });
+  const client = new Client(`dns:${address}`, credentials, clientOptions);
   const { path, requestSerialize, responseDeserialize } = replicationService.lookup;
   const request = { service: 'syncer-doctor', instance: '', pageToken: '', pageSize: 1 };
   const options = { deadline: Date.now() + timeoutMs };

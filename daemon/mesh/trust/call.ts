@@ -26,6 +26,7 @@ import {
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { dial, hasProxyFor } from '../../support/dial.ts';
+import { clientOptions } from '../transport/grpc-client.ts';
 import { forwardLocally, type LocalForward } from '../transport/local-forward.ts';
 
 interface Methods {
@@ -60,11 +61,7 @@ export async function callPool<Name extends keyof Methods>(
   const forward = hasProxyFor(to.address) ? await dialForGrpc(to) : undefined;
   const client = new Client(forward?.address ?? to.address, to.credentials, {
     'grpc.max_receive_message_length': maxMessageBytes,
-    'grpc.use_local_subchannel_pool': 1,
-    'grpc.enable_http_proxy': 0,
-    'grpc.enable_retries': 0,
-    'grpc.service_config_disable_resolution': 1,
-    'grpc.ssl_target_name_override': 'syncer',
+    ...clientOptions,
   });
   const { path, requestSerialize, responseDeserialize } = PoolServiceService[name];
   try {

@@ -1,6 +1,7 @@
 // Turns measurements into conditions. A pure function of the status of sync, the members of the pool, and the
 // state of joining. Missing measurements count neither as good nor as bad.
 
+import type { Condition as ConditionMessage } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOfProblem } from '../../config/problems.ts';
 import { unreadExports } from './export-conditions.ts';
 import type { HealthInput } from './input.ts';
@@ -83,10 +84,12 @@ export function assess(input: HealthInput): readonly Condition[] {
   ].sort(worstFirst);
 }
 
-const rank: Readonly<Record<Severity, number>> = { error: 0, warning: 1, info: 2 };
+const severities: readonly string[] = ['error', 'warning', 'info'] satisfies Severity[];
 
-function worstFirst(a: Condition, b: Condition): number {
-  const bySeverity = rank[a.severity] - rank[b.severity];
+type Ranked = Pick<ConditionMessage, 'code' | 'severity' | 'subject' | 'sinceMs'>;
+
+export function worstFirst(a: Ranked, b: Ranked): number {
+  const bySeverity = severities.indexOf(a.severity) - severities.indexOf(b.severity);
   if (bySeverity !== 0) return bySeverity;
   const aSince = a.sinceMs ?? Number.MAX_SAFE_INTEGER;
   const bSince = b.sinceMs ?? Number.MAX_SAFE_INTEGER;

@@ -1,8 +1,4 @@
 about: Every replica knows that another site has paused its import, not only the one that it reads from.
-expected:
-  failures: [replicas-differ:why]
-  after: [pause]
-  isRace: true
 isClosed: false
 sites:
   - { id: oslo, hasReplicas: true }

@@ -1,8 +1,5 @@
 about: A replica that has lost its data directory returns by what its remedy says.
 # The fault of follower-matrix.yaml, which shows once the replica is back.
-expected:
-  failures: [replicas-differ:matrix]
-  after: []
 isClosed: true
 sites:
   - { id: oslo, hasReplicas: true }

@@ -87,9 +87,10 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       ),
     ),
     getCluster: serve.unary(() => viewCluster(backend)),
-    transferLeader: serve.unary(async (_request, _signal, by) => {
-      const moved = await replicasOf(backend).transferLeader();
-      audit(backend, by, 'lead-moved', because('lead-moved', { node: moved.to }));
+    transferLeader: serve.unary(async ({ to }, _signal, by) => {
+      const moved = await replicasOf(backend).transferLeader(to);
+      if (moved.to !== moved.from)
+        audit(backend, by, 'lead-moved', because('lead-moved', { node: moved.to }));
       return moved;
     }),
     removeReplica: serve.unary(async ({ node, rejoin }, _signal, by) => {

@@ -6,6 +6,7 @@ import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-che
 import { topologyOf } from '../../../../proto/status/topology.ts';
 import { readActivity } from '../activity-list.ts';
 import { compareSites } from '../difference-list.ts';
+import { viewSiteState } from '../follower-state.ts';
 import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../log-stream.ts';
@@ -21,7 +22,6 @@ import {
 import { type Serve } from '../serve.ts';
 import { listServices } from '../service-list.ts';
 import { serviceMatrix } from '../service-matrix.ts';
-import { viewState } from '../state-view.ts';
 import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
@@ -34,11 +34,11 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
   const sharedChecks: SharedRuns = new Map();
   return {
-    getState: serve.unary(() => viewState(backend)),
+    getState: serve.unary(() => viewSiteState(backend)),
     watchState: serve.stream((request, signal, inTurn) =>
       watchState(backend, request.minIntervalMs, signal, inTurn),
     ),
-    getTopology: serve.unary(() => topologyOf(viewState(backend))),
+    getTopology: serve.unary(async () => topologyOf(await viewSiteState(backend))),
     listServices: serve.unary((request) => {
       const { rows, total } = listServices(engine, request);
       return { rows: rows.map(viewService), total };

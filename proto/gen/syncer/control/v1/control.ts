@@ -1583,6 +1583,8 @@ export interface ClusterMapping {
 }
 
 export interface TransferLeaderRequest {
+  /** The replica that is to lead. Absent: any other. */
+  to?: string | undefined;
 }
 
 export interface TransferLeaderResponse {
@@ -16184,11 +16186,14 @@ export const ClusterMapping: MessageFns<ClusterMapping> = {
 };
 
 function createBaseTransferLeaderRequest(): TransferLeaderRequest {
-  return {};
+  return { to: undefined };
 }
 
 export const TransferLeaderRequest: MessageFns<TransferLeaderRequest> = {
-  encode(_: TransferLeaderRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: TransferLeaderRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.to !== undefined) {
+      writer.uint32(10).string(message.to);
+    }
     return writer;
   },
 
@@ -16205,6 +16210,14 @@ export const TransferLeaderRequest: MessageFns<TransferLeaderRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16220,8 +16233,9 @@ export const TransferLeaderRequest: MessageFns<TransferLeaderRequest> = {
   create(base?: DeepPartial<TransferLeaderRequest>): TransferLeaderRequest {
     return TransferLeaderRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<TransferLeaderRequest>): TransferLeaderRequest {
+  fromPartial(object: DeepPartial<TransferLeaderRequest>): TransferLeaderRequest {
     const message = createBaseTransferLeaderRequest();
+    message.to = object.to ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,70 @@
+// The state at a follower. Only the leader writes, measures delays and gets the reports of other sites, so the site's
+// part comes from there, and the machine's part from here.
+
+import { asSyncerError } from '../../../proto/errors.ts';
+import type { Condition, State, Summary } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import { worstFirst } from '../../monitor/health/assess.ts';
+import { condition } from '../../monitor/health/condition.ts';
+import type { ControlBackend } from './ports.ts';
+import { viewState } from './state-view.ts';
+
+/** By then a frozen leader has usually been replaced. */
+const leaderTimeoutMs = 3_000;
+/** Conditions about one machine. */
+const ofMachine = /^(store|state|certificate|join)-/;
+
+/** Returns the same state of the site at every replica. A follower whose leader does not answer says so. */
+export async function viewSiteState(backend: ControlBackend): Promise<State> {
+  const { replicaCalls } = backend;
+  const own = viewState(backend);
+  const leader = replicaCalls?.otherLeader();
+  if (replicaCalls === undefined || leader === undefined) return own;
+  return replicaCalls.call(leader, 'getState', {}, leaderTimeoutMs).then(
+    (leading) => mergeStates(own, leading),
+    (error: unknown) =>
+      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),
+  );
+}
+
+function withoutLeader(own: State, subject: string, isOlder: boolean): State {
+  const { clause: _, ...note } = condition('follower-view', {
+    subject,
+    values: { older: String(isOlder) },
+  });
+  const conditions = [...(own.summary?.conditions ?? []), { ...note, incident: [] }];
+  return { ...own, summary: own.summary && { ...own.summary, conditions } };
+}
+
+function mergeStates(own: State, leading: State): State {
+  const { identity, members, pool } = own;
+  // The address of the registry may differ between the machines.
+  const registry = leading.registry?.state === 'answering' ? own.registry : leading.registry;
+  return { ...leading, identity, members, pool, registry, summary: mergeSummaries(own, leading) };
+}
+
+/** Adds the problems that only this replica has, because it may have to take over. */
+function mergeSummaries(own: State, leading: State): Summary | undefined {
+  if (own.summary === undefined || leading.summary === undefined) return own.summary;
+  // The buttons of a condition about the configuration act on the file of this machine.
+  const theirs = leading.summary.conditions.filter(({ code }) => !code.startsWith('config-'));
+  const ours = own.summary.conditions.filter(
+    ({ code, subject }) =>
+      ofMachine.test(code) || !theirs.some((one) => one.code === code && one.subject === subject),
+  );
+  const conditions = [
+    ...theirs.map((one) => (ofMachine.test(one.code) ? withNode(one, leading) : one)),
+    ...ours.map((one) => (one.code.startsWith('peer-') ? withNode(one, own) : one)),
+  ].sort(worstFirst);
+  const isWorse =
+    own.registry?.state !== 'answering' ||
+    (own.summary.overall === 'degraded' && ours.some(({ severity }) => severity !== 'info'));
+  const { overall, sentence } = isWorse ? own.summary : leading.summary;
+  const { live, ready } = own.summary;
+  return { ...leading.summary, overall, sentence, conditions, live, ready };
+}
+
+function withNode(found: Condition, { identity }: State): Condition {
+  const values = { node: identity?.node ?? '', text: found.text ?? '' };
+  return { ...found, text: textOf('health.at-replica', values) };
+}
