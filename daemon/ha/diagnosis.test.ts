@@ -63,6 +63,16 @@ describe('one more machine', () => {
   const of = (answering: number, members: number, replicas = 3) =>
     faultToleranceOf({ problem: undefined, replicas, etcd: { answering, members } }).type;
 
+  it('is unknown if all replicas run and the check of their members has timed out', () => {
+    const busy = { problem: undefined, etcd: { answering: 0, members: 3 }, hasTimedOut: true };
+    expect(faultToleranceOf({ ...busy, replicas: 3 })).toEqual({ type: 'unknown' });
+    expect(faultToleranceOf({ ...busy, replicas: 2 })).toEqual({
+      type: 'members',
+      answering: 2,
+      members: 3,
+    });
+  });
+
   it('may fail if etcd keeps a majority without it and another replica runs', () => {
     expect(of(3, 3)).toBe('yes');
     expect(of(2, 3)).toBe('members');

@@ -53,6 +53,8 @@ export type FaultTolerance =
   /** Something is missing already. */
   | { readonly type: 'already' }
   | { readonly type: 'alone' }
+  /** All replicas run, but the check of their etcd members has timed out. */
+  | { readonly type: 'unknown' }
   /** All answering members of etcd are needed. */
   | { readonly type: 'members'; readonly answering: number; readonly members: number };
 
@@ -63,12 +65,19 @@ export function faultToleranceOf(facts: {
   readonly replicas: number;
   /** Our own etcd members. `undefined` if the etcd is not ours. */
   readonly etcd: { readonly answering: number; readonly members: number } | undefined;
+  readonly hasTimedOut?: boolean | undefined;
 }): FaultTolerance {
   const { problem, replicas, etcd } = facts;
   if (problem !== undefined) return { type: 'already' };
   if (replicas < 2) return { type: 'alone' };
   if (etcd === undefined) return { type: 'foreign' };
-  return etcd.answering - 1 > etcd.members / 2 ? { type: 'yes' } : { type: 'members', ...etcd };
+  const canSpareOne = (answering: number): boolean => answering - 1 > etcd.members / 2;
+  if (canSpareOne(etcd.answering)) return { type: 'yes' };
+  if (facts.hasTimedOut === true && canSpareOne(Math.min(replicas, etcd.members)))
+    return { type: 'unknown' };
+  // etcd has just answered with a quorum, whatever the check says.
+  const quorum = Math.floor(etcd.members / 2) + 1;
+  return { type: 'members', ...etcd, answering: Math.max(etcd.answering, quorum) };
 }
 
 /** Returns why nobody leads or the leader may not write, or `undefined` if all is well. */

@@ -179,6 +179,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       trouble,
       spare: faultToleranceOf({
         problem: trouble,
+        hasTimedOut: etcd?.hasTimedOut,
         replicas: alive().length,
         etcd: options.ownsEtcd
           ? { answering: etcd?.answering ?? 0, members: members.length }

@@ -16,6 +16,8 @@ export interface LagFigures {
   readonly worstErrorMs?: number | undefined;
   /** When the last sample was taken, milliseconds since 1970. */
   readonly lastSampleMs: number | undefined;
+  /** The delay of that sample, if the window has none. */
+  readonly lastMs?: number | undefined;
 }
 
 /** How many instances look different to consumers than at the origin. */

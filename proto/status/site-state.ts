@@ -53,6 +53,8 @@ export interface Direction {
   readonly isPaused: boolean;
   /** The median delay of the last minutes. `undefined` if nothing flows, or nothing was measured. */
   readonly delayMs: number | undefined;
+  /** In its place on a quiet link: the delay of the last change, and when that was. */
+  readonly lastDelay?: { readonly ms: number; readonly atMs: number };
 }
 
 export interface SiteState {
@@ -304,7 +306,13 @@ function detailed(kind: SiteKind, values: Readonly<Record<string, TextValue>>): 
 }
 
 function directionOf(flows: boolean, isPaused: boolean, lag: Peer['lag']): Direction {
-  return { flows, isPaused, delayMs: flows ? lag?.p50Ms : undefined };
+  const { p50Ms: delayMs, lastMs: ms, lastSampleMs: atMs } = (flows ? lag : undefined) ?? {};
+  return {
+    flows,
+    isPaused,
+    delayMs,
+    ...(ms !== undefined && atMs !== undefined && { lastDelay: { ms, atMs } }),
+  };
 }
 
 /** A syncer that was stopped on purpose is left out, unless all were. */

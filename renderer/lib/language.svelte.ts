@@ -41,8 +41,11 @@ class Language {
     }
   }
 
-  t = (key: MessageKey, parameters: MessageParameters = {}): string =>
-    this.#translate(key, isolated(parameters));
+  t = (key: MessageKey, parameters: MessageParameters = {}): string => {
+    const text = this.#translate(key, isolated(parameters));
+    // A line does not break between a number and its unit.
+    return key.startsWith('health.duration.') ? text.replaceAll(/(?<=\d) /g, '\u00a0') : text;
+  };
 }
 
 export const language = new Language();

@@ -6,7 +6,8 @@
   import { formatCount, formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, type Route } from '../lib/router.svelte.ts';
-  import { countsByTone, delayOf, keptCopies } from './figures.ts';
+  import { ageText } from '../topology/site-words.ts';
+  import { countsByTone, delayOf, keptCopies, lastDelayOf } from './figures.ts';
 
   interface Props {
     state: State;
@@ -17,6 +18,7 @@
   const { t } = language;
   const figures = $derived(state.figures);
   const delay = $derived(delayOf(sites));
+  const lastDelay = $derived(delay === undefined ? lastDelayOf(sites) : undefined);
   const down = $derived(figures?.servicesDown);
   const count = (value: number | undefined): string | undefined =>
     value === undefined ? undefined : formatCount(value, language.locale);
@@ -82,16 +84,25 @@
     count(countedHere(figures?.foreignInstances)),
     copiesNote,
   )}
-  {@render figure(
-    t('ui.overview.delay'),
-    { page: 'clusters', query: {} },
-    delay && delayText(delay.medianMs),
-    delay === undefined
-      ? sites.some(({ inward }) => inward.flows)
-        ? t('ui.overview.not-measured')
-        : ''
-      : t('ui.overview.delay-note', { worst: delayText(delay.worstMs), count: sites.length }),
-  )}
+  {#if lastDelay}
+    {@render figure(
+      t('ui.overview.last-delay'),
+      { page: 'clusters', query: {} },
+      delayText(lastDelay.ms),
+      ageText(lastDelay.atMs),
+    )}
+  {:else}
+    {@render figure(
+      t('ui.overview.delay'),
+      { page: 'clusters', query: {} },
+      delay && delayText(delay.medianMs),
+      delay === undefined
+        ? sites.some(({ inward }) => inward.flows)
+          ? t('ui.overview.not-measured')
+          : ''
+        : t('ui.overview.delay-note', { worst: delayText(delay.worstMs), count: sites.length }),
+    )}
+  {/if}
 </div>
 
 <style>

@@ -1,4 +1,4 @@
-<!-- The overview: one verdict with its action, four figures, the topology, and incidents. -->
+<!-- The overview: one verdict with its action, open incidents, four figures, and the topology. -->
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Plus from '@lucide/svelte/icons/plus';
@@ -39,6 +39,7 @@
     keeping(() => (pool === undefined || isOutdated ? undefined : verdictOf(pool, sites))),
   );
   const conditions = $derived(pool === undefined ? [] : openConditions(pool));
+  const hasOpen = $derived(!isOutdated && conditions.length > 0);
   let isInviting = $state(false);
   let pastCount = $state<number | undefined>();
 
@@ -64,6 +65,29 @@
       : (verdict?.detail ?? []),
   );
 </script>
+
+{#snippet incidents()}
+  <section aria-labelledby="incidents">
+    <div class="title row">
+      <h2 id="incidents">{t('ui.overview.incidents')}</h2>
+      <span class="quiet">
+        {isOutdated
+          ? t('ui.overview.unknown')
+          : t('ui.overview.incident-counts', { open: conditions.length, past: pastCount ?? 0 })}
+      </span>
+      <a class="small end" href={formatRoute({ page: 'activity', query: {} })}>
+        {t('ui.overview.all-events')}
+      </a>
+    </div>
+    {#if !isOutdated}
+      <Conditions
+        {conditions}
+        heldFacts={heldSite === undefined ? [] : [lossText(heldSite), answerText(heldSite)]}
+      />
+    {/if}
+    <PastIncidents limit={hasOpen ? 0 : 3} bind:count={pastCount} />
+  </section>
+{/snippet}
 
 <Page
   title={t('ui.page.overview')}
@@ -114,6 +138,7 @@
   {/snippet}
 
   {#if pool !== undefined}
+    {#if hasOpen}{@render incidents()}{/if}
     <PoolCard
       {pool}
       {sites}
@@ -121,26 +146,7 @@
       hasMainAction={verdict?.action !== undefined}
       oninvite={() => (isInviting = true)}
     />
-    <section aria-labelledby="incidents">
-      <div class="title row">
-        <h2 id="incidents">{t('ui.overview.incidents')}</h2>
-        <span class="quiet">
-          {isOutdated
-            ? t('ui.overview.unknown')
-            : t('ui.overview.incident-counts', { open: conditions.length, past: pastCount ?? 0 })}
-        </span>
-        <a class="small end" href={formatRoute({ page: 'activity', query: {} })}>
-          {t('ui.overview.all-events')}
-        </a>
-      </div>
-      {#if !isOutdated}
-        <Conditions
-          {conditions}
-          heldFacts={heldSite === undefined ? [] : [lossText(heldSite), answerText(heldSite)]}
-        />
-      {/if}
-      <PastIncidents limit={Math.max(0, 3 - conditions.length)} bind:count={pastCount} />
-    </section>
+    {#if !hasOpen}{@render incidents()}{/if}
   {/if}
 </Page>
 

@@ -1,6 +1,6 @@
 // The figures of the overview that are derived from the states of the sites.
 
-import { worstFirst, type SiteState } from '../../proto/status/site-state.ts';
+import { worstFirst, type Direction, type SiteState } from '../../proto/status/site-state.ts';
 
 /** Returns how many sites are in each state other than in sync, the worst first. */
 export function countsByTone(sites: readonly SiteState[]) {
@@ -36,4 +36,9 @@ export function delayOf(sites: readonly SiteState[]): Delay | undefined {
     worstMs: Math.max(...lags.map(({ worstMs = 0 }) => worstMs)),
     isLowerBound: lags.some(({ p50ErrorMs }) => p50ErrorMs === undefined),
   };
+}
+
+/** Returns the delay of the last change that has arrived here, while all links are quiet. */
+export function lastDelayOf(sites: readonly SiteState[]): Direction['lastDelay'] {
+  return sites.flatMap(({ inward }) => inward.lastDelay ?? []).sort((a, b) => b.atMs - a.atMs)[0];
 }

@@ -12,6 +12,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
+  import BackToOne from './BackToOne.svelte';
   import ChecksCard from './ChecksCard.svelte';
   import InviteCard from './InviteCard.svelte';
   import { followSyncers } from './site-syncers.svelte.ts';
@@ -51,6 +52,7 @@
     site: cluster?.cluster ?? '',
     leader: cluster?.leader ?? '',
     single: (cluster && awaitedSingle(cluster)) ?? '',
+    allRun: cluster?.replicas.filter(({ status }) => status === 'alive').length === siteSize,
     count: setup === undefined ? 0 : missingMachines(setup),
   });
 
@@ -97,6 +99,9 @@
       <Button kind="main" does="cancelReplicas" disabled={isBusy} onclick={() => void cancel()}>
         {t('ui.replicas.back-to-one')}
       </Button>
+    {:else if cluster && (verdict === 'safe' || verdict === 'fragile')}
+      <!-- Without a quorum this machine may be the one that is cut off, and must not write by itself. -->
+      <BackToOne node={cluster.node} />
     {/if}
   {/snippet}
 

@@ -5,6 +5,7 @@
   import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
+  import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
@@ -14,7 +15,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import type { FollowedSyncers } from './site-syncers.svelte.ts';
-  import { canHandOver, quorumOf, quorumTones, roleTones } from './view.ts';
+  import { candidatesOf, quorumOf, quorumTones, roleTones } from './view.ts';
 
   const { syncers, actions: more }: { syncers: FollowedSyncers; actions?: Snippet } = $props();
   const { t } = language;
@@ -34,21 +35,26 @@
     return [...reason, t('cli.say.cluster-etcd', facts), ...said(encryptedText)];
   });
 
+  const candidates = $derived(cluster && syncers.isCurrent ? candidatesOf(cluster) : []);
+  /** Empty: any of them. */
+  let chosen = $state('');
   let isAsking = $state(false);
   let isBusy = $state(false);
 
   async function handOver(): Promise<void> {
     isBusy = true;
-    await carryOut(daemon.transferLeader({}), t, ({ to }) => t('ui.replicas.handed-over', { to }));
+    const order = daemon.transferLeader(chosen === '' ? {} : { to: chosen });
+    await carryOut(order, t, ({ to }) => t('ui.replicas.handed-over', { to }));
     await resource.refresh();
     isBusy = false;
     isAsking = false;
+    chosen = '';
   }
 </script>
 
 <Card title={t('ui.replicas.title')}>
   {#snippet actions()}
-    {#if cluster && syncers.isCurrent && canHandOver(cluster)}
+    {#if candidates.length > 0}
       <Button size="low" does="transferLeader" onclick={() => (isAsking = true)}>
         {t('ui.replicas.hand-over')}
       </Button>
@@ -113,6 +119,19 @@
     oncancel={() => (isAsking = false)}
   >
     <p>{t('ui.replicas.hand-over-about', { leader })}</p>
+    <Choice
+      label={t('ui.replicas.hand-over-to')}
+      value={chosen}
+      options={[
+        { value: '', text: t('ui.replicas.hand-over-any') },
+        ...candidates.map(({ node, self }) => ({
+          value: node,
+          text: self ? `${node} · ${t('ui.replicas.this')}` : node,
+        })),
+      ]}
+      onchange={(node: string) => (chosen = node)}
+      shown
+    />
   </Dialog>
 {/if}
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/status/health.ts';
-import { canHandOver, syncerRows, verdictOf } from './view.ts';
+import { candidatesOf, syncerRows, verdictOf } from './view.ts';
 
 function site(statuses: readonly string[], more: Partial<ClusterState>): ClusterState {
   const replicas = statuses.map((status, at) => ({
@@ -35,5 +35,5 @@ it.each([
   const rows = syncerRows(syncers, { address: '', version: '' });
   expect(verdictOf(syncers)).toBe(verdict);
   expect(rows.map(({ role }) => role).join(' ')).toBe(roles);
-  expect(canHandOver(cluster)).toBe(handsOver);
+  expect(candidatesOf(cluster).length > 0).toBe(handsOver);
 });

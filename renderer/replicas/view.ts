@@ -93,11 +93,15 @@ export function quorumOf(cluster: ClusterState): keyof typeof quorumTones {
   if (cluster.mode === 'single') return 'single';
   if (awaitedSingle(cluster) !== undefined) return 'standby';
   if (cluster.leader === undefined || cluster.trouble !== undefined) return 'none';
+  if (cluster.toleranceUnknown === true) return 'unknown';
   return cluster.oneMayFail === true ? 'yes' : 'no';
 }
 
-export function canHandOver(cluster: ClusterState): boolean {
-  return cluster.replicas.some((one) => roleOf(cluster, one) === 'ready');
+/** Returns the replicas that can take over, this machine first. */
+export function candidatesOf(cluster: ClusterState): readonly Replica[] {
+  return cluster.replicas
+    .filter((one) => roleOf(cluster, one) === 'ready')
+    .sort((a, b) => Number(b.self) - Number(a.self));
 }
 
 const replicaVerdicts = {

@@ -1,4 +1,4 @@
-<!-- Takes this syncer out of the pool and stops it. -->
+<!-- A planned stop of this syncer, which the other sites are told about. -->
 <script lang="ts">
   import { formatDuration } from '../../proto/status/health.ts';
   import Choice from '../components/Choice.svelte';
@@ -33,7 +33,6 @@
 <Dialog
   title={t('ui.clusters.leave-title')}
   verb={t('ui.clusters.leave')}
-  danger
   typed={node}
   typedLabel={t('ui.clusters.leave-type', { node })}
   onconfirm={leave}

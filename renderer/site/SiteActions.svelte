@@ -36,7 +36,10 @@
     });
     if (peer === undefined) {
       const hint = t('ui.site.leave-hint', { node: current.identity?.node ?? '' });
-      return [activity, { ...opening('leave', t('ui.clusters.leave')), hint, does: 'leave' }];
+      return [
+        activity,
+        { ...opening('leave', t('ui.clusters.leave')), hint, danger: false, does: 'leave' },
+      ];
     }
     const isClosed = current.pool?.standing === 'closed';
     const isConnected = peer.link === 'connected';

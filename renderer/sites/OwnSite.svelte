@@ -26,7 +26,7 @@
       <div class="small second"><SiteFacts {name} site={undefined} {current} /></div>
     </div>
     <Button href={formatRoute({ page: 'site', query: { name } })}>{t('ui.site.history')}</Button>
-    <Button does="leave" kind="danger" onclick={() => (leaving = true)}>
+    <Button does="leave" onclick={() => (leaving = true)}>
       {t('ui.clusters.leave')} …
     </Button>
   </div>

@@ -8,10 +8,11 @@
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
-  import { formatCount, formatDelay } from '../lib/format.ts';
+  import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import PauseMenu from '../site/PauseMenu.svelte';
+  import Delay from '../topology/Delay.svelte';
   import { registryText } from './site-list.ts';
 
   const { sites }: { sites: readonly SiteState[] } = $props();
@@ -60,8 +61,8 @@
         </td>
         <td class="roomy"><SyncerDots {syncers} /></td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
-        <td class="numeric roomy">{shown(inward.delayMs, formatDelay)}</td>
-        <td class="numeric roomy">{shown(outward.delayMs, formatDelay)}</td>
+        <td class="numeric roomy"><Delay of={inward} withAge /></td>
+        <td class="numeric roomy"><Delay of={outward} withAge /></td>
         <td class="numeric">
           {#if peer !== undefined && peer.unheard !== true}
             <span class="action" role="group" aria-label={name}>

@@ -6,6 +6,7 @@
   import { lookOf, type LineLook } from './line-look.ts';
   import LinkLine from './LinkLine.svelte';
   import type { Layout } from './placement.ts';
+  import { ageText } from './site-words.ts';
 
   interface Props {
     own: string;
@@ -21,6 +22,11 @@
       sites
         .map((site) => lookOf([site]))
         .map(({ arrivesHere, arrivesThere }) => Number(arrivesHere) + Number(arrivesThere)),
+    ),
+  );
+  const oldTimes = $derived(
+    sites.flatMap(({ inward, outward }) =>
+      [inward, outward].flatMap(({ lastDelay }) => lastDelay?.atMs ?? []),
     ),
   );
   const syncers = $derived([...ownSyncers, ...sites.flatMap((site) => site.syncers)]);
@@ -62,4 +68,7 @@
   <span>{t('ui.topology.legend.square')}</span>
 {:else if sites.length > 0}
   <span>{t('ui.topology.legend.delays', { own })}</span>
+{/if}
+{#if kind !== 'groups' && oldTimes.length > 0}
+  <span>{t('ui.topology.legend.old', { age: ageText(Math.min(...oldTimes)) })}</span>
 {/if}

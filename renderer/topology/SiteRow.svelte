@@ -5,6 +5,7 @@
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
+  import Delay from './Delay.svelte';
   import type { Rect } from './geometry.ts';
   import { delayText, registryText, siteLink, stateText, summaryText } from './site-words.ts';
   import SiteName from './SiteName.svelte';
@@ -48,9 +49,9 @@
   {:else if !isIdle}
     <div class="delays small num">
       <span class="quiet">{t('ui.topology.in')}</span>
-      <span class="second">{delayText(site.inward)}</span>
+      <span class="second"><Delay of={site.inward} /></span>
       <span class="quiet">{t('ui.topology.out')}</span>
-      <span class="second">{delayText(site.outward)}</span>
+      <span class="second"><Delay of={site.outward} /></span>
     </div>
   {/if}
 </Box>

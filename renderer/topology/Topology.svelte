@@ -7,11 +7,11 @@
   import type { SiteState } from '../../proto/status/site-state.ts';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
+  import Delay from './Delay.svelte';
   import { lookOf } from './line-look.ts';
   import LinkLine from './LinkLine.svelte';
   import OwnSite from './OwnSite.svelte';
   import type { Layout } from './placement.ts';
-  import { delayText } from './site-words.ts';
   import SiteBox from './SiteBox.svelte';
   import SiteGroup from './SiteGroup.svelte';
   import SiteRow from './SiteRow.svelte';
@@ -58,9 +58,12 @@
         <SiteBox {site} at={box} />
         <div class="delays small medium num" style:left="{delays.x}px" style:top="{delays.y}px">
           <Out size={12} />
-          <span><span class="spoken">{t('ui.topology.out')}</span> {delayText(site.outward)}</span>
+          <span>
+            <span class="spoken">{t('ui.topology.out')}</span>
+            <Delay of={site.outward} />
+          </span>
           <In size={12} />
-          <span><span class="spoken">{t('ui.topology.in')}</span> {delayText(site.inward)}</span>
+          <span><span class="spoken">{t('ui.topology.in')}</span> <Delay of={site.inward} /></span>
         </div>
       {:else if site !== undefined}
         <SiteRow {site} at={box} hasDelays={layout.kind === 'lists'} />

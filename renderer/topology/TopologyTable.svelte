@@ -16,8 +16,9 @@
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import Delay from './Delay.svelte';
   import { ownStanding } from './own-standing.ts';
-  import { delayText, registryText, siteLink, stateText } from './site-words.ts';
+  import { registryText, siteLink, stateText } from './site-words.ts';
 
   interface Props {
     state: State;
@@ -103,8 +104,8 @@
           <td><StateBadge calm tone={site.tone} word={stateText(site)} /></td>
           {@render dots(site.syncers)}
           <td class="numeric">{count(site.peer?.copies)}</td>
-          <td class="numeric">{delayText(site.inward)}</td>
-          <td class="numeric">{delayText(site.outward)}</td>
+          <td class="numeric"><Delay of={site.inward} withAge /></td>
+          <td class="numeric"><Delay of={site.outward} withAge /></td>
         </tr>
       {/each}
     </tbody>

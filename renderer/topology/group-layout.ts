@@ -3,10 +3,10 @@
 import { fanOut, spread, type Rect } from './geometry.ts';
 import {
   familiesOf,
+  heightFor,
   lowBox,
   margin,
   ownBox,
-  usualHeight,
   withLines,
   type Layout,
   type LayoutInput,
@@ -74,7 +74,7 @@ export function groupsLayout(input: LayoutInput): Layout {
   });
 
   const used = Math.max(y, farY) + 8;
-  const height = Math.max(usualHeight, used);
+  const height = heightFor(input, used);
   const shift = Math.round((height - used) / 2);
   const lowered = <Placed extends { box: Rect }>(one: Placed): Placed => ({
     ...one,

@@ -210,8 +210,10 @@ describe('the layout of the topology', () => {
     expect(direct.map(({ name }) => name)).toEqual([1, 0, 2].map(nameOf));
   });
 
-  it('grows in height from 15 sites on', () => {
-    expect([14, 15].map((count) => layoutOf(pool(count)).height)).toEqual([368, 417]);
+  it('is as high as its boxes', () => {
+    expect([1, 2, 3, 14, 15].map((count) => layoutOf(pool(count)).height)).toEqual([
+      152, 260, 368, 368, 417,
+    ]);
   });
 
   it('gives boxes to the five worst direct sites of a large pool, and counts the rest', () => {

@@ -4,10 +4,10 @@ import { fanOut, middleOf, spread, type Rect } from './geometry.ts';
 import { groupsLayout } from './group-layout.ts';
 import {
   familiesOf,
+  heightFor,
   lowBox,
   margin,
   ownBox,
-  usualHeight,
   withLines,
   type Family,
   type Layout,
@@ -19,7 +19,7 @@ import {
 const maxBoxes = 20;
 /** In a wider window, the picture is centred. */
 const maxWidth = 1_012;
-const largeBox = { width: 222, height: 88, step: 116 } as const;
+const largeBox = { minWidth: 222, width: 252, height: 88, step: 116 } as const;
 const perColumn = 3;
 /** The level end of a line that carries delays, and the least room for such a line. */
 const delaysLength = 78;
@@ -37,7 +37,7 @@ export function layoutOf(given: LayoutInput): Layout {
 }
 
 function pairLayout({ sites: [site], width }: LayoutInput): Layout {
-  const [size, gap, height] = [{ width: 208, height: 88 }, 134, 232];
+  const [size, gap, height] = [{ width: 264, height: 88 }, 150, 88 + 4 * margin];
   const y = (height - size.height) / 2;
   const own = { ...size, x: Math.round((width - gap) / 2) - size.width, y };
   const box = { ...size, x: own.x + size.width + gap, y };
@@ -58,15 +58,24 @@ function columnsLayout(input: LayoutInput, families: readonly Family[]): Layout 
   const fits = isCentred ? relayed === 0 && families.length <= 2 * perColumn : relayed <= perColumn;
   const columns = isCentred || relayed > 0 ? 2 : 1;
   const ownWidth = 204;
-  const boxesWidth = ownWidth + columns * largeBox.width;
+  const room = Math.floor((width - 56 - ownWidth) / columns) - minGap;
+  const boxWidth = Math.min(largeBox.width, room);
+  const boxesWidth = ownWidth + columns * boxWidth;
   const gap = Math.min(maxGap, Math.floor((width - 56 - boxesWidth) / columns));
-  if (!fits || gap < minGap) return undefined;
+  if (!fits || boxWidth < largeBox.minWidth) return undefined;
 
   const left = Math.round((width - boxesWidth - columns * gap) / 2);
-  const step = largeBox.width + gap;
-  const own = ownBox(input, isCentred ? left + step : left, ownWidth, usualHeight);
+  const step = boxWidth + gap;
+  const rows = Math.max(relayed, Math.ceil(families.length / (isCentred ? 2 : 1)));
+  const height = heightFor(input, columnHeight(rows) + 3 * margin);
+  const column = (names: readonly string[], x: number): Unconnected[] =>
+    names.map((name, row) => {
+      const y = (height - columnHeight(names.length)) / 2 + row * largeBox.step;
+      return { name, box: { x, y, width: boxWidth, height: largeBox.height } };
+    });
+  const own = ownBox(input, isCentred ? left + step : left, ownWidth, height);
   const right = own.x + ownWidth + gap;
-  const frame = { kind: 'columns', width, height: usualHeight, own, groups: [] } as const;
+  const frame = { kind: 'columns', width, height, own, groups: [] } as const;
   if (isCentred) {
     const names = families.map(({ name }) => name);
     const half = Math.ceil(names.length / 2);
@@ -97,10 +106,8 @@ function relaysInMiddle(families: readonly Family[]): Family[] {
 
 type Unconnected = Pick<PlacedSite, 'name' | 'box'>;
 
-function column(names: readonly string[], x: number): Unconnected[] {
-  const { width, height, step } = largeBox;
-  const top = (usualHeight - height - (names.length - 1) * step) / 2;
-  return names.map((name, index) => ({ name, box: { x, y: top + index * step, width, height } }));
+function columnHeight(rows: number): number {
+  return largeBox.height + (rows - 1) * largeBox.step;
 }
 
 function connect(from: Rect, sites: readonly Unconnected[], portStep = 58): PlacedSite[] {
@@ -118,7 +125,7 @@ function listsLayout(input: LayoutInput, families: readonly Family[]): Layout {
   const { width } = input;
   const sides = halves(families);
   const rows = Math.max(...sides.map(rowsOf));
-  const height = Math.max(usualHeight, 2 * margin + lowBox.height + (rows - 1) * lowBox.step);
+  const height = heightFor(input, 2 * margin + lowBox.height + (rows - 1) * lowBox.step);
   const ownWidth = 196;
   const own = ownBox(input, Math.round((width - ownWidth) / 2), ownWidth, height);
   const edge = width < 900 ? margin : 24;

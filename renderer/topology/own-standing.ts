@@ -16,5 +16,6 @@ export function ownStanding(
   }
   if (identity?.oneMayFail === undefined) return { kind: 'single', tone: 'off' };
   if (identity.leader === undefined) return { kind: 'leaderless', tone: 'bad' };
+  if (identity.toleranceUnknown === true) return { kind: 'unknown', tone: 'unknown' };
   return identity.oneMayFail ? { kind: 'spare', tone: 'good' } : { kind: 'tight', tone: 'warn' };
 }

@@ -54,20 +54,22 @@ export interface Layout {
 
 /** What a window of 900 pixels leaves, with a scroll bar. */
 export const minWidth = 760;
-/** Up to 14 sites fit into this height. */
-export const usualHeight = 368;
 export const margin = 16;
 export const lowBox = { width: 256, height: 42, step: 49 } as const;
 
+function ownHeight({ hasReplicas }: LayoutInput): number {
+  return hasReplicas ? 228 : 186;
+}
+
+/** Returns the height of a picture whose other boxes need `used`, with their margins. */
+export function heightFor(input: LayoutInput, used: number): number {
+  return Math.max(used, ownHeight(input) + 2 * margin);
+}
+
 /** Returns the box of this site, halfway down a picture of this height. */
-export function ownBox(
-  { hasReplicas }: LayoutInput,
-  x: number,
-  width: number,
-  height: number,
-): Rect {
-  const ownHeight = hasReplicas ? 228 : 186;
-  return { x, y: Math.round((height - ownHeight) / 2), width, height: ownHeight };
+export function ownBox(input: LayoutInput, x: number, width: number, pictureHeight: number): Rect {
+  const height = ownHeight(input);
+  return { x, y: Math.round((pictureHeight - height) / 2), width, height };
 }
 
 /** A direct site with the sites that are followed through it. */

@@ -3,7 +3,7 @@
 import { renderText } from '../../proto/status/health.ts';
 import type { Direction, SiteState } from '../../proto/status/site-state.ts';
 import { clock } from '../lib/daemon-state.svelte.ts';
-import { formatDelay } from '../lib/format.ts';
+import { formatBriefly, formatDelay } from '../lib/format.ts';
 import { registryLabel } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { formatRoute } from '../lib/router.svelte.ts';
@@ -29,7 +29,12 @@ export function summaryText({ peer }: SiteState): string {
   return `${registry} · ${language.t('ui.topology.copies', { count: peer.copies })}`;
 }
 
-export function delayText({ isPaused, delayMs }: Direction): string {
+/** `12 min ago` */
+export function ageText(atMs: number): string {
+  return language.t('ui.time.ago', { duration: formatBriefly(clock.daemonMs - atMs, language.t) });
+}
+
+export function delayText({ isPaused, lastDelay, delayMs = lastDelay?.ms }: Direction): string {
   if (isPaused) return language.t('ui.topology.paused');
   return delayMs === undefined ? '–' : formatDelay(delayMs, language.locale);
 }

@@ -2,6 +2,7 @@
 // matter which one leads next. Real daemons, real etcd, lab registries.
 // @module-tag etcd
 
+import { credentials } from '@grpc/grpc-js';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -11,6 +12,9 @@ import { createInProcessPool } from '../../daemon/mesh/gossip/worker/in-process-
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
+import { thisAccount } from '../../proto/control/caller.ts';
+import { callOn } from '../../proto/control/client.ts';
+import { grpcTransport } from '../../proto/control/socket-transport.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { goesOn } from '../support/cluster-checks.ts';
 import { daemonState } from '../support/daemon-state.ts';
@@ -136,6 +140,41 @@ describe('a site of three', () => {
       expect(snapshots()).toBe(first);
     },
   );
+
+  it('hands the lead to a chosen replica, and shows the same site at each', async () => {
+    const replicas = [...site.replicas];
+    for (const [node] of replicas.slice(0, 2)) {
+      await isWhole(site);
+      const { out } = await askSyncer(replicas[0]![1].dataDir, [
+        'cluster',
+        'transfer-leader',
+        node,
+        '--json',
+      ]);
+      expect(JSON.parse(out)).toMatchObject({ to: node });
+    }
+    await goesOn(guide, 'after-the-hand-over');
+    for (const [node, replica] of replicas) {
+      // Only the leader measures a delay.
+      await expect
+        .poll(async () => (await daemonState(replica.dataDir)).figures?.lag?.samples)
+        .toBeGreaterThan(0);
+      expect((await daemonState(replica.dataDir)).identity?.node).toBe(node);
+    }
+  });
+
+  it('answers only its own replicas on the RPC port, and takes no command there', async () => {
+    const { rpc: target } = [...site.replicas.values()][0]!;
+    const connection = grpcTransport({ target, credentials: credentials.createInsecure() }, target);
+    for (const caller of [thisAccount(), { token: '' }, { token: 'guessed' }]) {
+      const call = callOn(connection, caller);
+      await expect(call('getState', {})).rejects.toMatchObject({ code: 'access.token' });
+      await expect(call('resume', { cluster: '' })).rejects.toMatchObject({
+        code: 'control.unsupported',
+      });
+    }
+    connection.close();
+  });
 
   it('announces a change to a Go syncer once', async () => {
     const tags = { 'syncer-cluster-name': 'go', 'syncer-rpc-port': String(await freePort()) };

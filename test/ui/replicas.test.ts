@@ -18,7 +18,7 @@ it('guides from one syncer to three, with the switch last, and hands over the le
 
   await button('Make two invitations').press('Enter');
   await eventually(() => codes.count()).toBe(2);
-  await button('Cancel …').click();
+  await button('Stay with one …').click();
   await button('Stay with one').click();
   await eventually(() => codes.count()).toBe(0);
   await button('Make two invitations').click();
@@ -42,6 +42,12 @@ it('guides from one syncer to three, with the switch last, and hands over the le
   await button('Hand over').click();
   await eventually(() => page.getByRole('row', { name: /Leads/ }).innerText()).toContain(
     'beijing-3',
+  );
+  await button('Hand over …').click();
+  await page.getByLabel('Next leader').selectOption('beijing-2');
+  await button('Hand over').click();
+  await eventually(() => page.getByRole('row', { name: /Leads/ }).innerText()).toContain(
+    'beijing-2',
   );
   expect(await axeFindings(page)).toEqual([]);
   expect(complaints).toEqual([]);

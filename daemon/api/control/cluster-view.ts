@@ -40,11 +40,14 @@ export function viewCluster(backend: ControlBackend): ClusterState {
     },
     trouble:
       trouble === undefined ? undefined : leadCondition(cluster, trouble, leaderlessMs, nowMs).text,
-    oneMayFail: oneMayFail(view),
+    ...viewTolerance(view),
     oneMayFailText: textOf('health.spare', { answering: 0, members: 0, ...spare }),
   };
 }
 
-export function oneMayFail({ spare }: ClusterView): boolean {
-  return spare.type === 'yes' || spare.type === 'foreign';
+export function viewTolerance({
+  spare: { type },
+}: ClusterView): Pick<ClusterState, 'oneMayFail' | 'toleranceUnknown'> {
+  if (type === 'unknown') return { oneMayFail: false, toleranceUnknown: true };
+  return { oneMayFail: type === 'yes' || type === 'foreign' };
 }

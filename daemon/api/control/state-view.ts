@@ -24,7 +24,7 @@ import type {
   State,
   Summary,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { oneMayFail } from './cluster-view.ts';
+import { viewTolerance } from './cluster-view.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
 
 /** Returns the whole present state. */
@@ -42,7 +42,7 @@ export function viewState(backend: ControlBackend): State {
       startedMs: backend.identity.startedMs,
       role: sync.role,
       leader: replicas?.leader?.node,
-      oneMayFail: replicas && oneMayFail(replicas),
+      ...(replicas && viewTolerance(replicas)),
       dialsOut: routes.dialsOut,
       uplink: routes.uplink,
     },

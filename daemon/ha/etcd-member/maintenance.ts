@@ -9,6 +9,7 @@ import type { Random } from '../../support/random.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
 import type { EtcdCertificates } from './certificates.ts';
 import { reachableMembers } from './peers.ts';
+import { peerTimeoutMs } from './version.ts';
 
 /** etcd as this replica sees it. */
 export interface EtcdView {
@@ -16,6 +17,8 @@ export interface EtcdView {
   readonly error: string | undefined;
   /** How many members answer their peers. `undefined` if they are not ours. */
   readonly answering: number | undefined;
+  /** Whether more may answer than that: on a busy machine, the check of a healthy member times out too. */
+  readonly hasTimedOut?: boolean;
   /** From the last answer. */
   readonly members: readonly EtcdMemberEntry[];
   readonly version: string;
@@ -78,10 +81,13 @@ export function startMaintenance(options: {
 
   let makeRoomAtMs = 0;
 
-  const reached = (members: readonly EtcdMemberEntry[]) =>
-    reachableMembers(members, options.certificates?.peerTls);
-  const countAnswering = async (members: readonly EtcdMemberEntry[]) =>
-    own && members.length > 0 ? (await reached(members)).length : undefined;
+  const reached = (members: readonly EtcdMemberEntry[], deadline?: AbortSignal) =>
+    reachableMembers(members, options.certificates?.peerTls, deadline);
+  const countAnswering = async (members: readonly EtcdMemberEntry[]) => {
+    if (!own || members.length === 0) return { answering: undefined };
+    const deadline = AbortSignal.timeout(peerTimeoutMs);
+    return { answering: (await reached(members, deadline)).length, hasTimedOut: deadline.aborted };
+  };
 
   const poll = async (): Promise<void> => {
     try {
@@ -97,7 +103,7 @@ export function startMaintenance(options: {
       if (isFull && reason !== view.error) logger.error({ dbBytes }, quotaMessage);
       view = {
         error: reason,
-        answering: await countAnswering(members),
+        ...(await countAnswering(members)),
         members,
         version,
         dbBytes,
@@ -119,7 +125,7 @@ export function startMaintenance(options: {
       const reason = grpcReason(error);
       if (reason !== view.error)
         logger.warn({ trouble: reason }, `etcd does not answer: ${reason}`);
-      view = { ...view, error: reason, answering: await countAnswering(view.members) };
+      view = { ...view, error: reason, ...(await countAnswering(view.members)) };
     }
     if (!stopped) timer = clock.after(pollIntervalMs, () => void poll());
   };

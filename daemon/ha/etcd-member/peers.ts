@@ -31,9 +31,10 @@ export function isTlsMember({ peerUrls }: EtcdMemberEntry): boolean {
 export async function reachableMembers(
   members: readonly EtcdMemberEntry[],
   tls: SecureContextOptions | undefined,
+  deadline?: AbortSignal,
 ): Promise<readonly EtcdMemberEntry[]> {
   const versions = await Promise.all(
-    members.map(({ peerUrls }) => fetchVersion(peerUrls[0] ?? '', tls)),
+    members.map(({ peerUrls }) => fetchVersion(peerUrls[0] ?? '', tls, deadline)),
   );
   return members.filter((_, index) => versions[index] !== undefined);
 }

@@ -49,7 +49,7 @@ export function areCompatible(one: string, other: string): boolean {
 }
 
 /** How long a member has to answer its peers. */
-const peerTimeoutMs = 1_000;
+export const peerTimeoutMs = 1_000;
 
 /**
  * Returns the version of the member at this peer address, or `undefined` if it does not answer. An `https` address
@@ -58,10 +58,11 @@ const peerTimeoutMs = 1_000;
 export async function fetchVersion(
   peerUrl: string,
   tls?: SecureContextOptions,
+  signal = AbortSignal.timeout(peerTimeoutMs),
 ): Promise<string | undefined> {
   try {
     const get = peerUrl.startsWith('https:') ? httpsGet : httpGet;
-    const options = { ...tls, agent: false, signal: AbortSignal.timeout(peerTimeoutMs) };
+    const options = { ...tls, agent: false, signal };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       get(`${peerUrl}/version`, options, resolve).on('error', reject);
     });

@@ -52,10 +52,7 @@ export function goClient(
   timeoutMs = callTimeoutMs,
 ): GoClient {
   const call = async (path: string): Promise<Buffer> => {
-    const client = new Client(address, credentials, {
-      ...channelOptions(defaultLimits),
-      'grpc.use_local_subchannel_pool': 1,
-    });
+    const client = new Client(address, credentials, channelOptions(defaultLimits));
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise<Buffer>((resolve, reject) => {
       client.makeUnaryRequest(path, asIs, asIs, Buffer.alloc(0), options, (error, answer) =>

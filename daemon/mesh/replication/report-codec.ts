@@ -48,6 +48,7 @@ export function importReport(message: ReportMessage | undefined): ImportReport |
       p99Ms: optionalTime('p99_ms', lag.p99Ms),
       worstMs: optionalTime('worst_ms', lag.worstMs),
       lastSampleMs: optionalTime('last_sample_ms', lag.lastSampleMs),
+      lastMs: optionalTime('last_ms', lag.lastMs),
       p50ErrorMs: optionalTime('p50_error_ms', lag.p50ErrorMs),
       p99ErrorMs: optionalTime('p99_error_ms', lag.p99ErrorMs),
       worstErrorMs: optionalTime('worst_error_ms', lag.worstErrorMs),

@@ -34,6 +34,16 @@ describe('the delay', () => {
     }
   });
 
+  it('keeps the last sample when the window has become empty', async () => {
+    const clock = new VirtualClock();
+    const meter = new LagMeter(clock);
+    const lastSampleMs = clock.nowMs();
+    meter.add({ lagMs: 42, spreadMs: 0, clockErrorMs: 0 });
+    expect(meter.figures().lastMs).toBeUndefined();
+    await clock.advance(600_000);
+    expect(meter.figures()).toMatchObject({ p50Ms: undefined, lastMs: 42, lastSampleMs });
+  });
+
   it('allows for a worst delay at the end of the longest span', () => {
     const spans = Array.from({ length: 32 }, () => ({ fromMs: 10, toMs: 50 }));
     const { ms, errorMs } = orderStatistic([...spans, { fromMs: 10, toMs: 290 }], 1)!;

@@ -120,6 +120,7 @@ export class LagMeter {
       p99Ms: p99?.ms,
       worstMs: worst?.ms,
       lastSampleMs: newest?.wallMs,
+      ...(newest !== undefined && used.length === 0 && { lastMs: Math.max(0, newest.lagMs) }),
       ...(bounded.length === 0
         ? {}
         : { p50ErrorMs: p50?.errorMs, p99ErrorMs: p99?.errorMs, worstErrorMs: worst?.errorMs }),

@@ -46,6 +46,13 @@ export const replicas: Operations = {
     run: command('cluster transfer-leader'),
     apply: outage,
   },
+  'take-lead': {
+    requests: ['transferLeader'],
+    weight: 0.5,
+    choices: ({ site }) => when(hasReplicas(site)),
+    run: ({ syncer }) => outcomeOf(syncer.run(`cluster transfer-leader ${syncer.name}`)),
+    apply: outage,
+  },
   'replace-etcd': {
     requests: ['removeReplica'],
     choices: ({ site }) => when(hasReplicas(site) && isHealthy(site)),

@@ -50,9 +50,9 @@ export function replicasOf(
 
   const operations: ClusterOperations = {
     view: () => viewUnder(leader ?? own),
-    async transferLeader() {
+    async transferLeader(to) {
       const from = leader ?? own;
-      leader = nodes[(nodes.indexOf(from) + 1) % nodes.length] ?? own;
+      leader = to ?? nodes[(nodes.indexOf(from) + 1) % nodes.length] ?? own;
       return { from, to: leader };
     },
     remove: () => Promise.reject(new Error('no scenario removes a replica')),

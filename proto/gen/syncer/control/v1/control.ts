@@ -269,6 +269,10 @@ export interface Identity {
   oneMayFail?:
     | boolean
     | undefined;
+  /** Set if `one_may_fail` is only false because its check has timed out. */
+  toleranceUnknown?:
+    | boolean
+    | undefined;
   /** Other sites cannot connect to this syncer. Absent: not known, as in an open pool. */
   dialsOut?:
     | boolean
@@ -394,7 +398,11 @@ export interface Lag {
   /** How far the figures may be off. Absent: the true ones are longer, and nobody knows by how much. */
   p50ErrorMs?: number | undefined;
   p99ErrorMs?: number | undefined;
-  worstErrorMs?: number | undefined;
+  worstErrorMs?:
+    | number
+    | undefined;
+  /** Only if the window has no sample: the delay that was measured at `last_sample_ms`. */
+  lastMs?: number | undefined;
 }
 
 export interface Peers {
@@ -1539,7 +1547,11 @@ export interface ClusterState {
     | boolean
     | undefined;
   /** The same as a sentence, with its reason. */
-  oneMayFailText?: Text | undefined;
+  oneMayFailText?:
+    | Text
+    | undefined;
+  /** Set if `one_may_fail` is only false because its check has timed out. */
+  toleranceUnknown?: boolean | undefined;
 }
 
 export interface Replica {
@@ -3480,6 +3492,7 @@ function createBaseIdentity(): Identity {
     role: "",
     leader: undefined,
     oneMayFail: undefined,
+    toleranceUnknown: undefined,
     dialsOut: undefined,
     uplink: undefined,
   };
@@ -3507,6 +3520,9 @@ export const Identity: MessageFns<Identity> = {
     }
     if (message.oneMayFail !== undefined) {
       writer.uint32(88).bool(message.oneMayFail);
+    }
+    if (message.toleranceUnknown !== undefined) {
+      writer.uint32(96).bool(message.toleranceUnknown);
     }
     if (message.dialsOut !== undefined) {
       writer.uint32(160).bool(message.dialsOut);
@@ -3586,6 +3602,14 @@ export const Identity: MessageFns<Identity> = {
             message.oneMayFail = reader.bool();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.toleranceUnknown = reader.bool();
+            continue;
+          }
           case 20: {
             if (tag !== 160) {
               break;
@@ -3626,6 +3650,7 @@ export const Identity: MessageFns<Identity> = {
     message.role = object.role ?? "";
     message.leader = object.leader ?? undefined;
     message.oneMayFail = object.oneMayFail ?? undefined;
+    message.toleranceUnknown = object.toleranceUnknown ?? undefined;
     message.dialsOut = object.dialsOut ?? undefined;
     message.uplink = (object.uplink !== undefined && object.uplink !== null)
       ? Uplink.fromPartial(object.uplink)
@@ -4525,6 +4550,7 @@ function createBaseLag(): Lag {
     p50ErrorMs: undefined,
     p99ErrorMs: undefined,
     worstErrorMs: undefined,
+    lastMs: undefined,
   };
 }
 
@@ -4556,6 +4582,9 @@ export const Lag: MessageFns<Lag> = {
     }
     if (message.worstErrorMs !== undefined) {
       writer.uint32(73).double(message.worstErrorMs);
+    }
+    if (message.lastMs !== undefined) {
+      writer.uint32(81).double(message.lastMs);
     }
     return writer;
   },
@@ -4645,6 +4674,14 @@ export const Lag: MessageFns<Lag> = {
             message.worstErrorMs = reader.double();
             continue;
           }
+          case 10: {
+            if (tag !== 81) {
+              break;
+            }
+
+            message.lastMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4671,6 +4708,7 @@ export const Lag: MessageFns<Lag> = {
     message.p50ErrorMs = object.p50ErrorMs ?? undefined;
     message.p99ErrorMs = object.p99ErrorMs ?? undefined;
     message.worstErrorMs = object.worstErrorMs ?? undefined;
+    message.lastMs = object.lastMs ?? undefined;
     return message;
   },
 };
@@ -15644,6 +15682,7 @@ function createBaseClusterState(): ClusterState {
     trouble: undefined,
     oneMayFail: undefined,
     oneMayFailText: undefined,
+    toleranceUnknown: undefined,
   };
 }
 
@@ -15684,6 +15723,9 @@ export const ClusterState: MessageFns<ClusterState> = {
     }
     if (message.oneMayFailText !== undefined) {
       Text.encode(message.oneMayFailText, writer.uint32(98).fork()).join();
+    }
+    if (message.toleranceUnknown !== undefined) {
+      writer.uint32(104).bool(message.toleranceUnknown);
     }
     return writer;
   },
@@ -15797,6 +15839,14 @@ export const ClusterState: MessageFns<ClusterState> = {
             message.oneMayFailText = Text.decode(reader, reader.uint32());
             continue;
           }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.toleranceUnknown = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15834,6 +15884,7 @@ export const ClusterState: MessageFns<ClusterState> = {
     message.oneMayFailText = (object.oneMayFailText !== undefined && object.oneMayFailText !== null)
       ? Text.fromPartial(object.oneMayFailText)
       : undefined;
+    message.toleranceUnknown = object.toleranceUnknown ?? undefined;
     return message;
   },
 };

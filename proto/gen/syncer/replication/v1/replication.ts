@@ -222,7 +222,11 @@ export interface Lag {
   /** How far the figures may be off. Absent: the true ones are longer. */
   p50ErrorMs?: number | undefined;
   p99ErrorMs?: number | undefined;
-  worstErrorMs?: number | undefined;
+  worstErrorMs?:
+    | number
+    | undefined;
+  /** Only if the window has no sample: the delay that was measured at `last_sample_ms`. */
+  lastMs?: number | undefined;
 }
 
 /** What came as a snapshot does not add up (wrong digests or count): asks for another. */
@@ -1895,6 +1899,7 @@ function createBaseLag(): Lag {
     p50ErrorMs: undefined,
     p99ErrorMs: undefined,
     worstErrorMs: undefined,
+    lastMs: undefined,
   };
 }
 
@@ -1926,6 +1931,9 @@ export const Lag: MessageFns<Lag> = {
     }
     if (message.worstErrorMs !== undefined) {
       writer.uint32(73).double(message.worstErrorMs);
+    }
+    if (message.lastMs !== undefined) {
+      writer.uint32(81).double(message.lastMs);
     }
     return writer;
   },
@@ -2015,6 +2023,14 @@ export const Lag: MessageFns<Lag> = {
             message.worstErrorMs = reader.double();
             continue;
           }
+          case 10: {
+            if (tag !== 81) {
+              break;
+            }
+
+            message.lastMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2041,6 +2057,7 @@ export const Lag: MessageFns<Lag> = {
     message.p50ErrorMs = object.p50ErrorMs ?? undefined;
     message.p99ErrorMs = object.p99ErrorMs ?? undefined;
     message.worstErrorMs = object.worstErrorMs ?? undefined;
+    message.lastMs = object.lastMs ?? undefined;
     return message;
   },
 };
