@@ -110,6 +110,15 @@ export const changes = {
         '从下次启动起，如果启用了系统服务，桌面程序会使用它而不是自己的同步器。设置和状态不会迁移。',
     },
   },
+  'strict-health': {
+    since: '0.3.0',
+    about: {
+      en: 'Webhooks, metrics, status --check and status --json also warn of services with nothing up, sites that stay stopped, and copies that no consumer can see.',
+      'zh-CN':
+        'Webhook、指标、status --check 和 status --json 也会对无可用实例的服务、持续停止的站点以及消费者看不到的同步实例发出警告。',
+    },
+    formerDefaults: { 'notify.strict': false },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

@@ -107,6 +107,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Stops waiting for applications to register again.',
     'zh-CN': '不再等待应用重新注册。',
   },
+  dismissServices: {
+    en: 'Stops reporting services that are meant to have nothing up.',
+    'zh-CN': '不再报告有意停用的服务。',
+  },
   query: {
     en: 'Asks all sites for the instances of a service.',
     'zh-CN': '向所有站点查询某个服务的实例。',

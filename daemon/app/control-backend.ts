@@ -51,6 +51,7 @@ export function controlBackend(
       dataDirectory: config.dataDir,
       poolSite: site.security.pool?.site,
     },
+    isStrict: config.notify.strict,
     engine,
     sites,
     heldSources: engine.heldSources,

@@ -48,6 +48,11 @@ export const commands: readonly CommandEntry[] = [
     async () => (await import('./commands/explain.ts')).explainCommand,
   ),
   entry('plan', '[options]', async () => (await import('./commands/plan.ts')).planCommand),
+  entry(
+    'dismiss',
+    '[options] [services...]',
+    async () => (await import('./commands/dismiss.ts')).dismissCommand,
+  ),
   entry('held', '', async () => (await import('./commands/held.ts')).heldCommand),
   entry(
     'stop-waiting',

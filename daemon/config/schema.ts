@@ -232,6 +232,7 @@ export const configSchema = z.strictObject({
     secret: text.exactOptional().register(keyFacts, { secret: true }),
     language: z.enum(['en', 'zh-CN']).prefault('en').register(keyFacts, {}),
     afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, {}),
+    strict: z.boolean().prefault(true).register(keyFacts, {}),
   }),
   ui: z.strictObject({
     bind: listenAddress(30_180).exactOptional().register(keyFacts, {

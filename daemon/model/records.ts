@@ -43,6 +43,8 @@ export interface RemovalRecord {
   readonly key: string;
   readonly revision: number;
   readonly proof: RemovalProof;
+  /** The instance has left the registry. Without this, a rule may have excluded it. Decides no removal, and is not stored. */
+  readonly deregistered?: boolean | undefined;
   readonly originTimeMs: number;
   /** Patterns of the clusters that it was offered to, or missing if that is not known. Other clusters never see it. */
   readonly offeredTo?: readonly string[] | undefined;

@@ -23,6 +23,8 @@ export interface OriginCounts {
   readonly leftOut: number;
   /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move, or as another tool's copy. */
   readonly twice?: number;
+  /** The site had the last instances of the service, which is reported as an outage. */
+  readonly isLost?: boolean;
   /** The rule here that decides about the service; empty if there is none. */
   readonly rule: string;
   /** Only for this site: how many exported instances are UP, and the sites that they are offered to. */
@@ -52,7 +54,7 @@ export interface Presence {
 
 /** From the worst. */
 export const serviceHealths = [
-  /** Consumers find instances, and none is UP. */
+  /** Consumers find instances and none is UP, or the service has lost them all. */
   'down',
   /** Other sites have instances that should be here, and none is. */
   'missing',
@@ -100,6 +102,7 @@ export function foundHere(
   if (total === 0) total = up = origins.reduce((sum, { twice = 0 }) => sum + twice, 0);
   const health = (): ServiceHealth => {
     if (!current.has(site)) return 'unknown';
+    if (total === 0 && origins.some(({ isLost }) => isLost === true)) return 'down';
     if (total === 0)
       return registered === 0 ? 'empty' : leftOut < registered ? 'missing' : 'left-out';
     if (up === 0) return kept === 0 ? 'down' : 'unknown';

@@ -109,6 +109,14 @@ export function serviceKeyText(key: ServiceKey): string {
   return [domain, project, environment, app, name, version].map(withoutBars).join('|');
 }
 
+/** The reverse of `serviceKeyText`. Missing parts are empty. */
+export function parseServiceKey(keyText: string): ServiceKey {
+  const [domain = '', project = '', environment = '', app = '', name = '', version = ''] = keyText
+    .split('|')
+    .map((part) => part.replaceAll(/¦[¦!]/g, (escape) => (escape === '¦!' ? '|' : '¦')));
+  return { domain, project, environment, app, name, version };
+}
+
 /** Escapes the separator, so that `a|b` and `c` do not give the same text as `a` and `b|c`. */
 function withoutBars(part: string): string {
   if (!/[|¦]/.test(part)) return part;

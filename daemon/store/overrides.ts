@@ -13,12 +13,19 @@ export const overrideKeys = {
   /** Followed by the site that the services move to. */
   formerNames: 'former-names/',
   hasMoved: 'has-moved',
+  /** Followed by a service. Sorts last, so that new replicas get the pauses first (ha/single-syncer-overrides.ts). */
+  outage: 'without-instances/',
 } as const;
 
 export function isOverride(key: string): boolean {
   return Object.values(overrideKeys).some((one) =>
     one.endsWith('/') ? key.startsWith(one) : key === one,
   );
+}
+
+/** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
+export function needsBackup(key: string): boolean {
+  return isOverride(key) && !key.startsWith(overrideKeys.outage);
 }
 
 /** `value` is `undefined` if the override has ended. */

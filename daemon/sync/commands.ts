@@ -11,6 +11,7 @@ import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { Canary } from './measure/canary.ts';
+import type { DownWatch } from './measure/down-watch.ts';
 import type { MoveMemory } from './move-memory.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
@@ -34,6 +35,7 @@ interface CommandDependencies extends RecoveryWaitDependencies {
   readonly log: ExportLog;
   readonly decisions: DecisionLog;
   readonly canary: Canary;
+  readonly downWatch: DownWatch;
   readonly clock: Clock;
   readonly changed: () => void;
 }
@@ -134,6 +136,12 @@ export function createCommands(deps: CommandDependencies): {
       note('reopened', cluster, by);
     },
 
+    dismissServices(names, by) {
+      const dismissed = deps.downWatch.dismiss(names, by);
+      changed();
+      return dismissed;
+    },
+
     async extendLeases(durationMs) {
       if (!state.leads) return 0;
       state.setMinLease(Math.ceil((durationMs + extensionMarginMs) / 1000));
@@ -160,6 +168,8 @@ export function createCommands(deps: CommandDependencies): {
       for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
     },
     overrideChanged(key, value) {
+      // No plan depends on these.
+      if (deps.downWatch.overrideChanged(key, value)) return;
       const closure = peers.applyOverride(key, value);
       stopPaused();
       state.moves.refresh();

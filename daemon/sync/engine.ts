@@ -149,6 +149,7 @@ function createLifecycle(
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
       parts.moveMemory.load(saved);
+      parts.downWatch.load(saved);
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));
       const mappings = await store.loadMappings();
       parts.role.start({ saved, mappings, hasLog }, () => events.roleChanged());
@@ -167,6 +168,7 @@ function createLifecycle(
       await stopWriting(drainMs);
       for (const part of [parts.leases, parts.readBack, parts.verifier, parts.prober]) part.stop();
       saveMarkers();
+      parts.downWatch.stop();
       await driver.stop();
       state.peers.saveLastHeard();
       decisions.stop(restarts);

@@ -21,10 +21,10 @@ import { Exporter } from './export/exporter.ts';
 import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
 import { DecisionLog } from './history/decision-log.ts';
-import { DownWatch } from './history/down-watch.ts';
 import { Canary } from './measure/canary.ts';
 import { ConsumerViews } from './measure/consumer-views.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
+import { DownWatch } from './measure/down-watch.ts';
 import { Objectives } from './measure/objectives.ts';
 import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
@@ -178,7 +178,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     reachability,
     consumerViews,
     decisions,
-    downWatch: new DownWatch(state.view, decisions, clock),
+    downWatch: new DownWatch({ ...environment, state, decisions }),
     held,
     absenceWatch,
   };

@@ -3,6 +3,7 @@
 
 import type { Incident } from '../model/incident.ts';
 import type { CopiedService, Move, SiteService } from '../model/move.ts';
+import type { Outage } from '../model/outage.ts';
 import type { Person } from '../model/person.ts';
 import type { ExportRecord, ExportSource, ImportSink } from '../model/records.ts';
 import type { RuleInventory } from '../model/rule-inventory.ts';
@@ -40,6 +41,8 @@ export interface Queries {
   presence(): Presence;
   /** How many services have instances here of which none is UP; `undefined` while the registry does not answer. */
   servicesDown(): number | undefined;
+  /** The services that have had nothing up for some time and are not dismissed, the oldest first; `undefined` likewise. */
+  outages(): readonly Outage[] | undefined;
   /**
    * Everything that is registered here or exported by peers, including services without instances and excluded ones.
    */
@@ -111,6 +114,8 @@ export interface Commands {
    */
   close(cluster: string | undefined, by?: Person): void;
   reopen(cluster: string | undefined, by?: Person): void;
+  /** Stops reporting the outages of these services, or of all, and returns their titles. Throws for a wrong name. */
+  dismissServices(names: readonly string[] | undefined, by?: Person): readonly string[];
   /**
    * Makes the copies here outlive an absence of this syncer: extends their leases, if necessary beyond the absence
    * policy. Returns how many will still end too early, because the registry allows no longer lease.

@@ -70,7 +70,10 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
       const ending = AbortSignal.any([signal, hung.signal]);
       try {
         const { daemon } = await control.client();
-        for await (const part of handlers.watchState({ minIntervalMs: 500 }, ending)) {
+        for await (const part of handlers.watchState(
+          { minIntervalMs: 500, strict: true },
+          ending,
+        )) {
           if (isOver()) return;
           timeout.refresh();
           if (!heard) settings.answered(daemon.pid);

@@ -125,7 +125,9 @@ export const requests = {
   watchState: {
     role: 'viewer',
     stream: true,
-    routes: { watchState: body({ minIntervalMs: z.number().min(0) }) },
+    routes: {
+      watchState: body({ minIntervalMs: z.number().min(0), strict: z.boolean().optional() }),
+    },
   },
   getTopology: { role: 'viewer', routes: { topology: empty } },
   getSiteHistory: {
@@ -151,7 +153,14 @@ export const requests = {
         view: name,
         id: name,
         compact: z.boolean().optional(),
+        strict: z.boolean().optional(),
       }),
+    },
+  },
+  dismissServices: {
+    role: 'operator',
+    routes: {
+      dismissServices: body({ services: z.array(name).max(1000), all: z.boolean().optional() }),
     },
   },
   listInstances: {

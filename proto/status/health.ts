@@ -26,6 +26,7 @@ export const healthTable = {
   'unknown-copies': 'warning',
   'peer-stale': 'warning',
   'peer-left': 'info',
+  'peer-stopped': 'warning',
   'peer-expelled': 'info',
   'peer-away': 'info',
   'peer-overdue': 'warning',
@@ -46,6 +47,9 @@ export const healthTable = {
   'go-similar-name': 'warning',
   'clock-skew': 'warning',
   'link-between': 'info',
+
+  'service-down': 'warning',
+  'more-services-down': 'warning',
 
   'join-unreachable': 'error',
   'join-timeout': 'error',
@@ -124,6 +128,15 @@ export const healthTable = {
 } as const satisfies Record<string, Severity>;
 
 export type HealthCode = keyof typeof healthTable;
+
+/** The conditions of services with nothing up. */
+export const outageCodes: readonly string[] = ['service-down', 'more-services-down'];
+
+/**
+ * Warnings of situations that earlier versions called healthy. People always see them. Scripts, metrics and webhooks get
+ * them only with `notify.strict`, or if they ask.
+ */
+export const strictCodes: readonly string[] = [...outageCodes, 'peer-stopped'];
 
 /** Whether nothing new is written to the registry here while the condition lasts. No site is in sync then. */
 export function stopsWriting({ code }: { readonly code: string }): boolean {

@@ -31,7 +31,7 @@ export function collectBundle(
   const parts: BundleOptions = {
     'about.json': () => ({ ...aboutProgram(version), collected: new Date() }),
     'daemon-version.json': async () => (await daemon()).daemon,
-    'state.json': async () => (await daemon()).call('getState', {}),
+    'state.json': async () => (await daemon()).call('getState', { strict: true }),
     'topology.json': async () => (await daemon()).call('getTopology', {}),
     'configuration.json': async () => (await daemon()).call('getConfig', {}),
     'diagnostics.json': async () =>

@@ -73,7 +73,7 @@ class DaemonState {
   #listen(daemon: DaemonClient, timeoutMs: number): void {
     let timer: ReturnType<typeof setTimeout>;
     const stop = daemon.watchState(
-      { minIntervalMs: leastIntervalMs },
+      { minIntervalMs: leastIntervalMs, strict: true },
       (part) => {
         this.#take(part);
         expectMore(silentMs);

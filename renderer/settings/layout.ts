@@ -56,7 +56,7 @@ const layout = {
   },
   alerts: {
     webhooks: under('notify', 'urls', 'form', 'secret', 'receivers'),
-    messages: under('notify', 'language', 'afterSeconds'),
+    messages: under('notify', 'language', 'afterSeconds', 'strict'),
   },
   advanced: {
     compatibility: ['compatibility'],

@@ -184,6 +184,7 @@ export function fixtureBackend(
     },
     certificates: () => [],
     failingWebhooks: () => [],
+    isStrict: false,
     exportStatuses: () => [
       {
         cluster: 'shanghai',
@@ -306,6 +307,8 @@ function engineOf(
         })),
     }),
     servicesDown: () => 0,
+    outages: () => [],
+    dismissServices: (names = []) => names,
     knownServices: () =>
       ['beijing', 'shanghai'].map((cluster) => {
         const key = { ...instanceRow(1).key, name: 'payments' };

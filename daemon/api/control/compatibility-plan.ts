@@ -15,6 +15,7 @@ import type { Config } from '../../config/schema.ts';
 import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import { serviceTitle } from '../../model/service.ts';
+import { receiversOf } from '../../monitor/notify/receivers.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { Steps } from '../../support/steps.ts';
@@ -83,6 +84,13 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
     ui.signIn.issuer === undefined ? [] : [ui.signIn.issuer],
   'advertise-routed-address': ({ addresses }) => (addresses.length > 1 ? [...addresses] : []),
   'desktop-uses-service': ({ otherService }) => (otherService === undefined ? [] : [otherService]),
+  'strict-health': ({ before, after }) =>
+    before.notify.strict === after.notify.strict
+      ? []
+      : [
+          ...receiversOf(before.notify).map(({ name }) => name),
+          ...(before.metrics.bind === undefined ? [] : ['/metrics']),
+        ],
 };
 
 export function* planLevel(facts: LevelFacts): Steps<CompatibilityPlan> {

@@ -15,12 +15,15 @@ const leaderTimeoutMs = 3_000;
 const ofMachine = /^(store|state|certificate|join)-/;
 
 /** Returns the same state of the site at every replica. A follower whose leader does not answer says so. */
-export async function viewSiteState(backend: ControlBackend): Promise<State> {
+export async function viewSiteState(
+  backend: ControlBackend,
+  strict = backend.isStrict,
+): Promise<State> {
   const { replicaCalls } = backend;
-  const own = viewState(backend);
+  const own = viewState(backend, strict);
   const leader = replicaCalls?.otherLeader();
   if (replicaCalls === undefined || leader === undefined) return own;
-  return replicaCalls.call(leader, 'getState', {}, leaderTimeoutMs).then(
+  return replicaCalls.call(leader, 'getState', { strict }, leaderTimeoutMs).then(
     (leading) => mergeStates(own, leading),
     (error: unknown) =>
       withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),

@@ -102,6 +102,8 @@ export interface Storage {
 
 export interface ControlBackend {
   readonly identity: DaemonIdentity;
+  /** `notify.strict`: what requests get that do not say. */
+  readonly isStrict: boolean;
   readonly engine: SyncEngine;
   readonly sites: SiteViews;
   readonly heldSources: HeldSources;

@@ -28,7 +28,7 @@ import { viewTolerance } from './cluster-view.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
 
 /** Returns the whole present state. */
-export function viewState(backend: ControlBackend): State {
+export function viewState(backend: ControlBackend, isStrict = backend.isStrict): State {
   const nowMs = backend.clock.nowMs();
   const sync = backend.sites.status();
   const routes = backend.sites.routes();
@@ -46,9 +46,14 @@ export function viewState(backend: ControlBackend): State {
       dialsOut: routes.dialsOut,
       uplink: routes.uplink,
     },
-    summary: viewSummary(backend, sync, nowMs, routes),
+    summary: viewSummary(
+      backend,
+      sync,
+      nowMs,
+      conditionsOf(backend, { isStrict, sync, nowMs, routes }),
+    ),
     registry: viewRegistry(sync),
-    figures: viewFigures(backend, sync),
+    figures: viewFigures(backend, sync, isStrict),
     peers: { peers: viewPeers(backend, sync, routes) },
     links: { links: viewLinks(backend, sync) },
     members: viewMembers(backend),
@@ -59,13 +64,18 @@ export function viewState(backend: ControlBackend): State {
 /** Returns all problems, the worst first. */
 export function conditionsOf(
   backend: ControlBackend,
-  sync = backend.sites.status(),
-  nowMs = backend.clock.nowMs(),
-  routes = backend.sites.routes(),
+  {
+    isStrict = backend.isStrict,
+    sync = backend.sites.status(),
+    nowMs = backend.clock.nowMs(),
+    routes = backend.sites.routes(),
+  } = {},
 ): readonly Condition[] {
   return assess({
     nowMs,
     node: backend.identity.node,
+    isStrict,
+    outages: isStrict ? backend.engine.outages() : undefined,
     sync,
     ...sitesNotTaking(backend.exportStatuses()),
     exportStatuses: backend.exportStatuses(),
@@ -111,9 +121,8 @@ function viewSummary(
   backend: ControlBackend,
   sync: SyncStatus,
   nowMs: number,
-  routes: Routes,
+  conditions: readonly Condition[],
 ): Summary {
-  const conditions = conditionsOf(backend, sync, nowMs, routes);
   return {
     overall: overallOf(sync, conditions, nowMs),
     sentence: [...sentence(sync, conditions, nowMs)],
@@ -158,10 +167,14 @@ function viewRegistry(sync: SyncStatus): Registry {
   };
 }
 
-function viewFigures({ engine, history }: ControlBackend, sync: SyncStatus): Figures {
+function viewFigures(
+  { engine, history }: ControlBackend,
+  sync: SyncStatus,
+  isStrict: boolean,
+): Figures {
   return {
     services: sync.serviceNames,
-    servicesDown: engine.servicesDown(),
+    servicesDown: isStrict ? engine.outages()?.length : engine.servicesDown(),
     copiesDayAgo: history.copiesDayAgo(),
     pausedAll: sync.pausedAll,
     pausedSinceMs: sync.pausedSinceMs,

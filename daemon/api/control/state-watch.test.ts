@@ -9,7 +9,7 @@ it('leaves nothing behind between two states, because a page may stay open for m
   const { signal } = new AbortController();
   const added = vi.spyOn(signal, 'addEventListener');
   const removed = vi.spyOn(signal, 'removeEventListener');
-  const states = watchState(backend, 1, signal, async (work) => work());
+  const states = watchState(backend, { minIntervalMs: 1 }, signal, async (work) => work());
   await states.next();
   for (let revision = 1; revision <= 5; revision += 1) {
     const next = states.next();

@@ -1,6 +1,6 @@
 // Streams the state: everything at first, and then changed sections, at most as often as requested.
 
-import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { State, WatchStateRequest } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { sleep } from '../../support/clock.ts';
 import { viewSiteState } from './follower-state.ts';
 import type { ControlBackend } from './ports.ts';
@@ -35,7 +35,7 @@ const sections = [
 /** Yields states until `signal` aborts. Unchanged sections are `undefined`. */
 export async function* watchState(
   backend: ControlBackend,
-  minIntervalMs: number,
+  { minIntervalMs, strict }: WatchStateRequest,
   signal: AbortSignal,
   inTurn: InTurn,
 ): AsyncGenerator<State> {
@@ -47,7 +47,7 @@ export async function* watchState(
     while (!signal.aborted) {
       const nowMs = backend.clock.monotonicMs();
       const areTimesDue = nowMs - roundTimesSentMs >= roundTimesMs;
-      const state = await inTurn(() => viewSiteState(backend));
+      const state = await inTurn(() => viewSiteState(backend, strict));
       const changed = await inTurn(() => changedSections(state, sent, areTimesDue));
       if (changed?.registry !== undefined) roundTimesSentMs = nowMs;
       if (changed !== undefined) yield changed;

@@ -84,7 +84,8 @@ export class SecondDaemon {
   async state(): Promise<State | undefined> {
     const { clock } = this.#context;
     try {
-      const state = await this.ask((client) => client.call('getState', {}));
+      // The first daemon reports the same services and sites itself.
+      const state = await this.ask((client) => client.call('getState', { strict: false }));
       this.#answeredMs = clock.monotonicMs();
       this.#isAnswering = true;
       this.#problem = undefined;

@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { strictCodes } from '../../../proto/status/health.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
@@ -30,16 +31,19 @@ export const statusCommand: CommandSpec = {
   options: [
     { flags: '-w, --watch', about: 'cli.option.watch' },
     { flags: '--check', about: 'cli.option.status-check' },
+    { flags: '--strict', about: 'cli.option.status-strict' },
   ],
   list: true,
   exits: ['failure', 'temporary'],
   async run(session, _args, options) {
+    const isForScript = session.json || options.check === true;
+    const strict = options.strict === true || !isForScript ? true : undefined;
     if (options.watch === true) {
-      await watch(session);
+      await watch(session, strict);
       return exitCodes.ok;
     }
     const client = await session.connect();
-    const state = await client.call('getState', {});
+    const state = await client.call('getState', { strict });
     if (session.json) session.printJson(state);
     else if (options.check === true) printSentence(session, state);
     else printFittedState(session, state);
@@ -51,7 +55,8 @@ export const statusCommand: CommandSpec = {
 function checkCode({ summary }: State): number {
   const conditions = summary?.conditions ?? [];
   const needsPerson = conditions.some(
-    ({ severity, code }) => severity === 'error' || code === 'held-removals',
+    ({ severity, code }) =>
+      severity === 'error' || code === 'held-removals' || strictCodes.includes(code),
   );
   if (needsPerson) return exitCodes.failure;
   const isUnsettled =
@@ -59,7 +64,7 @@ function checkCode({ summary }: State): number {
   return isUnsettled ? exitCodes.temporary : exitCodes.ok;
 }
 
-async function watch(session: Session): Promise<void> {
+async function watch(session: Session, strict: true | undefined): Promise<void> {
   const { io, json } = session;
   let client = await session.connect();
   const screen = io.isTerminal && !json ? openScreen(io) : undefined;
@@ -74,7 +79,11 @@ async function watch(session: Session): Promise<void> {
   try {
     for (;;) {
       try {
-        for await (const update of client.stream('watchState', { minIntervalMs }, io.interrupt)) {
+        for await (const update of client.stream(
+          'watchState',
+          { minIntervalMs, strict },
+          io.interrupt,
+        )) {
           const now = merged === undefined ? update : merge(merged, update);
           merged = now;
           if (json) session.printJson(now, true);

@@ -118,6 +118,7 @@ function readRemoval(reader: Reader): RemovalRecord {
   let key = '';
   let revision = 0;
   let proof = 0;
+  let deregistered = false;
   let originTimeMs = 0;
   while (reader.more) {
     const tag = reader.varint();
@@ -125,6 +126,7 @@ function readRemoval(reader: Reader): RemovalRecord {
     else if (tag === field(2, wire.bytes)) key = reader.text();
     else if (tag === field(3, wire.varint)) revision = reader.varint();
     else if (tag === field(4, wire.varint)) proof = reader.varint();
+    else if (tag === field(6, wire.varint)) deregistered = reader.varint() !== 0;
     else if (tag === field(5, wire.fixed64)) originTimeMs = reader.double();
     else reader.skip(tag);
   }
@@ -133,7 +135,14 @@ function readRemoval(reader: Reader): RemovalRecord {
   const proven: RemovalProof | undefined =
     proof === 1 ? 'tombstone' : proof === 2 ? 'absence' : undefined;
   if (proven === undefined) throw new FrameError(`removal of '${key}' with proof ${proof}`);
-  return { kind: named, key, revision, proof: proven, originTimeMs };
+  return {
+    kind: named,
+    key,
+    revision,
+    proof: proven,
+    deregistered: deregistered || undefined,
+    originTimeMs,
+  };
 }
 
 /** Checks the common fields of records and removals. Returns the kind. */

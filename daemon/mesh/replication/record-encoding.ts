@@ -65,7 +65,8 @@ function removalSize(removal: RemovalRecord): number {
     nestedSize(Buffer.byteLength(removal.key)) +
     varintField(removal.revision) +
     2 +
-    (removal.originTimeMs === 0 ? 0 : 9)
+    (removal.originTimeMs === 0 ? 0 : 9) +
+    (removal.deregistered === true ? 2 : 0)
   );
 }
 
@@ -153,6 +154,7 @@ class Writer {
     this.varintField(3, removal.revision);
     this.varintField(4, removal.proof === 'tombstone' ? 1 : 2);
     this.#double(5, removal.originTimeMs);
+    if (removal.deregistered === true) this.varintField(6, 1);
   }
 
   #text(number: number, text: string): void {

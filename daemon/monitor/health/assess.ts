@@ -8,7 +8,7 @@ import type { HealthInput } from './input.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
-import type { Severity, TextValue } from '../../../proto/status/health.ts';
+import { strictCodes, type Severity, type TextValue } from '../../../proto/status/health.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
@@ -16,7 +16,8 @@ import { condition, type Condition } from './condition.ts';
 import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
 import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
-import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
+import { outageConditions } from './outage-conditions.ts';
+import { linksBetween, pauseFacts, peerConditions, withLongStop } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { privateCopiesConditions, withCause } from './route-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
@@ -45,11 +46,16 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...peers
       .flatMap((peer) =>
         peerConditions(peer, input.nowMs, input.admissions?.get(peer.cluster)).map((found) =>
-          withCause(found, peer, input),
+          withCause(
+            input.isStrict === true ? withLongStop(found, peer, input.nowMs) : found,
+            peer,
+            input,
+          ),
         ),
       )
       // A pause of all sites is one matter, and no site can be resumed by itself.
       .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
+    ...outageConditions(input.outages ?? []),
     ...linksBetween(peers),
     ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
@@ -81,7 +87,9 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...grantConditions(input.sync.awaitedGrants),
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
-  ].sort(worstFirst);
+  ]
+    .filter(({ code }) => input.isStrict === true || !strictCodes.includes(code))
+    .sort(worstFirst);
 }
 
 const severities: readonly string[] = ['error', 'warning', 'info'] satisfies Severity[];

@@ -98,6 +98,8 @@ const clauseCodes = [
   'unknown-copies',
   'peer-stale',
   'peer-away',
+  'peer-stopped',
+  'service-down',
   'peer-overdue',
   'peer-origin-unknown',
   'peer-too-large',

@@ -6,6 +6,7 @@ import type { Incident, IncidentKind } from '../../model/incident.ts';
 const kinds: Readonly<Partial<Record<HealthCode, readonly IncidentKind[]>>> = {
   'peer-silent': ['silent', 'away'],
   'peer-left': ['away', 'silent'],
+  'peer-stopped': ['away', 'silent'],
   'peer-away': ['away'],
   'peer-overdue': ['away', 'silent'],
   'peer-paused': ['paused'],

@@ -6,6 +6,7 @@ import type { Admission, Member, Routes } from '../../mesh/directory/types.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
+import type { Outage } from '../../model/outage.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { CertificateValidity } from './certificate-conditions.ts';
 import type { LeadView } from './cluster-conditions.ts';
@@ -27,6 +28,10 @@ export interface HealthInput {
   /** Our own node name. */
   readonly node: string;
   readonly sync: SyncStatus;
+  /** Whether to include `strictCodes`. */
+  readonly isStrict?: boolean;
+  /** The oldest first. */
+  readonly outages?: readonly Outage[] | undefined;
   /** Sites where a person has paused the import from here, if any. */
   readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
   /** Sites that have too little memory for our export, if any. */

@@ -16,6 +16,8 @@ export const staleAfterMs = 5_000;
 const connectTimeoutMs = 10_000;
 /** The same for a site that nobody tries to reach yet. After a join, it restarts first. */
 export const unheardAfterMs = 30_000;
+/** A stop without an announced end becomes a warning after this time. A reboot or an update takes less. */
+const longStopMs = 5 * 60_000;
 /** Clocks further apart than this make times in the two logs incomparable. */
 const skewMs = 2_000;
 
@@ -181,6 +183,16 @@ function departure(peer: PeerStatus): Condition {
     sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
     values: countdown(peer),
   });
+}
+
+/** Replaces the note that a site was stopped by a warning, once that has lasted. */
+export function withLongStop(found: Condition, peer: PeerStatus, nowMs: number): Condition {
+  const { code, subject, sinceMs = nowMs } = found;
+  // A move ends one of its two sites for good.
+  const isRetired = peer.move?.retired === subject;
+  if (code !== 'peer-left' || nowMs - sinceMs < longStopMs || isRetired) return found;
+  const values = { ...countdown(peer), time: { atMs: sinceMs } };
+  return condition('peer-stopped', { subject, sinceMs, values });
 }
 
 function away(

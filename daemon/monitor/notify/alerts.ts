@@ -1,7 +1,7 @@
 // Decides which conditions people are notified of, and when: those that last, once when they start and once when they
 // are over, combined into few messages. Pure: the caller brings the time and the conditions.
 
-import type { HealthCode } from '../../../proto/status/health.ts';
+import { outageCodes, type HealthCode } from '../../../proto/status/health.ts';
 import type { Condition } from '../health/condition.ts';
 
 /** A condition of daemon/monitor/health, as far as a message needs it. */
@@ -87,8 +87,11 @@ export class AlertTracker {
       seen.alert = alert;
       if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
     }
+    const isUnknown = conditions.some(({ code }) => code.startsWith('registry-'));
     for (const [identity, seen] of this.#seen) {
       if (present.has(identity) || !seen.lasts) continue;
+      // Without the registry, nobody knows whether a service is up again.
+      if (isUnknown && seen.told && outageCodes.includes(seen.alert.code)) continue;
       // Nobody was notified that it began, so nobody needs to know that it has ended.
       if (!seen.told) this.#seen.delete(identity);
       else Object.assign(seen, { lasts: false, changedMs: nowMs });

@@ -6,7 +6,7 @@ import type { Database } from '../../support/sqlite/open.ts';
 import { readDataFile } from '../data-dir/files.ts';
 import { StoredFile } from '../data-dir/stored-file.ts';
 import type { Operation } from './operations.ts';
-import { isOverride } from '../overrides.ts';
+import { isOverride, needsBackup } from '../overrides.ts';
 import { readState } from './rows.ts';
 
 export class OverrideBackup {
@@ -22,7 +22,7 @@ export class OverrideBackup {
 
   /** Copies the overrides of the database. If the disk refuses, `retry` tries again. */
   update(database: Database): void {
-    const overrides = [...readState(database)].filter(([key]) => isOverride(key));
+    const overrides = [...readState(database)].filter(([key]) => needsBackup(key));
     this.#file.save(`${JSON.stringify(Object.fromEntries(overrides))}\n`);
   }
 

@@ -8,7 +8,7 @@ import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
 import { OverrideBackup } from './override-backup.ts';
-import { isOverride } from '../overrides.ts';
+import { needsBackup } from '../overrides.ts';
 import type { Store } from '../ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
 import { readExportKeys, readHeld, readMappingRows, readState } from './rows.ts';
@@ -137,7 +137,7 @@ function write(
 function isOverrideChange(operation: Operation): boolean {
   return (
     (operation.type === 'put-state' || operation.type === 'delete-state') &&
-    isOverride(operation.key)
+    needsBackup(operation.key)
   );
 }
 

@@ -179,7 +179,12 @@ export class ExportLog implements ExportSource {
   }
 
   /** Removes a record; returns false if there is none. `offeredTo` applies to an unconfirmed record. */
-  remove(key: string, proof: RemovalProof, nowMs: number, offeredTo?: readonly string[]): boolean {
+  remove(
+    key: string,
+    proof: RemovalProof,
+    nowMs: number,
+    { offeredTo, deregistered }: Pick<RemovalRecord, 'offeredTo' | 'deregistered'> = {},
+  ): boolean {
     const live = this.#records.delete(key);
     const record = live ?? this.#unconfirmed.get(key);
     if (record === undefined) return false;
@@ -187,7 +192,15 @@ export class ExportLog implements ExportSource {
     const revision = this.#revisions.append(key);
     const audience = live === undefined ? offeredTo : (live.offeredTo ?? everybody);
     const { kind } = record;
-    const tombstone = { kind, key, revision, proof, originTimeMs: nowMs, offeredTo: audience };
+    const tombstone = {
+      kind,
+      key,
+      revision,
+      proof,
+      deregistered,
+      originTimeMs: nowMs,
+      offeredTo: audience,
+    };
     this.#putTombstone(tombstone);
     return true;
   }
@@ -244,7 +257,8 @@ export class ExportLog implements ExportSource {
     } else {
       // Removals do not say to whom the record was offered.
       const offeredTo = before && (before.offeredTo ?? everybody);
-      const tombstone = { kind, key, revision, proof: entry.proof, originTimeMs, offeredTo };
+      const { proof, deregistered } = entry;
+      const tombstone = { kind, key, revision, proof, deregistered, originTimeMs, offeredTo };
       this.#putTombstone(tombstone);
     }
     this.#revisions.insert(revision, key);

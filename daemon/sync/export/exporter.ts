@@ -112,7 +112,8 @@ export class Exporter {
       }
     }
     for (const ref of change.removedInstances) {
-      wrote = this.#log.remove(instanceRecordKey(ref), ref.proof, nowMs) || wrote;
+      wrote =
+        this.#log.remove(instanceRecordKey(ref), ref.proof, nowMs, { deregistered: true }) || wrote;
     }
     for (const ref of change.removedServices) {
       wrote = this.#log.remove(serviceRecordKey(ref), ref.proof, nowMs) || wrote;
@@ -177,7 +178,10 @@ export class Exporter {
     const unconfirmed = this.#log.unconfirmedKeys();
     for (const key of unconfirmed) {
       const isProven = this.#kept && !this.#uncertain.has(key);
-      this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, this.#audienceOf(key));
+      this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, {
+        offeredTo: this.#audienceOf(key),
+        deregistered: true,
+      });
     }
     this.#uncertain.clear();
     return unconfirmed.length > 0;

@@ -161,7 +161,8 @@ class Offer implements ExportSource {
     ) {
       // This peer must not learn that others still get the record, so for this peer it is gone.
       const proof = entry.type === 'removal' ? entry.proof : 'tombstone';
-      part.mirror({ type: 'removal', kind, key, revision, proof, originTimeMs });
+      const deregistered = entry.type === 'removal' ? entry.deregistered : undefined;
+      part.mirror({ type: 'removal', kind, key, revision, proof, deregistered, originTimeMs });
     }
   }
 

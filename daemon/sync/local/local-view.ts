@@ -55,6 +55,8 @@ interface Entry {
 
 /** Finds services by their id, which is unique in a registry, and by their key. */
 export class LocalView {
+  /** Called when a version of a service loses its last instance, with that instance if it was a copy. */
+  onEmptied: ((local: LocalService, last: LocalCopy | undefined) => void) | undefined;
   readonly #byId = new Map<string, Entry>();
   readonly #byKey = new Map<string, Entry>();
   /** `withoutVersion` → the service in each of its versions. */
@@ -237,7 +239,7 @@ export class LocalView {
   /** Removes an instance; returns the key of its service, or `undefined` if it was not there. */
   removeInstance(serviceId: string, instanceId: string): string | undefined {
     const entry = this.#byId.get(serviceId);
-    if (entry === undefined || !this.#drop(entry, instanceId)) return undefined;
+    if (entry === undefined || !this.#remove(entry, instanceId)) return undefined;
     // A driver may have moved the copies to another service with the same key.
     for (const other of entry.copies.size === 0 ? this.#withKeyOf(entry) : []) {
       if (other.copies.size > 0) this.#offer(other);
@@ -249,7 +251,7 @@ export class LocalView {
     const entry = this.#byId.get(serviceId);
     if (entry === undefined) return undefined;
     for (const instanceId of [...entry.natives.keys(), ...entry.copies.keys()]) {
-      this.#drop(entry, instanceId);
+      this.#remove(entry, instanceId);
     }
     this.#byId.delete(serviceId);
     this.#leave(entry);
@@ -266,6 +268,13 @@ export class LocalView {
     if (there.instance.version !== version) {
       copies?.set(instance.instanceId, { ...there, instance: { ...there.instance, version } });
     }
+    return true;
+  }
+
+  #remove(entry: Entry, instanceId: string): boolean {
+    const copy = entry.copies.get(instanceId);
+    if (!this.#drop(entry, instanceId)) return false;
+    if (entry.natives.size + entry.copies.size === 0) this.onEmptied?.(entry, copy);
     return true;
   }
 

@@ -70,6 +70,8 @@ export interface PeerService {
 /** How a record left the export. */
 export interface PeerRemoval {
   readonly proof: RemovalProof;
+  /** As in `RemovalRecord`. */
+  readonly deregistered?: boolean | undefined;
   readonly revision: number;
   readonly atMs: number;
 }
@@ -164,12 +166,12 @@ export class PeerRecords {
 
   /** Takes a removal; returns whether we had the record. */
   remove(removal: RemovalRecord): boolean {
-    const { key, proof, revision, originTimeMs: atMs } = removal;
+    const { key, proof, deregistered, revision, originTimeMs: atMs } = removal;
     this.#refused.delete(key);
     const found = this.#locate(key);
     if (proof === 'tombstone') {
       if (found !== undefined) this.#delete(found.service, found.instance);
-      this.#removals.set(key, { proof, revision, atMs });
+      this.#removals.set(key, { proof, deregistered, revision, atMs });
     } else if (found !== undefined) {
       this.#markUnproven(found.service, found.instance);
     }

@@ -13,6 +13,7 @@ import { lookupExport, lookupOffered } from '../export/lookup.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
+import type { DownWatch } from '../measure/down-watch.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { Reachability } from '../measure/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
@@ -58,6 +59,7 @@ export interface QueryDependencies {
   readonly objectives: Objectives;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
+  readonly downWatch: DownWatch;
   readonly reachability: Reachability;
   readonly consumerViews: ConsumerViews;
 }
@@ -82,6 +84,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     services: () => [...serviceRows(state.view)],
     presence: () => presenceOf(rows),
     servicesDown: () => countServicesDown(state),
+    outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),
     siteServices: (cluster) => siteServices(state, cluster),
     copiedServices: () => copiedServices(state),

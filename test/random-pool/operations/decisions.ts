@@ -79,6 +79,7 @@ export const decisions: Operations = {
   'approve-held': { requests: ['approve'], run: command('held approve --all') },
   'keep-held': { requests: ['keep'], run: command('held keep --all --for 10s') },
   'stop-waiting': { requests: ['stopWaiting'], run: command('stop-waiting') },
+  dismiss: { requests: ['dismissServices'], weight: 0.5, run: command('dismiss --all') },
   'create-token': {
     requests: ['createToken'],
     // In an open pool, each replica has its own tokens, which the model does not describe.

@@ -24,6 +24,8 @@ export function engineOf(situation: Situation, changed: () => void) {
   const { activity, pauses, kept, clock } = situation;
   const incidents = new Incidents();
   for (const entry of activity.toReversed()) incidents.take(entry);
+  const dismissed = new Set<string>();
+  const outages = () => countsOf(situation.rows).down.filter(({ id }) => !dismissed.has(id));
   const heldRows = () => situation.rows.filter(({ state }) => state === 'held');
   const idsOf = (selection: HeldSelection): readonly string[] =>
     heldOf(situation)
@@ -38,7 +40,14 @@ export function engineOf(situation: Situation, changed: () => void) {
     services: () => makeServices(situation.rows),
     presence: () => makePresence(situation),
     knownServices: () => knownServices(situation.rows),
-    servicesDown: () => (situation.isWaiting ? undefined : countsOf(situation.rows).down),
+    servicesDown: () => (situation.isWaiting ? undefined : countsOf(situation.rows).down.length),
+    outages: () => (situation.isWaiting ? undefined : outages()),
+    dismissServices(ids) {
+      const chosen = outages().filter(({ id }) => ids?.includes(id) ?? true);
+      for (const { id } of chosen) dismissed.add(id);
+      changed();
+      return chosen.map(({ key }) => `${key.app}/${key.name}`);
+    },
     originalEndpoints: (cluster) =>
       situation.sites.flatMap(({ name, privateEndpoint = [] }) =>
         name === cluster ? privateEndpoint : [],

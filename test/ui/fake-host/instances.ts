@@ -1,5 +1,7 @@
 // The instances of a scenario as the engine would list them.
 
+import type { Outage } from '../../../daemon/model/outage.ts';
+import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts';
 import type { InstanceRow, ServiceRow } from '../../../daemon/sync/types.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { randomOf, type Scenario } from './scenario.ts';
@@ -69,12 +71,15 @@ export function oncePerRows<Result extends object>(
   };
 }
 
-/** Returns how many services have instances here of which none is UP. */
-export function servicesDown(rows: readonly InstanceRow[]): number {
+/** Returns the services with instances here of which none is UP. */
+export function servicesDown(rows: readonly InstanceRow[]): readonly Outage[] {
   const here = rows.filter(({ state }) => state !== 'left-out');
-  return [...Map.groupBy(here, ({ key }) => key.name).values()].filter((all) =>
-    all.every(({ instance }) => instance.status !== 'UP'),
-  ).length;
+  return [...Map.groupBy(here, ({ key }) => key.name).values()]
+    .filter((all) => all.every(({ instance }) => instance.status !== 'UP'))
+    .map((all) => {
+      const { key, sinceMs, originCluster: site } = all[0]!;
+      return { id: withoutVersion(serviceKeyText(key)), key, instances: all.length, site, sinceMs };
+    });
 }
 
 /** Returns the services that these instances stand under. */

@@ -2,6 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { withLostServices } from '../../../model/outage.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/status/topology.ts';
 import { readActivity } from '../activity-list.ts';
@@ -34,18 +35,23 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
   const sharedChecks: SharedRuns = new Map();
   return {
-    getState: serve.unary(() => viewSiteState(backend)),
+    getState: serve.unary(({ strict }) => viewSiteState(backend, strict)),
     watchState: serve.stream((request, signal, inTurn) =>
-      watchState(backend, request.minIntervalMs, signal, inTurn),
+      watchState(backend, request, signal, inTurn),
     ),
     getTopology: serve.unary(async () => topologyOf(await viewSiteState(backend))),
     listServices: serve.unary((request) => {
       const { rows, total } = listServices(engine, request);
       return { rows: rows.map(viewService), total };
     }),
-    getServiceMatrix: serve.unary((request) =>
-      serviceMatrix(engine.presence(), backend.exportStatuses(), request),
-    ),
+    getServiceMatrix: serve.unary((request) => {
+      const outages = (request.strict ?? backend.isStrict) ? (engine.outages() ?? []) : [];
+      const presence = withLostServices(engine.presence(), outages);
+      const matrix = serviceMatrix(presence, backend.exportStatuses(), request);
+      const since = new Map(outages.map(({ id, sinceMs }) => [id, sinceMs]));
+      for (const row of matrix.rows) row.downSinceMs = since.get(row.id);
+      return matrix;
+    }),
     listInstances: serve.unary((request) => {
       const { rows, total, notUp } = listInstances(engine, request);
       return { rows: rows.map(viewInstance), total, notUp, nowMs: backend.clock.nowMs() };

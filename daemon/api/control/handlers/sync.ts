@@ -46,6 +46,14 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
       if (action === 'close' || action === 'reopen') await storage.confirmOverrides();
       return outcome;
     }),
+    dismissServices: serve.unary(async ({ services, all = false }, _signal, by) => {
+      if (all === services.length > 0) {
+        throw wrongArgument('services', services.join(', ') || 'empty', 'either names, or all');
+      }
+      const dismissed = [...engine.dismissServices(all ? undefined : services, by)];
+      await storage.confirmOverrides();
+      return { dismissed };
+    }),
   } satisfies Partial<ControlServiceServer>;
 }
 

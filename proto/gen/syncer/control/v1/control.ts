@@ -52,7 +52,12 @@ import {
   SwitchToClusterResponse,
 } from "./replicas.ts";
 import { ApplyRulesRequest, KnownNames, PreviewRulesRequest, RuleEffects, RulesRequest, RulesState } from "./rules.ts";
-import { ServiceMatrix, ServiceMatrixRequest } from "./service_matrix.ts";
+import {
+  DismissServicesRequest,
+  DismissServicesResponse,
+  ServiceMatrix,
+  ServiceMatrixRequest,
+} from "./service_matrix.ts";
 import { ConfigField } from "./settings.ts";
 import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
 
@@ -235,11 +240,18 @@ export interface Condition {
 }
 
 export interface StateRequest {
+  /**
+   * Whether the summary includes `strictCodes` of proto/status/health.ts, and `services_down` counts what those report.
+   * Absent: as the setting `notify.strict` says.
+   */
+  strict?: boolean | undefined;
 }
 
 export interface WatchStateRequest {
   /** No more often than this; 0: 250 ms. */
   minIntervalMs: number;
+  /** As in `StateRequest`. */
+  strict?: boolean | undefined;
 }
 
 export interface State {
@@ -3215,11 +3227,14 @@ export const Condition: MessageFns<Condition> = {
 };
 
 function createBaseStateRequest(): StateRequest {
-  return {};
+  return { strict: undefined };
 }
 
 export const StateRequest: MessageFns<StateRequest> = {
-  encode(_: StateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: StateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.strict !== undefined) {
+      writer.uint32(8).bool(message.strict);
+    }
     return writer;
   },
 
@@ -3236,6 +3251,14 @@ export const StateRequest: MessageFns<StateRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.strict = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3251,20 +3274,24 @@ export const StateRequest: MessageFns<StateRequest> = {
   create(base?: DeepPartial<StateRequest>): StateRequest {
     return StateRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<StateRequest>): StateRequest {
+  fromPartial(object: DeepPartial<StateRequest>): StateRequest {
     const message = createBaseStateRequest();
+    message.strict = object.strict ?? undefined;
     return message;
   },
 };
 
 function createBaseWatchStateRequest(): WatchStateRequest {
-  return { minIntervalMs: 0 };
+  return { minIntervalMs: 0, strict: undefined };
 }
 
 export const WatchStateRequest: MessageFns<WatchStateRequest> = {
   encode(message: WatchStateRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.minIntervalMs !== 0) {
       writer.uint32(9).double(message.minIntervalMs);
+    }
+    if (message.strict !== undefined) {
+      writer.uint32(16).bool(message.strict);
     }
     return writer;
   },
@@ -3290,6 +3317,14 @@ export const WatchStateRequest: MessageFns<WatchStateRequest> = {
             message.minIntervalMs = reader.double();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.strict = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3308,6 +3343,7 @@ export const WatchStateRequest: MessageFns<WatchStateRequest> = {
   fromPartial(object: DeepPartial<WatchStateRequest>): WatchStateRequest {
     const message = createBaseWatchStateRequest();
     message.minIntervalMs = object.minIntervalMs ?? 0;
+    message.strict = object.strict ?? undefined;
     return message;
   },
 };
@@ -16538,6 +16574,18 @@ export const ControlServiceService = {
     responseSerialize: (value: ServiceMatrix): Buffer => Buffer.from(ServiceMatrix.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServiceMatrix => ServiceMatrix.decode(value),
   },
+  /** Stops reporting services with nothing up, until they have been up again. */
+  dismissServices: {
+    path: "/syncer.control.v1.ControlService/DismissServices" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DismissServicesRequest): Buffer =>
+      Buffer.from(DismissServicesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DismissServicesRequest => DismissServicesRequest.decode(value),
+    responseSerialize: (value: DismissServicesResponse): Buffer =>
+      Buffer.from(DismissServicesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DismissServicesResponse => DismissServicesResponse.decode(value),
+  },
   listInstances: {
     path: "/syncer.control.v1.ControlService/ListInstances" as const,
     requestStream: false as const,
@@ -17147,6 +17195,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   getSiteHistory: handleUnaryCall<SiteHistoryRequest, SiteHistory>;
   listServices: handleUnaryCall<ListServicesRequest, ListServicesResponse>;
   getServiceMatrix: handleUnaryCall<ServiceMatrixRequest, ServiceMatrix>;
+  /** Stops reporting services with nothing up, until they have been up again. */
+  dismissServices: handleUnaryCall<DismissServicesRequest, DismissServicesResponse>;
   listInstances: handleUnaryCall<ListInstancesRequest, ListInstancesResponse>;
   getInstance: handleUnaryCall<InstanceRequest, InstanceDetail>;
   explain: handleUnaryCall<ExplainRequest, Explanation>;
@@ -17349,6 +17399,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ServiceMatrix) => void,
+  ): ClientUnaryCall;
+  /** Stops reporting services with nothing up, until they have been up again. */
+  dismissServices(
+    request: DismissServicesRequest,
+    callback: (error: ServiceError | null, response: DismissServicesResponse) => void,
+  ): ClientUnaryCall;
+  dismissServices(
+    request: DismissServicesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DismissServicesResponse) => void,
+  ): ClientUnaryCall;
+  dismissServices(
+    request: DismissServicesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DismissServicesResponse) => void,
   ): ClientUnaryCall;
   listInstances(
     request: ListInstancesRequest,

@@ -26,7 +26,26 @@ export interface ServiceMatrixRequest {
   /** Only the row with this id, or with this id of a service in the registry here. Then its cells have `sources`. */
   id: string;
   /** Sends the most frequent cell of each row once, as `usual`. Has no effect together with `id`. */
-  compact?: boolean | undefined;
+  compact?:
+    | boolean
+    | undefined;
+  /**
+   * Whether a service that has lost all instances is `down`, and has a row even if the registry has forgotten it.
+   * Absent: as the setting `notify.strict` says.
+   */
+  strict?: boolean | undefined;
+}
+
+export interface DismissServicesRequest {
+  /** Each is a `MatrixRow.id`, `app/name` or a name. */
+  services: string[];
+  /** All that have nothing up. */
+  all?: boolean | undefined;
+}
+
+export interface DismissServicesResponse {
+  /** As `app/name`, without those that were dismissed before. */
+  dismissed: string[];
 }
 
 export interface ServiceMatrix {
@@ -86,7 +105,11 @@ export interface MatrixRow {
   /** By site. Without `usual`, nothing is known of a site that is absent. */
   cells: { [key: string]: MatrixCell };
   /** Only in a `compact` answer: the cell of each site of the answer that is absent from `cells`. */
-  usual?: MatrixCell | undefined;
+  usual?:
+    | MatrixCell
+    | undefined;
+  /** Since when nothing is up. Present while that is reported, so the service can be dismissed. */
+  downSinceMs?: number | undefined;
 }
 
 export interface MatrixRow_CellsEntry {
@@ -126,7 +149,7 @@ export interface MatrixSource {
 }
 
 function createBaseServiceMatrixRequest(): ServiceMatrixRequest {
-  return { offset: 0, limit: 0, text: "", app: "", site: "", view: "", id: "", compact: undefined };
+  return { offset: 0, limit: 0, text: "", app: "", site: "", view: "", id: "", compact: undefined, strict: undefined };
 }
 
 export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
@@ -154,6 +177,9 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     }
     if (message.compact !== undefined) {
       writer.uint32(64).bool(message.compact);
+    }
+    if (message.strict !== undefined) {
+      writer.uint32(160).bool(message.strict);
     }
     return writer;
   },
@@ -235,6 +261,14 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
             message.compact = reader.bool();
             continue;
           }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.strict = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -260,6 +294,129 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     message.view = object.view ?? "";
     message.id = object.id ?? "";
     message.compact = object.compact ?? undefined;
+    message.strict = object.strict ?? undefined;
+    return message;
+  },
+};
+
+function createBaseDismissServicesRequest(): DismissServicesRequest {
+  return { services: [], all: undefined };
+}
+
+export const DismissServicesRequest: MessageFns<DismissServicesRequest> = {
+  encode(message: DismissServicesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.services) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.all !== undefined) {
+      writer.uint32(16).bool(message.all);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissServicesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissServicesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.services.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissServicesRequest>): DismissServicesRequest {
+    return DismissServicesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DismissServicesRequest>): DismissServicesRequest {
+    const message = createBaseDismissServicesRequest();
+    message.services = object.services?.map((e) => e) || [];
+    message.all = object.all ?? undefined;
+    return message;
+  },
+};
+
+function createBaseDismissServicesResponse(): DismissServicesResponse {
+  return { dismissed: [] };
+}
+
+export const DismissServicesResponse: MessageFns<DismissServicesResponse> = {
+  encode(message: DismissServicesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.dismissed) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissServicesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissServicesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.dismissed.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissServicesResponse>): DismissServicesResponse {
+    return DismissServicesResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DismissServicesResponse>): DismissServicesResponse {
+    const message = createBaseDismissServicesResponse();
+    message.dismissed = object.dismissed?.map((e) => e) || [];
     return message;
   },
 };
@@ -588,6 +745,7 @@ function createBaseMatrixRow(): MatrixRow {
     homes: [],
     cells: {},
     usual: undefined,
+    downSinceMs: undefined,
   };
 }
 
@@ -634,6 +792,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     });
     if (message.usual !== undefined) {
       MatrixCell.encode(message.usual, writer.uint32(114).fork()).join();
+    }
+    if (message.downSinceMs !== undefined) {
+      writer.uint32(161).double(message.downSinceMs);
     }
     return writer;
   },
@@ -766,6 +927,14 @@ export const MatrixRow: MessageFns<MatrixRow> = {
             message.usual = MatrixCell.decode(reader, reader.uint32());
             continue;
           }
+          case 20: {
+            if (tag !== 161) {
+              break;
+            }
+
+            message.downSinceMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -807,6 +976,7 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     message.usual = (object.usual !== undefined && object.usual !== null)
       ? MatrixCell.fromPartial(object.usual)
       : undefined;
+    message.downSinceMs = object.downSinceMs ?? undefined;
     return message;
   },
 };

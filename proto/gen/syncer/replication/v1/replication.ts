@@ -316,6 +316,8 @@ export interface Removal {
   revision: number;
   proof: Proof;
   originTimeMs: number;
+  /** The instance has left the registry. Absent: a rule may have excluded it instead. */
+  deregistered?: boolean | undefined;
 }
 
 export interface SnapshotEnd {
@@ -2905,7 +2907,7 @@ export const Record: MessageFns<Record> = {
 };
 
 function createBaseRemoval(): Removal {
-  return { kind: 0, key: "", revision: 0, proof: 0, originTimeMs: 0 };
+  return { kind: 0, key: "", revision: 0, proof: 0, originTimeMs: 0, deregistered: undefined };
 }
 
 export const Removal: MessageFns<Removal> = {
@@ -2924,6 +2926,9 @@ export const Removal: MessageFns<Removal> = {
     }
     if (message.originTimeMs !== 0) {
       writer.uint32(41).double(message.originTimeMs);
+    }
+    if (message.deregistered !== undefined) {
+      writer.uint32(48).bool(message.deregistered);
     }
     return writer;
   },
@@ -2981,6 +2986,14 @@ export const Removal: MessageFns<Removal> = {
             message.originTimeMs = reader.double();
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.deregistered = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3003,6 +3016,7 @@ export const Removal: MessageFns<Removal> = {
     message.revision = object.revision ?? 0;
     message.proof = object.proof ?? 0;
     message.originTimeMs = object.originTimeMs ?? 0;
+    message.deregistered = object.deregistered ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,213 @@
+// A service with nothing up is reported at its own site and where it was imported, unless a decision explains it.
+
+import { expect, it, onTestFinished } from 'vitest';
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { withLostServices } from '../../daemon/model/outage.ts';
+import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
+import { foundHere } from '../../daemon/model/service-presence.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
+import { Application } from './application.ts';
+import { driverOver } from './assembled-driver.ts';
+import { MemoryDisk, MemoryStore } from './memory-store.ts';
+import { MemoryStream } from './memory-stream.ts';
+import { ModelRegistry } from './model-registry.ts';
+import { service, setUp } from './one-engine.ts';
+
+async function startSite(cluster: string, clock: VirtualClock) {
+  const [registry, disk] = [new ModelRegistry(clock), new MemoryDisk()];
+  const start = async () => {
+    const coordinator = createStandalone(new MemoryStore(disk, clock));
+    const engine = createSyncEngine({
+      cluster,
+      clock,
+      coordinator,
+      rules: defaultRules,
+      limits: defaultGuardLimits,
+      driver: driverOver(registry, clock),
+      random: seededRandom(1),
+      logger: silentLogger,
+    });
+    await engine.start();
+    return { engine, coordinator };
+  };
+  const site = {
+    registry,
+    ...(await start()),
+    setRules: (rules: Partial<Rules>) =>
+      site.engine.setRules({ ...defaultRules, ...rules }, defaultGuardLimits),
+    async restart(meanwhile?: () => void): Promise<void> {
+      await Promise.all([site.engine.stop(0), clock.advanceAsync(1_000)]);
+      meanwhile?.();
+      Object.assign(site, await start());
+    },
+  };
+  return site;
+}
+
+const namesAt = (engine: ReplicaEngine) =>
+  engine
+    .outages()
+    ?.map(({ key }) => key.name)
+    .join();
+
+/** `orders` and `stock` run at `home`, and `other` has their copies. */
+async function startPool() {
+  const clock = new VirtualClock();
+  const [home, other] = [await startSite('home', clock), await startSite('other', clock)];
+  const link = new MemoryStream({
+    clock,
+    random: seededRandom(2),
+    clockOffsetMs: () => 0,
+    toWallMs: () => clock.nowMs(),
+    source: () => home.engine.exportSource.offerFor?.('other'),
+    sink: () => other.engine.peer('home'),
+  });
+  onTestFinished(() => link.stop());
+  let count = 0;
+  const run = (name: string, version = '1.0.0'): Application => {
+    count += 1;
+    const application = new Application({
+      clock,
+      registry: home.registry,
+      site: 0,
+      service: { ...service, name, version },
+      instanceId: `i-${count}`,
+      endpoint: `rest://10.0.0.${count}:80`,
+    });
+    application.start();
+    return application;
+  };
+  const after = async (seconds: number) => {
+    await clock.advanceAsync(seconds * 1_000);
+    return [namesAt(home.engine), namesAt(other.engine)];
+  };
+  const orders = run('orders');
+  run('stock');
+  await after(40);
+  expect(other.engine.status().foreignInstances).toBe(2);
+  return { clock, home, other, link, orders, run, after };
+}
+
+it('reports a lost service at both sites, over a restart, until it returns', async () => {
+  const { home, other, orders, run, after } = await startPool();
+  orders.stop();
+  expect(await after(45)).toEqual(['orders', 'orders']);
+  const outages = other.engine.outages()!;
+  expect(outages).toMatchObject([{ instances: 0, site: 'home' }]);
+  for (const services of [other.engine.presence().services, []]) {
+    const presence = withLostServices({ ...other.engine.presence(), services }, outages);
+    const rows = presence.services.filter(({ key }) => key.name === 'orders');
+    expect(rows.map(({ origins }) => foundHere(origins, presence).health)).toEqual(['down']);
+  }
+  await home.restart();
+  await other.restart();
+  expect(await after(45)).toEqual(['orders', 'orders']);
+  expect(other.engine.outages()).toEqual(outages);
+  const open = () =>
+    other.engine.incidents.filter(({ kind, toMs }) => kind === 'down' && toMs === undefined);
+  expect(open()).toMatchObject([{ service: 'orders', times: 1 }]);
+  run('orders');
+  expect([await after(10), open()]).toEqual([['', ''], []]);
+});
+
+it('reports a service that ended while its syncer was stopped', async () => {
+  const { home, orders, after } = await startPool();
+  await home.restart(() => orders.stop());
+  expect(await after(240)).toEqual(['orders', 'orders']);
+});
+
+it('says nothing of a restart with a gap and a new version', async () => {
+  const { orders, run, after } = await startPool();
+  orders.stop();
+  expect(await after(20)).toEqual(['', '']);
+  run('orders', '2.0.0');
+  expect(await after(45)).toEqual(['', '']);
+});
+
+it('keeps a dismissal over a restart, until the service has been up again', async () => {
+  const { home, orders, after } = await startPool();
+  orders.stop();
+  await after(45);
+  expect(() => home.engine.dismissServices(['orders', 'stock'])).toThrow(/stock/);
+  expect(home.engine.dismissServices(['orders'])).toEqual(['shop/orders']);
+  await home.restart();
+  expect(await after(80)).toEqual(['', 'orders']);
+  const entries = await home.coordinator.store.audit.read({ action: 'dismissed', limit: 9 });
+  expect(entries).toMatchObject([{ service: 'orders' }]);
+  orders.start();
+  await after(10);
+  orders.stop();
+  expect(await after(45)).toEqual(['orders', 'orders']);
+});
+
+it('passes an outage and its dismissal to a replica that never saw the service', async () => {
+  const { clock, home, orders, after } = await startPool();
+  const replica = await startSite('home', clock);
+  home.coordinator.localOverrides!.onWrite(replica.coordinator.localOverrides!.adopt);
+  orders.stop();
+  await after(80);
+  expect(replica.engine.outages()).toEqual(home.engine.outages());
+  replica.coordinator.localOverrides!.onWrite(home.coordinator.localOverrides!.adopt);
+  replica.engine.dismissServices(undefined);
+  expect(await after(45)).toEqual(['', 'orders']);
+});
+
+type Pool = Awaited<ReturnType<typeof startPool>>;
+const rule = { name: 'rule', match: { name: 'orders' }, action: 'exclude' } as const;
+
+it.each<[string, (pool: Pool) => unknown]>([
+  ['an export rule', ({ home }) => home.setRules({ export: [rule] })],
+  [
+    'a rule for other sites',
+    ({ home }) => home.setRules({ export: [{ ...rule, action: 'include', to: ['third'] }] }),
+  ],
+  ['an import rule', ({ other }) => other.setRules({ import: [rule] })],
+  ['a withdrawal', ({ other }) => other.engine.close(undefined)],
+  [
+    'the silence of its site',
+    ({ other, link }) => {
+      other.setRules({ absence: { kind: 'grace', seconds: 10 } });
+      link.cut = true;
+    },
+  ],
+])('says nothing if copies go because of %s', async (_, act) => {
+  const pool = await startPool();
+  act(pool);
+  expect(await pool.after(150)).toEqual(['', '']);
+  expect(pool.other.engine.status().foreignInstances).toBeLessThan(2);
+});
+
+it.each([
+  { deregistered: true, withheld: 5, reported: 'orders' },
+  { deregistered: undefined, withheld: 0, reported: 'orders' },
+  { deregistered: undefined, withheld: 5, reported: '' },
+])(
+  'judges a service that its origin removes as a whole: %o',
+  async ({ deregistered, withheld, reported }) => {
+    const { clock, start, snapshot } = setUp();
+    const engine = await start();
+    snapshot(engine, 1);
+    await clock.advanceAsync(3_000);
+    const removal = { proof: 'tombstone', deregistered, originTimeMs: 1 } as const;
+    engine.peer('b').remove(
+      [
+        { ...removal, kind: 'instance', key: 'i/s/instance-0', revision: 101 },
+        { ...removal, kind: 'service', key: 's/s', revision: 102 },
+      ],
+      clock.nowMs(),
+    );
+    engine.peer('b').heartbeat({
+      position: { epoch: 'e', revision: 102 },
+      health: { state: 'healthy', reason: '', withheld },
+      clockOffsetMs: 0,
+      roundTripMs: 1,
+      provenEqual: true,
+      receivedAtMs: clock.nowMs(),
+    });
+    await clock.advanceAsync(45_000);
+    expect([engine.status().foreignInstances, namesAt(engine)]).toEqual([0, reported]);
+  },
+);
