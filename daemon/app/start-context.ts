@@ -1,6 +1,6 @@
 // What every step of a syncer's start is given.
 
-import type { LogSource } from '../api/control/ports.ts';
+import type { LogSource } from '../../proto/log/log-ring.ts';
 import type { ConfigInput } from '../config/input.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { ConfigAccess } from '../config/live/types.ts';

@@ -6,7 +6,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
 import { removeDataFile, writeDataFile } from '../store/data-dir/files.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { makeDirectory } from '../support/make-directory.ts';
+import { makeDirectory } from '../../proto/system/make-directory.ts';
 import { isLoadFailure, type Database } from '../support/sqlite/open.ts';
 import { readHolder, takeLock } from './data-dir-lock.ts';
 

@@ -10,7 +10,7 @@ import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { createAuth } from '../auth/auth.ts';
-import type { LogEntry } from '../../monitor/observability/log-ring.ts';
+import type { LogEntry } from '../../../proto/log/log-ring.ts';
 import { registered } from './move/report.fixture.ts';
 import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import type { ConfigView } from '../../config/live/types.ts';

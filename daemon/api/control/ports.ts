@@ -17,7 +17,7 @@ import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import type { ImportReport } from '../../model/import-report.ts';
-import type { LogEntry } from '../../monitor/observability/log-ring.ts';
+import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MoveSteps } from './move/ports.ts';
@@ -74,13 +74,6 @@ export interface ExportStatus {
 
 /** The members of the pool, and what can be asked of them. */
 export type PoolAccess = Pick<Directory, 'node' | 'members'> & MemberCalls;
-
-/** Recent and new lines of the log. Secrets are removed before. */
-export interface LogSource {
-  /** Returns the stored lines, oldest first. */
-  recent(): readonly LogEntry[];
-  onLine(listener: (entry: LogEntry) => void): () => void;
-}
 
 /** A link that opens the page once. */
 export interface UiLink {

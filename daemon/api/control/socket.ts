@@ -5,7 +5,7 @@ import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import type { ControlAddress, SocketAddress } from '../../../proto/control/address.ts';
 import { probeControl } from '../../../proto/control/probe.ts';
 

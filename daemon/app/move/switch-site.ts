@@ -20,7 +20,7 @@ import { readConfigText } from '../../config/machine.ts';
 import { differingKeys, isOfRules, ruleValuesOf } from '../../config/rule-values.ts';
 import { readRulesRecord } from '../../config/rules-record.ts';
 import { declarationOf, type DataFileName } from '../../store/data-dir/table.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { loadChecked } from '../load-checked.ts';
 import { carryHistory } from './carry-history.ts';
 import {

@@ -9,7 +9,7 @@ import { findPage } from '../../api/web/page-files.ts';
 import { loadConfig } from '../../config/load.ts';
 import { thisMachine } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
-import { LogRing } from '../../monitor/observability/log-ring.ts';
+import { LogRing } from '../../../proto/log/log-ring.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { createSyncer } from '../../app/syncer.ts';

@@ -6,7 +6,7 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { loadConfig, type LoadedConfig } from '../../config/load.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import type { Session } from '../session.ts';
 import { configText } from './config-text.ts';
 import type { Setup, Site } from './setup.ts';

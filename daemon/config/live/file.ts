@@ -11,7 +11,7 @@ import { readRulesRecord } from '../rules-record.ts';
 import { optionBefore } from '../typed-value.ts';
 import type { ConfigEdit } from './types.ts';
 import { driverNames } from '../../registry/driver-names.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { editsOfWrittenAddress, withPlainAddress } from './address-edits.ts';
 import { editedText, sealedText } from './edit.ts';
 import { replaceConfig } from './replace.ts';

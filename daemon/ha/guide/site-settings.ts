@@ -14,7 +14,7 @@ import {
 import type { Config } from '../../config/schema.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { isLoopback } from '../../support/address.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { readConfigured } from '../../support/renewed-certificates.ts';
 
 type Values = ConfigView['values'];

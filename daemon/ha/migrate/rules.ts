@@ -3,7 +3,7 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import { readSiteRules } from '../site-rules.ts';
 import type { EtcdKv } from '../../support/etcd/kv.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { openRules, type RulesStart } from '../../config/live/active-rules.ts';
 
 /** Stores the rules in etcd in the data directory, unless it has newer ones. Rejects with `cluster.*` or `data-dir.*`. */

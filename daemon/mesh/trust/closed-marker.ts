@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { makeDirectory } from '../../../proto/system/make-directory.ts';
 
 export interface MarkerLocations {
   readonly dataDir: string;

@@ -10,11 +10,11 @@ import {
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LogRing } from './log-ring.ts';
-import type { LogEntry } from './log-ring.ts';
+import { LogRing } from '../../../proto/log/log-ring.ts';
+import type { LogEntry } from '../../../proto/log/log-ring.ts';
 import { createLogger } from './logger.ts';
 import type { LogSettings } from './logger.ts';
-import { RotatingFile } from './rotating-file.ts';
+import { RotatingFile } from '../../../proto/log/rotating-file.ts';
 
 let directory: string;
 beforeEach(() => {

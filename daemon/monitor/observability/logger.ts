@@ -5,8 +5,8 @@ import { pino } from 'pino';
 import { prettyFactory } from 'pino-pretty';
 import { redact } from '../../../proto/text/redact.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { LogEntry, LogLevel, LogRing } from './log-ring.ts';
-import type { RotatingFile } from './rotating-file.ts';
+import { parseLogLine, type LogRing } from '../../../proto/log/log-ring.ts';
+import type { RotatingFile } from '../../../proto/log/rotating-file.ts';
 
 export interface LogSettings {
   readonly level: 'debug' | 'info' | 'warn' | 'error';
@@ -56,7 +56,8 @@ export function createLogger(settings: LogSettings): LeveledLogger {
         const line = redact(raw, secrets);
         settings.output.write(readable === undefined ? line : readable(line));
         settings.file?.write(line);
-        const entry = parseLine(line);
+        // If redaction has broken the JSON, the line is only missing in the ring.
+        const entry = parseLogLine(line);
         if (entry !== undefined) settings.ring.push(entry);
       },
     },
@@ -71,20 +72,4 @@ export function createLogger(settings: LogSettings): LeveledLogger {
       }
     },
   });
-}
-
-function parseLine(line: string): LogEntry | undefined {
-  try {
-    const { level, time, part, msg, ...fields } = JSON.parse(line) as Record<string, unknown>;
-    return {
-      timeMs: Number(time),
-      level: level as LogLevel,
-      part: typeof part === 'string' ? part : '',
-      message: typeof msg === 'string' ? msg : '',
-      fields,
-    };
-  } catch {
-    // Redaction has broken the JSON. The line was written anyway, and is only missing in the ring.
-    return undefined;
-  }
 }

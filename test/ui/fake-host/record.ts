@@ -1,6 +1,6 @@
 // The audit log and the log of a scenario, as their stores would give them.
 
-import type { LogSource } from '../../../daemon/api/control/ports.ts';
+import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { AuditLog } from '../../../daemon/store/ports.ts';
 import { every } from '../../../daemon/support/clock.ts';
 import type { Situation } from './situation.ts';

@@ -1,6 +1,6 @@
 // What happened in a scenario: its audit log and its log lines.
 
-import type { LogEntry, LogLevel } from '../../../daemon/monitor/observability/log-ring.ts';
+import type { LogEntry, LogLevel } from '../../../proto/log/log-ring.ts';
 import type { AuditEntry } from '../../../daemon/store/ports.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';

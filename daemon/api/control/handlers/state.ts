@@ -10,7 +10,7 @@ import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
-import { streamLogs } from '../log-stream.ts';
+import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
 import {
   viewActivity,

@@ -3,7 +3,7 @@
 
 import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { errorCode } from '../../proto/error-message.ts';
+import { errorCode } from '../error-message.ts';
 
 /** Makes a directory (0700), and missing parents. Throws the system's error. */
 export function makeDirectory(directory: string): void {

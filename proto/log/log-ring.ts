@@ -1,7 +1,7 @@
 // Keeps the last lines of the log in memory, for the control API. Each level has its own limit, so that a flood of
 // one does not push out the errors.
 
-import { Emitter } from '../../../proto/system/emitter.ts';
+import { Emitter } from '../system/emitter.ts';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 
@@ -14,7 +14,31 @@ export interface LogEntry {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-export class LogRing {
+/** Recent and new lines of the log. Secrets are removed before. */
+export interface LogSource {
+  /** Returns the stored lines, oldest first. */
+  recent(): readonly LogEntry[];
+  onLine(listener: (entry: LogEntry) => void): () => void;
+}
+
+/** Reads a line of the JSON log; `undefined` if it is none. */
+export function parseLogLine(line: string): LogEntry | undefined {
+  try {
+    const { level, time, part, msg, ...fields } = JSON.parse(line) as Record<string, unknown>;
+    if (level === undefined || time === undefined) return undefined;
+    return {
+      timeMs: Number(time),
+      level: level as LogLevel,
+      part: typeof part === 'string' ? part : '',
+      message: typeof msg === 'string' ? msg : '',
+      fields,
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+export class LogRing implements LogSource {
   readonly #perLevel: number;
   readonly #lines = new Map<LogLevel, { readonly order: number; readonly entry: LogEntry }[]>();
   readonly #appended = new Emitter<[entry: LogEntry]>();

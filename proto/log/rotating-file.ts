@@ -2,8 +2,8 @@
 
 import { appendFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { errorCode } from '../../../proto/error-message.ts';
-import { makeDirectory } from '../../support/make-directory.ts';
+import { errorCode } from '../error-message.ts';
+import { makeDirectory } from '../system/make-directory.ts';
 
 export interface RotatingFileSettings {
   readonly file: string;

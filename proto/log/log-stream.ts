@@ -1,10 +1,9 @@
 // Sends the log to a reader: first the stored lines, then new ones. A reader that is too slow loses
 // lines and is told how many, so that our memory does not grow.
 
-import type { LogLine, StreamLogsRequest } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { wrongArgument } from '../../../proto/errors.ts';
-import type { LogEntry, LogLevel } from '../../monitor/observability/log-ring.ts';
-import type { LogSource } from './ports.ts';
+import type { LogLine, StreamLogsRequest } from '../gen/syncer/control/v1/control.ts';
+import { wrongArgument } from '../errors.ts';
+import type { LogEntry, LogLevel, LogSource } from './log-ring.ts';
 
 const levels: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 const defaultTail = 200;
