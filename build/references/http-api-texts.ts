@@ -107,6 +107,11 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Stops waiting for applications to register again.',
     'zh-CN': '不再等待应用重新注册。',
   },
+  accept: {
+    en: 'Confirms that this machine takes over its site, or that another registry is intended.',
+    'zh-CN': '确认由本机接管站点，或确认有意更换注册中心。',
+  },
+  undoWithdraw: { en: 'Brings withdrawn copies back.', 'zh-CN': '恢复已撤出的同步实例。' },
   dismissServices: {
     en: 'Stops reporting services that are meant to have nothing up.',
     'zh-CN': '不再报告有意停用的服务。',

@@ -13,6 +13,7 @@ import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
+import { followKinds } from './last-kinds.ts';
 import { startMoves } from './move/moves.ts';
 import type { StartContext } from './start-context.ts';
 
@@ -68,6 +69,7 @@ export function controlBackend(
     logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),
     poolView: () => ({ ...membership.view, goSites: parts.goSites.sites() }),
+    lastKindOf: followKinds(replication, parts.coordinator.store),
     troubles: () => membership.problems(),
     certificates: certificateValidities(config, clock),
 

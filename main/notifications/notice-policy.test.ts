@@ -161,6 +161,29 @@ describe('causes', () => {
     ]);
   });
 
+  it.each([
+    ['peer-origin-unknown', 'shanghai', 'The registry of shanghai does not answer', 'site'],
+    ['peer-stopped', 'lab', 'lab has been stopped since 16:47', 'site'],
+    ['service-down', 'orders', 'orders has had nothing up since 16:47', 'service'],
+    ['backlog-there', 'lab', 'Warning about lab', 'site'],
+  ] as const)('give %s a short title, and no command', (code, subject, title, page) => {
+    const text = textOf('reason.verbatim', { text: 'A long sentence'.repeat(5) });
+    const remedy = textOf('health.remedy.peer-origin-unknown', { subject });
+    const conditions = [{ ...conditionOf(code, subject), text, remedy }];
+    const peers = [
+      peerOf('shanghai', { originHealth: 'unknown', originReason: 'unreachable: refused' }),
+    ];
+    const [cause] = causesOf(process, conditions);
+    const words = wordsOf(
+      cause!,
+      { process, state: stateOf({ peers, conditions }) },
+      createTranslator('en'),
+      nowMs,
+    );
+    expect([words.title, routeOf(cause!).split('?')[0]]).toEqual([title, page]);
+    expect(words.body).not.toContain('syncer status');
+  });
+
   it('include a daemon that is no longer restarted', () => {
     expect(causesOf({ ...process, state: 'failed' }, [])).toEqual([daemon]);
     expect(causesOf({ ...process, state: 'stopped' }, [])).toEqual([]);

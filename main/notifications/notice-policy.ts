@@ -3,6 +3,7 @@
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
+import { outageCodes } from '../../proto/status/health.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -24,7 +25,7 @@ const replacesMs = 60_000;
 
 /** The key of all sites that cannot be heard. */
 export const outageKey = 'outage';
-const outageCodes = [
+const silenceCodes = [
   'peer-silent',
   'peer-connecting',
   'peer-stale',
@@ -56,7 +57,7 @@ export function causesOf(
   const isDown = process.state === 'failed' || unordered.has(process.reason);
   const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
   const byKey = Map.groupBy(conditions, ({ code }) =>
-    outageCodes.includes(code) ? outageKey : code,
+    silenceCodes.includes(code) ? outageKey : outageCodes.includes(code) ? 'service-down' : code,
   );
   for (const [key, same] of byKey) {
     const category = same[0] && categoryOf(same[0]);

@@ -1,10 +1,19 @@
 // What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
-import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText, timeOfDay } from '../../proto/status/health.ts';
+import type { Condition, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { renderText, textOf, timeOfDay } from '../../proto/status/health.ts';
+import { outageWords } from '../../proto/status/outages.ts';
+import { siteStates } from '../../proto/status/site-state.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { faultHeadline, heldVerdict, routeOfAction } from '../../proto/status/verdict.ts';
+import {
+  actionOf,
+  faultHeadline,
+  heldVerdict,
+  routeOfAction,
+  siteHeadline,
+  stoppedHeadline,
+} from '../../proto/status/verdict.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
 import { outageKey, type Cause } from './notice-policy.ts';
 
@@ -20,6 +29,8 @@ interface Words {
 
 /** Desktops cut the body after two or three lines. */
 const maxNamed = 4;
+/** They cut the title after one line. */
+const maxTitle = 60;
 
 export function wordsOf(
   { key, conditions }: Cause,
@@ -34,7 +45,7 @@ export function wordsOf(
   const peers = known.state?.peers?.peers ?? [];
   const sinceMs = Math.min(...conditions.map((one) => one.sinceMs ?? nowMs));
   const time = timeOfDay(sinceMs, t, nowMs);
-  if (key === outageKey) {
+  if (key === outageKey || key === 'peer-stopped') {
     const silent = peers.filter(({ cluster }) =>
       conditions.some(({ subject }) => subject === cluster),
     );
@@ -44,6 +55,9 @@ export function wordsOf(
       ends: endMs !== Infinity,
       end: endMs === Infinity ? '' : timeOfDay(endMs, t, nowMs),
     });
+    if (key === 'peer-stopped') {
+      return { title: renderText(stoppedHeadline(conditions), t, nowMs), body: kept };
+    }
     if (conditions.length === 1) {
       return { title: t('desktop.notice.silent', { subject: first.subject, time }), body: kept };
     }
@@ -59,13 +73,33 @@ export function wordsOf(
     const title = renderText(faultHeadline(first), t, nowMs);
     return { title, body: t('desktop.notice.registry-body', { time }) };
   }
-  const [title = ''] = renderText(first.text, t, nowMs).split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
+  const say = (text: Text): string => renderText(text, t, nowMs);
+  const outages = outageWords(conditions);
+  if (outages !== undefined) {
+    return { title: say(outages.headline), body: outages.named.map(say).join(' ') };
+  }
+  const headline = known.state && siteHeadline(first, siteStates(known.state));
+  const text = say(first.text);
+  const [sentence = ''] = text.split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
+  const isTitle = headline === undefined && sentence.length <= maxTitle;
+  const remedy = first.remedy === undefined ? '' : say(first.remedy);
   const others = conditions.slice(1).filter(({ subject }) => subject !== first.subject);
   const body = [
+    ...(isTitle ? [] : [text]),
     ...(others.length === 0 ? [] : [t('desktop.notice.also', { subjects: subjectsOf(others, t) })]),
-    ...(first.remedy === undefined ? [] : [renderText(first.remedy, t, nowMs)]),
+    // A click opens the page, which has a button for each command.
+    ...(isTitle ? [remedy.includes('“syncer ') ? text.slice(sentence.length).trim() : remedy] : []),
   ];
-  return { title, body: body.join(' ') };
+  return {
+    title: isTitle ? sentence : say(headline ?? headlineOf(first)),
+    body: body.join(' ').trim(),
+  };
+}
+
+function headlineOf(condition: Condition): Text {
+  const { severity, subject } = condition;
+  if (severity === 'error') return faultHeadline(condition);
+  return textOf('desktop.notice.warning', { subject, named: String(subject !== '') });
 }
 
 function subjectsOf(conditions: readonly Condition[], t: Translate): string {
@@ -86,8 +120,11 @@ export function routeOf({ category, conditions: [first, ...others] }: Cause): st
       return first?.code.startsWith('peer-') === true
         ? routeOfAction({ do: 'site', site: first.subject })
         : 'clusters';
-    case 'registry':
-      return 'diagnostics';
+    case 'registry': {
+      if (first === undefined || first.code.startsWith('registry-')) return 'diagnostics';
+      const action = others.length === 0 ? actionOf(first) : undefined;
+      return action === undefined ? 'overview' : routeOfAction(action);
+    }
     case 'daemon':
       return 'settings';
   }

@@ -43,11 +43,11 @@ export function siteEntries(
   ];
 }
 
-/** Returns a text as it stands after a name. A site's name at its beginning keeps its spelling. */
+/** Returns a text as it stands after a name. The name of a site or service at its beginning keeps its spelling. */
 export function midSentence(text: Text, t: Translate, nowMs: number): string {
   const said = renderText(text, t, nowMs);
-  const site = textArgument(text, 'site');
-  if (site !== undefined && said.startsWith(site)) return said;
+  const name = textArgument(text, 'site') ?? textArgument(text, 'service');
+  if (name !== undefined && said.startsWith(name)) return said;
   return said.charAt(0).toLowerCase() + said.slice(1);
 }
 

@@ -17,9 +17,9 @@ it('shows the verdict, and up to six sites with one line each', () => {
   const { icon, tooltip, menu } = viewOf(
     stateOf({ peers: [peerOf('shanghai'), peerOf('frankfurt')] }),
   );
-  expect([icon, tooltip]).toEqual(['in-sync', 'beijing: in sync with all 2 sites']);
+  expect([icon, tooltip]).toEqual(['in-sync', 'beijing: in sync with both sites']);
   expect(labelsOf(menu)).toEqual([
-    ...['beijing: in sync with all 2 sites', 'Open the overview', '-'],
+    ...['beijing: in sync with both sites', 'Open the overview', '-'],
     ...['frankfurt, 84 ms', 'shanghai, 84 ms', '-'],
     ...['Pause', 'Stop this syncer', '-'],
     ...['Settings', 'More', 'Quit, and keep syncing'],

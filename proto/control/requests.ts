@@ -249,6 +249,7 @@ export const requests = {
     routes: {
       // An empty name would withdraw all copies, which only the command line offers.
       retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
+      undoWithdraw: mapped(empty.schema, () => ({ cluster: '', action: 'reopen' })),
     },
   },
 
@@ -413,7 +414,7 @@ export const requests = {
     role: 'administrator',
     routes: { restart: { ...empty, toResponse: () => null } },
   },
-  accept: { role: 'administrator' },
+  accept: { role: 'administrator', routes: { accept: body({ dryRun: z.boolean() }) } },
   probeAddress: {
     role: 'administrator',
     routes: {

@@ -18,6 +18,7 @@ const tones = {
   silent: 'silent',
   unreachable: 'silent',
   unheard: 'silent',
+  stopped: 'warn',
   'registry-down': 'warn',
   'registry-incomplete': 'warn',
   'registry-unknown': 'warn',
@@ -173,7 +174,7 @@ export function ownSyncers({ identity, members }: State): readonly Syncer[] {
   return syncersOf(listed, identity.leader);
 }
 
-/** Whether a person should look at the site. Catching up ends by itself, and a stop was intended. */
+/** Whether a person should look at the site. Catching up ends by itself, and a short or announced stop was intended. */
 export function isInTrouble({ tone }: Pick<SiteState, 'tone'>): boolean {
   return tone !== 'good' && tone !== 'busy' && tone !== 'off';
 }
@@ -274,6 +275,11 @@ function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Fi
   }
   const silence = has('peer-silent') ?? has('peer-overdue');
   if (silence !== undefined || peer.link === 'silent') return lasting('silent', silence?.sinceMs);
+  const stop = has('peer-stopped');
+  if (stop !== undefined) {
+    const { sinceMs = peer.sinceMs } = stop;
+    return { kind: 'stopped', sinceMs, values: { time: { atMs: sinceMs } } };
+  }
   const departure = has('peer-left') ?? has('peer-expelled');
   if (departure !== undefined || peer.link === 'left') {
     return { kind: 'left', sinceMs: departure?.sinceMs };

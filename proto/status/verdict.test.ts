@@ -20,6 +20,28 @@ describe('the verdict', () => {
     ['good | In sync with 1 site', { peers: [a] }],
     ['good | In sync with all 3 sites', { peers: [a, b, c] }],
     ['good | In sync with 2 sites', { peers: [a, b, { ...c, link: 'left' }] }],
+    ['good | In sync with both sites', { peers: [a, b] }],
+    [
+      'bad | orders has had nothing up since 16:47 | service',
+      { peers: [a], conditions: [conditionOf('service-down', 'orders')] },
+    ],
+    [
+      'bad | stock and 1 more service have nothing up | services',
+      {
+        conditions: [
+          conditionOf('paused-all'),
+          conditionOf('service-down', 'orders'),
+          { ...conditionOf('service-down', 'stock'), sinceMs: nowMs },
+        ],
+      },
+    ],
+    [
+      'warn | b and c have been stopped since 16:47 | site',
+      {
+        peers: [a, { ...b, link: 'left' }, { ...c, link: 'left' }],
+        conditions: [conditionOf('peer-stopped', 'b'), conditionOf('peer-stopped', 'c')],
+      },
+    ],
     ['busy | Catching up', { peers: [a, { ...b, catchingUp: true }] }],
     [
       'held | 180 removals from b wait for you | review',

@@ -2,7 +2,8 @@
 // tray and the command line all show these words.
 
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
-import { oneWayCodes, textOf } from './health.ts';
+import { oneWayCodes, textArgument, textOf } from './health.ts';
+import { outageWords } from './outages.ts';
 import {
   isInTrouble,
   siteStates,
@@ -19,11 +20,23 @@ export interface Action {
     | 'stop-waiting'
     | 'diagnose'
     | 'site'
+    | 'sites'
+    | 'service'
     | 'services'
+    | 'dismiss'
+    | 'retire'
+    | 'expel'
+    | 'accept'
+    | 'reopen'
+    | 'confirm-rules'
+    | 'rules'
+    | 'move'
     | 'syncers'
     | 'settings';
   /** Empty: all sites, or none. */
   readonly site: string;
+  /** The service, or the section of the settings. */
+  readonly query?: Readonly<Record<string, string>>;
 }
 
 export interface StatusVerdict {
@@ -34,8 +47,24 @@ export interface StatusVerdict {
   readonly action?: Action | undefined;
 }
 
-/** Returns the verdict: first what stops this site, then what waits for a person, then what mends itself. */
+/** Returns the verdict. A service with nothing up comes first, except for what may be its cause or waits for a decision. */
 export function verdictOf(state: State, sites = siteStates(state)): StatusVerdict {
+  const verdict = syncVerdict(state, sites);
+  const outages = outageWords(state.summary?.conditions ?? []);
+  if (outages === undefined) return verdict;
+  const { headline, named, only } = outages;
+  if (['bad', 'held', 'silent'].includes(verdict.tone)) {
+    return { ...verdict, detail: [...verdict.detail, ...named.slice(0, 1)] };
+  }
+  const action = (only && actionOf(only)) ?? { do: 'services', site: '' };
+  const others = sites.some(isInTrouble)
+    ? [textOf('health.sentence.whole', { clauses: verdict.headline })]
+    : [];
+  return { tone: 'bad', headline, detail: [...named, ...others], action };
+}
+
+/** First what stops this site, then what waits for a person, then what mends itself. */
+function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
   const conditions = state.summary?.conditions ?? [];
   const find = (code: string) => conditions.find((one) => one.code === code);
   if (state.summary === undefined || state.summary.overall === 'starting') {
@@ -66,8 +95,31 @@ export function verdictOf(state: State, sites = siteStates(state)): StatusVerdic
 }
 
 /** Returns what resolves or explains a condition, if the page or the tray has anything for it. */
-export function actionOf({ code, subject, severity }: Condition): Action | undefined {
+export function actionOf({ code, subject, severity, text }: Condition): Action | undefined {
   switch (code) {
+    case 'service-down': {
+      const [app = '', name = '', id = ''] = ['app', 'name', 'id'].map((one) =>
+        textArgument(text, one),
+      );
+      return { do: 'service', site: '', query: { app, name, id } };
+    }
+    case 'more-services-down':
+      return { do: 'services', site: '' };
+    case 'withdrawn':
+      return { do: 'reopen', site: '' };
+    case 'pool-expelled':
+    case 'pool-waiting':
+      return { do: 'sites', site: '' };
+    case 'successor-not-granted':
+      return { do: 'rules', site: '' };
+    case 'second-daemon-down':
+    case 'second-daemon-trouble':
+      return { do: 'move', site: '' };
+    case 'notify-failing':
+      return { do: 'settings', site: '', query: { section: 'alerts' } };
+    case 'peer-stopped':
+    case 'unreachable-copies':
+      return { do: 'site', site: subject };
     case 'held-removals':
       return { do: 'review', site: '' };
     case 'paused-all':
@@ -78,6 +130,7 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
       return { do: 'stop-waiting', site: '' };
     case 'no-leader':
     case 'etcd-away':
+    case 'waits-for-single':
     case 'replica-failed':
       return { do: 'syncers', site: '' };
     case 'peer-origin-unknown':
@@ -194,6 +247,7 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   silent: ['peer-silent', 'peer-overdue'],
   unreachable: ['peer-connecting', 'unknown-copies', 'clocks-apart'],
   unheard: ['peer-unheard'],
+  stopped: ['peer-stopped'],
   'registry-down': ['peer-origin-unknown'],
   'registry-incomplete': ['peer-origin-unknown'],
   'registry-unknown': ['peer-origin-unknown'],
@@ -206,6 +260,24 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   'paused-there': ['paused-there'],
   unknown: ['peer-stale'],
 };
+
+/** Returns the headline that a condition gives its site, if it explains the state of that site. */
+export function siteHeadline(
+  { code, subject }: Condition,
+  sites: readonly SiteState[],
+): Text | undefined {
+  const site = sites.find(({ name, kind }) => name === subject && causes[kind]?.includes(code));
+  return (
+    site && textOf('health.verdict.site', { site: subject, kind: site.kind.replaceAll('-', '_') })
+  );
+}
+
+/** The time is that since when all of them have been stopped. */
+export function stoppedHeadline(stops: readonly Condition[]): Text {
+  const [site = '', second = ''] = stops.map(({ subject }) => subject);
+  const time = { atMs: Math.max(...stops.map(({ sinceMs = 0 }) => sinceMs)) };
+  return textOf('health.verdict.stopped', { site, second, more: stops.length - 1, time });
+}
 
 function troubleVerdict(
   worst: SiteState,
@@ -224,6 +296,11 @@ function troubleVerdict(
       ? { do: 'diagnose', site: '' }
       : { do: kind === 'paused' ? 'resume' : 'site', site: shown };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
+  if (kind === 'stopped') {
+    const stops = conditions.filter(({ code }) => code === 'peer-stopped');
+    const texts = stops.slice(0, 2).flatMap(({ text }) => text ?? []);
+    return { tone, headline: stoppedHeadline(stops), detail: texts, action };
+  }
   const silent = troubled.filter((one) => one.tone === 'silent');
   if (tone === 'silent' && silent.length > 1) {
     const values = {
@@ -268,8 +345,21 @@ export function routeOfAction(action: Action): string {
       return 'services?view=attention';
     case 'syncers':
       return 'replicas';
+    case 'sites':
+      return 'clusters';
+    case 'service':
     case 'settings':
-      return 'settings';
+    case 'rules':
+    case 'move':
+      return action.query === undefined
+        ? action.do
+        : `${action.do}?${new URLSearchParams(action.query).toString()}`;
+    case 'dismiss':
+    case 'retire':
+    case 'expel':
+    case 'accept':
+    case 'reopen':
+    case 'confirm-rules':
     case 'resume':
     case 'stop-waiting':
       return 'overview';

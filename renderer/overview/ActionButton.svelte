@@ -3,10 +3,16 @@
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import { routeOfAction, type Action } from '../../proto/status/verdict.ts';
   import Button from '../components/Button.svelte';
+  import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { resume } from '../lib/pause.ts';
+  import RulesDue from '../shell/RulesDue.svelte';
+  import ExpelDialog from '../site/ExpelDialog.svelte';
+  import RetireDialog from '../site/RetireDialog.svelte';
+  import AcceptDialog from './AcceptDialog.svelte';
 
   interface Props {
     action: Action;
@@ -27,6 +33,29 @@
       t(ended ? 'ui.overview.wait-ended' : 'cli.say.no-wait'),
     );
   }
+
+  /** The requests of the actions that ask first. */
+  const asked = {
+    retire: 'closeSite',
+    expel: 'expel',
+    accept: 'accept',
+    dismiss: 'dismissServices',
+  } as const;
+  let isAsking = $state(false);
+  const onclose = (): void => void (isAsking = false);
+
+  /** Without a service, all are dismissed. */
+  function dismiss(): void {
+    const id = action.query?.id;
+    const request = id === undefined ? { services: [], all: true } : { services: [id] };
+    onclose();
+    void carryOut(daemon.dismissServices(request), t, ({ dismissed }) =>
+      t('cli.say.dismissed', { count: dismissed.length, service: dismissed[0] ?? '' }),
+    );
+  }
+  function reopen(): void {
+    void carryOut(daemon.undoWithdraw({}), t, () => t('ui.overview.reopened'));
+  }
 </script>
 
 {#snippet label()}
@@ -37,6 +66,12 @@
   <Button {...look} does="resume" onclick={() => resume(daemon, action.site)} children={label} />
 {:else if action.do === 'stop-waiting'}
   <Button {...look} does="stopWaiting" onclick={stopWaiting} children={label} />
+{:else if action.do === 'reopen'}
+  <Button {...look} does="closeSite" onclick={reopen} children={label} />
+{:else if action.do === 'confirm-rules'}
+  <RulesDue />
+{:else if action.do === 'retire' || action.do === 'expel' || action.do === 'accept' || action.do === 'dismiss'}
+  <Button {...look} does={asked[action.do]} onclick={() => (isAsking = true)} children={label} />
 {:else}
   <Button
     {...look}
@@ -44,4 +79,31 @@
     iconAfter={isMain ? ArrowRight : undefined}
     children={label}
   />
+{/if}
+
+{#if isAsking}
+  {@const { site, query } = action}
+  <!-- The rows around a button keep their text on one line. -->
+  <div style:display="contents" style:white-space="normal">
+    {#if action.do === 'retire'}
+      <RetireDialog {site} {onclose} />
+    {:else if action.do === 'expel'}
+      {@const peer = daemonState.state?.peers?.peers.find(({ cluster }) => cluster === site)}
+      <ExpelDialog {site} copies={peer?.copies ?? 0} {onclose} />
+    {:else if action.do === 'accept'}
+      <AcceptDialog {onclose} />
+    {:else if action.do === 'dismiss'}
+      <Dialog
+        title={t('ui.overview.dismiss-title', {
+          all: query === undefined,
+          service: query?.name ?? '',
+        })}
+        verb={t('health.action.dismiss')}
+        onconfirm={dismiss}
+        oncancel={onclose}
+      >
+        <p>{t('ui.overview.dismiss-about')}</p>
+      </Dialog>
+    {/if}
+  </div>
 {/if}

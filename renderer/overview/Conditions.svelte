@@ -15,6 +15,7 @@
   import SiteName from '../topology/SiteName.svelte';
   import ActionButton from './ActionButton.svelte';
   import { openIncidents } from './open-incidents.ts';
+  import { remedyActions } from './remedy-actions.ts';
 
   interface Props {
     conditions: readonly Condition[];
@@ -45,6 +46,9 @@
 {#if shown.length > 0}<ul>
     {#each shown as { condition, tone, word, site, action }, index (keys[index])}
       {@const { code, subject, sinceMs, remedy, incident } = condition}
+      {@const advice = remedy === undefined ? '' : renderText(remedy, t, clock.todayMs)}
+      {@const others = code === 'config-waits' ? [] : remedyActions(condition, advice, site)}
+      {@const dismissal = others.find((one) => one.do === 'dismiss')}
       <li>
         <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
         <b class="first"><SiteName name={site} /></b>
@@ -54,26 +58,34 @@
           {#if incident.length > 1}
             <p class="second">{renderSentence(incident, t, clock.todayMs)}</p>
           {/if}
-          {#if remedy !== undefined}<p class="second">
-              {renderText(remedy, t, clock.todayMs)}
-            </p>{/if}
+          {#if advice !== ''}<p class="second">{advice}</p>{/if}
+          <!-- These stand below the remedy, which says when they are right. -->
+          {#if dismissal === undefined && others.length > 0}
+            <div class="others">
+              {#each others as other (other.do)}<ActionButton
+                  action={other}
+                  subject={site}
+                />{/each}
+            </div>
+          {/if}
           {#if action?.do === 'resume' && access.may('pause')}<p>
               <PauseEnd cluster={subject} untilMs={pauseEndOf(subject)} />
             </p>{/if}
         </details>
         <span class="first since quiet num">
-          {#if sinceMs !== undefined}
+          {#if sinceMs !== undefined && dismissal === undefined}
             {t('ui.overview.since', { time: timeOfDay(sinceMs, t, clock.todayMs) })}
           {/if}
         </span>
         <span class="first actions">
+          {#if dismissal !== undefined}<ActionButton action={dismissal} {subject} />{/if}
           {#if code === 'config-restart'}
             <RestartDue />
           {:else if code === 'config-waits'}
             <RulesDue />
           {:else if action !== undefined && action.do !== 'stop-waiting'}<!-- The verdict has that button, with its consequence. --><ActionButton
               {action}
-              subject={site}
+              subject={dismissal === undefined ? site : subject}
             />{/if}
         </span>
       </li>
@@ -119,6 +131,12 @@
   }
   .actions > :global(.button) {
     min-width: 88px;
+  }
+  .others {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--space-2);
+    margin-top: var(--space-2);
   }
   details {
     padding-block: 7px;

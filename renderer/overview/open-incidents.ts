@@ -1,7 +1,7 @@
 // Turns conditions into the rows of open incidents.
 
 import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/status/health.ts';
+import { outageCodes, textOf } from '../../proto/status/health.ts';
 import type { SiteState } from '../../proto/status/site-state.ts';
 import { actionOf, type Action } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
@@ -27,51 +27,46 @@ const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
   'paused-all': ['paused', 'paused'],
   'paused-there': ['paused', 'paused-there'],
   'peer-away': ['off', 'away'],
+  'peer-stopped': ['warn', 'stopped'],
   'peer-left': ['off', 'left'],
 };
-
-/** Not a condition of the daemon, because the synchronisation works. */
-const nothingUp = 'nothing-up';
 
 /** These describe how a site is meant to run. They are no incidents. */
 const usualCodes = ['no-peers', 'pool-local', 'inside-only-services', 'inside-only-there'];
 
 /** Returns what the overview lists as open. The empty place in its topology already says that this site is alone. */
-export function openConditions({ summary, figures }: State): readonly Condition[] {
-  const listed = (summary?.conditions ?? []).filter(({ code }) => !usualCodes.includes(code));
-  const count = figures?.servicesDown ?? 0;
-  if (count === 0) return listed;
-  const text = textOf('ui.overview.services-down', { count });
-  const remedy = textOf('ui.overview.services-down-remedy');
-  return [
-    ...listed,
-    { code: nothingUp, severity: 'error', subject: '', text, remedy, incident: [] },
-  ];
+export function openConditions({ summary }: State): readonly Condition[] {
+  return (summary?.conditions ?? []).filter(({ code }) => !usualCodes.includes(code));
 }
 
-/** Returns errors first, then what waits for a decision, then the rest in the daemon's order. */
+/** Returns errors first, then what waits for a decision, silent sites, services, and the rest in the daemon's order. */
 export function openIncidents(
   conditions: readonly Condition[],
   peers: readonly Pick<Peer, 'cluster'>[],
 ): readonly OpenIncident[] {
   const names = new Set(peers.map(({ cluster }) => cluster));
   const rank = ({ code, severity }: Condition): number =>
-    severity === 'error' ? 0 : code === 'held-removals' ? 1 : 2;
+    [
+      severity === 'error',
+      code === 'held-removals',
+      states[code]?.[0] === 'silent',
+      outageCodes.includes(code),
+      true,
+    ].indexOf(true);
   return conditions
     .filter(({ text }) => text !== undefined)
     .sort((a, b) => rank(a) - rank(b))
     .map((condition) => {
       const site = names.has(condition.subject) ? condition.subject : '';
-      const action: Action | undefined =
-        condition.code === nothingUp ? { do: 'services', site: '' } : actionOf(condition);
-      return { condition, site, action, ...lookOf(condition) };
+      return { condition, site, action: actionOf(condition), ...lookOf(condition) };
     });
 }
 
 function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'word'> {
   const state = states[code];
   if (state !== undefined) return { tone: state[0], word: textOf(`health.site.word.${state[1]}`) };
-  if (code === nothingUp) return { tone: 'bad', word: textOf('ui.overview.nothing-up-word') };
+  if (outageCodes.includes(code))
+    return { tone: 'bad', word: textOf('ui.overview.nothing-up-word') };
   if (code === 'link-between') return { tone: 'warn', word: textOf('ui.overview.link-broken') };
   if (severity === 'error') return { tone: 'bad', word: textOf('ui.state.error') };
   if (severity === 'warning') return { tone: 'warn', word: textOf('ui.state.warning') };

@@ -126,10 +126,10 @@ it('answers by keyboard on every page, with suggestions while typing', async ({ 
 it('switches language and theme at once', async ({ open }) => {
   const { page, complaints } = await open('calm', 'overview');
   await page.getByRole('button', { name: '中文' }).click();
-  await eventually(() => page.locator('h1').innerText()).toBe('已与全部 2 个站点同步');
+  await eventually(() => page.locator('h1').innerText()).toBe('已与 2 个站点同步');
   expect(await page.locator('html').getAttribute('lang')).toBe('zh-CN');
   await page.getByRole('button', { name: 'English' }).click();
-  await eventually(() => page.locator('h1').innerText()).toBe('In sync with all 2 sites');
+  await eventually(() => page.locator('h1').innerText()).toBe('In sync with both sites');
   const background = () => page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
   await page.getByRole('button', { name: 'System' }).click();
   await eventually(background).toBe('rgb(244, 245, 247)');
@@ -160,7 +160,7 @@ it('goes to each page with Ctrl and its digit', async ({ open }) => {
     ['3', '352 instances'],
     ['9', 'Logs'],
     [',', expect.stringMatching(/settings? .*default/)],
-    ['1', 'In sync with all 2 sites'],
+    ['1', 'In sync with both sites'],
   ] as const) {
     await page.keyboard.press(`Control+${digit}`);
     await eventually(() => page.locator('h1').innerText()).toEqual(title);

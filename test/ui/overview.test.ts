@@ -75,9 +75,7 @@ it('shows 180 sites as squares, and names those in trouble', async ({ open }) =>
   expect(await picture.locator('.squares a').count()).toBe(176);
   await eventually(() => overflowing(page)).toEqual([]);
   expect(await axeFindings(page)).toEqual([]);
-  await picture
-    .getByRole('link', { name: 'store-071 Its registry does not answer' })
-    .press('Enter');
+  await picture.getByRole('link', { name: 'store-071 Registry down' }).press('Enter');
   await eventually(() => page.url()).toContain('#/site?name=store-071');
   expect(complaints).toEqual([]);
 });
@@ -85,8 +83,24 @@ it('shows 180 sites as squares, and names those in trouble', async ({ open }) =>
 it('lists a service with nothing up as open, although its copies are right', async ({ open }) => {
   const { page } = await open('loaded', 'overview');
   const row = page.getByRole('listitem').filter({ hasText: 'Nothing up' });
-  await row.getByText('1 service has instances, but none of them is up.').waitFor();
-  expect(await row.getByRole('link').getAttribute('href')).toBe('#/services?view=attention');
+  await row.getByText(/bank\/refunds.*: 0 of 6 up since .*\d\d:\d\d/).waitFor();
+  expect(await row.getByRole('link').getAttribute('href')).toContain(
+    '#/service?app=bank&name=refunds',
+  );
+  await row.getByRole('button', { name: 'Dismiss' }).press('Enter');
+  const dialog = page.getByRole('dialog', { name: 'Dismiss refunds?' });
+  await dialog.waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await dialog.getByRole('button', { name: 'Dismiss' }).press('Enter');
+  await eventually(() => page.getByText('0 of 6 up').count()).toBe(0);
+});
+
+it('offers the command of a remedy as a button', async ({ open }) => {
+  const { page } = await open('loaded', 'overview');
+  const row = page.getByRole('listitem').filter({ hasText: 'syncer retire' }).first();
+  await row.locator('summary').press('Enter');
+  await row.getByRole('button', { name: 'Retire' }).press('Enter');
+  await page.getByRole('dialog', { name: /^Retire/ }).waitFor();
 });
 
 it('offers an invitation in the empty place, and a pause with one click', async ({ open }) => {

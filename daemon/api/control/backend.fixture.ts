@@ -185,6 +185,7 @@ export function fixtureBackend(
     certificates: () => [],
     failingWebhooks: () => [],
     isStrict: false,
+    lastKindOf: () => '',
     exportStatuses: () => [
       {
         cluster: 'shanghai',

@@ -122,6 +122,8 @@ export interface ControlBackend {
   troubles(): readonly RecentProblem[];
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateValidity[];
+  /** The kind of a site's registry as it was last heard; empty if never. */
+  lastKindOf(site: string): string;
   failingWebhooks(): readonly FailingWebhook[];
   exportStatuses(): readonly ExportStatus[];
   /** How the export of each peer comes here, and the kind of its registry. */

@@ -217,7 +217,8 @@ function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): P
     unexported: peer.unexported?.count,
     roundTripMs: measuredNow(peer, peer.roundTripMs),
     clockOffsetMs: measuredNow(peer, peer.clockOffsetMs),
-    registryKind: imports.get(peer.cluster)?.registryKind ?? '',
+    registryKind:
+      (imports.get(peer.cluster)?.registryKind ?? '') || backend.lastKindOf(peer.cluster),
     relay: imports.get(peer.cluster)?.relay,
     route: viewRoute(routes.sites.get(peer.cluster)),
     dialsOut:

@@ -33,7 +33,7 @@ const unreached: readonly HealthCode[] = [
   'peer-unheard',
   'unknown-copies',
 ];
-const stopped: readonly HealthCode[] = ['peer-left', 'peer-away', 'peer-overdue'];
+const stopped: readonly HealthCode[] = ['peer-left', 'peer-stopped', 'peer-away', 'peer-overdue'];
 const dayMs = 86_400_000;
 
 /** Returns the condition of an absent peer with what the directory knows of the cause. */
