@@ -201,8 +201,8 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         window.show(action.page);
         return;
       case 'pause': {
-        const end = action.untilMs === undefined ? {} : { untilMs: action.untilMs() };
-        link.handlers.pause({ cluster: '', ...end }).catch(reportFailure);
+        const request = { cluster: '', direction: action.direction, untilMs: action.untilMs() };
+        link.handlers.pause(request).catch(reportFailure);
         return;
       }
       case 'resume':

@@ -101,8 +101,15 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   },
   approve: { en: 'Approves held removals.', 'zh-CN': '确认移除。' },
   keep: { en: 'Keeps the copies of held removals.', 'zh-CN': '保留待确认移除的同步实例。' },
-  pause: { en: 'Pauses writing for one site or for all.', 'zh-CN': '暂停某个或全部站点的写入。' },
+  pause: {
+    en: 'Pauses the import, or both directions, for one site or all.',
+    'zh-CN': '暂停某个或全部站点的导入或双向同步。',
+  },
   resume: { en: 'Ends a pause.', 'zh-CN': '结束暂停。' },
+  quarantine: {
+    en: 'Takes the copies of a silent site out of service until it is back.',
+    'zh-CN': '将失联站点的同步实例标记为停止服务，直到它恢复。',
+  },
   stopWaiting: {
     en: 'Stops waiting for applications to register again.',
     'zh-CN': '不再等待应用重新注册。',

@@ -70,6 +70,11 @@ export const commands: readonly CommandEntry[] = [
     async () => (await import('./commands/pause.ts')).resumeCommand,
   ),
   entry(
+    'quarantine',
+    '[options] <site>',
+    async () => (await import('./commands/quarantine.ts')).quarantineCommand,
+  ),
+  entry(
     'activity',
     '[options]',
     async () => (await import('./commands/activity.ts')).activityCommand,

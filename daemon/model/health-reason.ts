@@ -15,3 +15,10 @@ export function decodeHealthReason(reason: string): HealthReason {
   const [, code, detail = reason] = /^([a-z-]+)(?:: (.*))?$/s.exec(reason) ?? [];
   return { code, detail };
 }
+
+/** The reason while a person has paused the export. Earlier versions show its detail, and keep their copies too. */
+export const pausedReason = encodeHealthReason('paused', 'an operator there has paused the export');
+
+export function isPausedReason(reason: string): boolean {
+  return reason.startsWith('paused:');
+}

@@ -138,6 +138,8 @@ export interface ExportSource {
   onChange(listener: () => void): () => void;
   /** The part that is offered to `cluster`. If missing, everybody gets everything. */
   offerFor?(cluster: string): ExportSource;
+  /** Whether a person has paused the export to `cluster`. `onChange` reports a change of that. */
+  isPausedFor?(cluster: string): boolean;
 }
 
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */

@@ -8,6 +8,7 @@ export const overrideKeys = {
   paused: 'paused/',
   pausedAll: 'paused-all',
   retired: 'retired/',
+  quarantined: 'quarantined/',
   withdrawn: 'withdrawn',
   waitEnded: 'wait-ended',
   /** Followed by the site that the services move to. */

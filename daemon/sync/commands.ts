@@ -57,10 +57,20 @@ export function createCommands(deps: CommandDependencies): {
   const { peers } = state;
   const recoveryWait = new RecoveryWait(deps);
 
-  const stopPaused = (): void => queue.cancelWhere((job) => isStopped(job, peers));
+  const applyPauses = (): void => {
+    queue.cancelWhere((job) => isStopped(job, peers));
+    deps.log.notify();
+  };
 
   const note = (
-    action: 'paused' | 'resumed' | 'retired' | 'withdrawn' | 'reopened',
+    action:
+      | 'paused'
+      | 'resumed'
+      | 'retired'
+      | 'withdrawn'
+      | 'reopened'
+      | 'quarantined'
+      | 'quarantine-ended',
     cluster: string | undefined,
     by: Person | undefined,
     reason = cluster === undefined ? because('all-peers') : because('one-peer', { cluster }),
@@ -96,19 +106,28 @@ export function createCommands(deps: CommandDependencies): {
     },
     setSuccessions(successions) {
       deps.moveMemory.setSuccessions(successions);
-      stopPaused();
+      applyPauses();
       changed();
     },
 
-    pause(cluster, untilMs, by) {
-      peers.pauses.pause(cluster, untilMs);
-      stopPaused();
-      note('paused', cluster, by);
+    pause(cluster, untilMs, by, direction) {
+      peers.pauses.pause(cluster, untilMs, direction);
+      applyPauses();
+      const isBoth = (cluster === undefined ? peers.pauses.all : peers.pauses.of(cluster))
+        ?.stopsExport;
+      note('paused', cluster, by, isBoth && because('both-directions', { direction: 'both' }));
     },
     resume(cluster, by) {
       peers.pauses.resume(cluster);
+      applyPauses();
       dirty.markAll();
       note('resumed', cluster, by);
+    },
+
+    quarantine(cluster, isOn, by) {
+      if (!peers.setQuarantined(cluster, isOn)) return;
+      dirty.markPeer(cluster);
+      note(isOn ? 'quarantined' : 'quarantine-ended', cluster, by);
     },
 
     async approve(selection, by) {
@@ -164,14 +183,16 @@ export function createCommands(deps: CommandDependencies): {
     heldChanged,
     endDuePauses() {
       const ended = peers.pauses.endDue();
-      if (ended.length > 0) dirty.markAll();
+      if (ended.length === 0) return;
+      applyPauses();
+      dirty.markAll();
       for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
     },
     overrideChanged(key, value) {
       // No plan depends on these.
       if (deps.downWatch.overrideChanged(key, value)) return;
       const closure = peers.applyOverride(key, value);
-      stopPaused();
+      applyPauses();
       state.moves.refresh();
       dirty.markAll();
       // Any replica may lead, so each needs the incident that explains why copies go or come back.

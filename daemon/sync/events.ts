@@ -178,6 +178,7 @@ export class Events implements RegistryObserver {
   /** A peer's link, its health, or the completeness of its export has changed. */
   peerChanged(peer: PeerState): void {
     const { state, dirty, decisions, log } = this.#deps;
+    if (peer.streamState === 'connected') state.peers.setQuarantined(peer.cluster, false);
     decisions.peer(peer);
     log.updateHealth({ links: reportImports(state.peers.all) });
     if (state.moves.refresh()) dirty.markAll();

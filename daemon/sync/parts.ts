@@ -188,6 +188,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
 function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const { state, store, clock } = parts;
   const log = new OfferingLog(state.cluster, store);
+  log.pauses = state.peers.pauses;
   const exporter = new Exporter(log, state.view, state.rules);
   const followerLog = new FollowerLog(log, () => !state.leads, clock);
   /** Drivers do not announce a change of their blind spots, so this also runs with the housekeeping. */

@@ -4,7 +4,7 @@
 import { because, type Reason } from '../model/reason.ts';
 import type { Clock } from '../support/clock.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
-import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
+import { copyJobKey, isStopped, needsMark, type Writer } from './apply/writer.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import type { DownWatch } from './measure/down-watch.ts';
 import type { Prober } from './peers/prober.ts';
@@ -108,7 +108,7 @@ export class Reconciler {
         // Keep a job that the guard has just allowed, unless a person has to decide by now.
         const jobKey = copyJobKey(keyText, id);
         if (held.holding(id) === undefined && queue.isPending(jobKey)) wantedJobs.add(jobKey);
-      }
+      } else if (needsMark(copy, state.peers)) enqueue(writer.mark(keyText, copy));
     }
     for (const lost of state.lost.of(keyText)) {
       const reason = this.#restoreReason(lost, plan);

@@ -1,6 +1,8 @@
 // The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and the
 // queries and commands of people. engine.ts implements it, and api/control shows it.
 
+import type { PauseDirection } from '../../proto/control/pause-choices.ts';
+import type { QuarantineResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Incident } from '../model/incident.ts';
 import type { CopiedService, Move, SiteService } from '../model/move.ts';
 import type { Outage } from '../model/outage.ts';
@@ -74,6 +76,7 @@ export interface Queries {
   /** The same in steps of one service, between which other work may run. */
   planInSteps(rules?: Rules): Steps<PlanView>;
   held(): readonly HeldRow[];
+  quarantineEffect(cluster: string): QuarantineResponse;
   /** What `close` would remove. */
   closing(cluster: string | undefined): readonly ClosingService[];
   /** Services of our export (by exact name, or `*` for all) with their instances. */
@@ -97,10 +100,17 @@ export interface Commands {
   setSuccessions(successions: Successions): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
-   * renewed.
+   * renewed. With `both`, our changes are not sent either.
    */
-  pause(cluster: string | undefined, untilMs?: number, by?: Person): void;
+  pause(
+    cluster: string | undefined,
+    untilMs?: number,
+    by?: Person,
+    direction?: PauseDirection,
+  ): void;
   resume(cluster: string | undefined, by?: Person): void;
+  /** Marks the copies of a site as out of service until it connects again, or ends that. */
+  quarantine(cluster: string, isOn: boolean, by?: Person): void;
   /**
    * Allows held removals. Returns how many, once the decision is stored. Rejects with `store.unwritable` or
    * `cluster.undecided`.

@@ -1,5 +1,6 @@
 // The entries of the tray's menu, as plain data.
 
+import type { PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { UpdateStep } from '../../proto/ipc/update.ts';
 import type { SiteTone } from '../../proto/status/site-state.ts';
 
@@ -19,7 +20,11 @@ export type TrayAction =
   | { readonly do: 'open'; readonly page: string }
   | { readonly do: 'update'; readonly step: UpdateStep }
   /** The end of a pause counts from the click, not from when the menu was made. */
-  | { readonly do: 'pause'; readonly untilMs?: () => number }
+  | {
+      readonly do: 'pause';
+      readonly direction: PauseDirection;
+      readonly untilMs: () => number | undefined;
+    }
   /** An empty site stands for all. */
   | { readonly do: 'resume'; readonly site: string }
   | { readonly do: 'start' | 'stop' | 'restart' }

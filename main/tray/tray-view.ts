@@ -1,11 +1,11 @@
 // Derives the tray's icon, tooltip and menu from the state, as plain data.
 
+import { pauseChoices } from '../../proto/control/pause-choices.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence, timeOfDay } from '../../proto/status/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
-import { nextMorningMs } from '../../proto/text/next-morning.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { routeOfAction, verdictOf, type Action } from '../../proto/status/verdict.ts';
@@ -153,17 +153,13 @@ function pauseEntries(state: State, first: Action | undefined, t: Translate): re
   if (state.figures?.pausedAll === true) {
     return first?.do === 'resume' ? [] : [actionEntry({ do: 'resume', site: '' }, t)];
   }
-  const choices = [
-    item(t('desktop.tray.pause-hour'), { do: 'pause', untilMs: inAnHour }),
-    item(t('desktop.tray.pause-morning'), { do: 'pause', untilMs: nextMorning }),
-    item(t('desktop.tray.pause-open'), { do: 'pause' }),
-  ];
+  const choices = pauseChoices.flatMap(({ direction, end, untilMs }, index) => [
+    ...(end === 'hour' && index > 0 ? [separator] : []),
+    ...(end === 'hour' ? [line(t('health.pause.hint', { direction }))] : []),
+    item(t('health.pause.choice', { direction, end }), { do: 'pause', direction, untilMs }),
+  ]);
   return [submenu(t('desktop.tray.pause-menu'), choices)];
 }
-
-// The same functions in each menu, so that equal menus compare as equal.
-const inAnHour = (): number => Date.now() + 3_600_000;
-const nextMorning = (): number => nextMorningMs(Date.now());
 
 /** The submenu states the consequence before the click that causes it. */
 function stopMenu(state: State | undefined, t: Translate): TrayEntry {

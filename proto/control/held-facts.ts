@@ -73,7 +73,7 @@ export function waitingOnlyElsewhere({ sites, elsewhere }: ReviewHeldResponse): 
 /** A pool may have hundreds of sites. */
 const maxNamed = 12;
 
-function listOf(names: readonly string[], translate: Translate): string {
+export function listOf(names: readonly string[], translate: Translate): string {
   const named = names.slice(0, maxNamed).join(translate('ui.app.list-separator'));
   const count = names.length - maxNamed;
   return count > 0 ? translate('held.and-more', { named, count }) : named;

@@ -6,6 +6,7 @@ import type { ControlServiceService, HeldSelection } from '../gen/syncer/control
 import { parametersOf } from '../status/health.ts';
 import type { ProbeResult } from '../probes/result.ts';
 import { controlApi } from './api-version.ts';
+import { pauseDirections } from './pause-choices.ts';
 import type { Role } from './roles.ts';
 
 type Methods = typeof ControlServiceService;
@@ -240,9 +241,19 @@ export const requests = {
   },
   pause: {
     role: 'operator',
-    routes: { pause: body({ cluster: name, untilMs: z.number().optional() }) },
+    routes: {
+      pause: body({
+        cluster: name,
+        untilMs: z.number().optional(),
+        direction: z.enum(pauseDirections).optional(),
+      }),
+    },
   },
   resume: { role: 'operator', routes: { resume: body({ cluster: name }) } },
+  quarantine: {
+    role: 'operator',
+    routes: { quarantine: body({ cluster: name, action: z.enum(['plan', 'start', 'end']) }) },
+  },
   stopWaiting: { role: 'operator', routes: { stopWaiting: empty } },
   closeSite: {
     role: 'administrator',

@@ -33,6 +33,7 @@ export const healthTable = {
   'peer-origin-unknown': 'warning',
   'peer-too-large': 'error',
   'peer-paused': 'info',
+  'peer-quarantined': 'info',
   'paused-there': 'info',
   'refused-there': 'warning',
   'export-unread': 'warning',
@@ -196,6 +197,12 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
 const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.remedy.peer-foreign-version': { why: 'other' },
   'health.remedy.pool-waiting': { mode: 'other' },
+  'health.sentence.paused': { direction: 'import' },
+  'health.text.paused-all': { direction: 'import' },
+  'health.text.peer-paused': { direction: 'import' },
+  'health.text.paused-there': { direction: 'import' },
+  'health.clause.paused-there': { direction: 'import' },
+  'incident.paused': { direction: 'import' },
 };
 
 /** Returns the text in the translator's language; instants are counted from `nowMs`. */

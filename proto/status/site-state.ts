@@ -99,6 +99,9 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
   };
   const behind = Map.groupBy(names, relayOf);
   const isWritten = !conditions.some(stopsWriting);
+  // A registry that waits for its applications is read and written all the same.
+  const isWaiting = conditions.some(isWait);
+  const isCrossing = conditions.every((one) => isWait(one) || !stopsWriting(one));
   const hasUnexported = conditions.some(({ code }) => code === 'unexported-services');
   const isAllPaused = state.figures?.pausedAll === true;
 
@@ -113,11 +116,14 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
         : worstOf(peer, facts, isWritten);
     const { kind, sinceMs, values } = found;
     const isConnected = !isOutdated && peer?.link === 'connected';
-    const isPaused = isConnected && (peer.paused || isAllPaused);
+    const isPaused = isConnected && (peer.paused || isAllPaused || hasPausedExport(peer));
+    const isStale = facts.conditions.some(({ code }) => code === 'peer-stale');
     const isOpen =
-      isConnected && kind !== 'unknown' && !peer.originReason.startsWith('unreachable');
-    const arrives = isOpen && isWritten && !isPaused && kind !== 'refused';
-    const leaves = isOpen && state.registry?.state === 'answering';
+      isConnected &&
+      (kind !== 'unknown' || (isWaiting && isCrossing && !isStale)) &&
+      !peer.originReason.startsWith('unreachable');
+    const arrives = isOpen && isCrossing && !isPaused && kind !== 'refused';
+    const leaves = isOpen && (isWaiting || state.registry?.state === 'answering');
     return {
       name,
       kind,
@@ -141,6 +147,10 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       ),
     };
   });
+}
+
+function isWait({ code }: Condition): boolean {
+  return code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss';
 }
 
 export interface SiteWay {
@@ -237,7 +247,7 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };
   if (absence !== undefined) return absence;
   if (has('peer-stale') !== undefined) return { kind: 'unknown' };
-  if (peer.originHealth !== 'healthy') return originOf(peer.originReason);
+  if (peer.originHealth !== 'healthy' && !hasPausedExport(peer)) return originOf(peer.originReason);
   if (peer.paused || facts.isAllPaused) {
     const { pausedSinceMs: sinceMs, pausedUntilMs: atMs } = peer;
     return {
@@ -246,6 +256,7 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
       ...(atMs === undefined ? {} : { values: { end: { atMs } } }),
     };
   }
+  if (hasPausedExport(peer)) return { kind: 'paused-there', sinceMs: has('paused-there')?.sinceMs };
   if (!isWritten) return { kind: 'unknown' };
   const { state, sinceMs } = facts.out ?? {};
   if (state === 'refused') return { kind: 'refused-there', values: {} };
@@ -288,6 +299,14 @@ function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Fi
   if (unheard !== undefined) return { kind: 'unheard', sinceMs: unheard.sinceMs };
   const attempt = has('peer-connecting') ?? has('unknown-copies');
   return attempt === undefined ? { kind: 'connecting' } : lasting('unreachable', attempt.sinceMs);
+}
+
+/** Whether a person at that site has paused its export to this one. */
+export function hasPausedExport({
+  link,
+  originReason,
+}: Pick<Peer, 'link' | 'originReason'>): boolean {
+  return link === 'connected' && originReason.startsWith('paused:');
 }
 
 /** `reason` is `code: detail`. A registry that answers is never said not to. */

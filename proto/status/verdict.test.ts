@@ -67,10 +67,7 @@ describe('the verdict', () => {
       'paused | b has paused the import from here | site',
       { peers: [a, b], outward: { b: 'paused' } },
     ],
-    [
-      'paused | Synchronisation is paused | resume',
-      { peers: [a], conditions: [conditionOf('paused-all')] },
-    ],
+    ['paused | Import is paused | resume', { peers: [a], conditions: [conditionOf('paused-all')] }],
     [
       'bad | No syncer leads this site | syncers',
       { peers: [a], conditions: [conditionOf('no-leader')] },

@@ -89,7 +89,7 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
   const halt = find('withdrawn') ?? find('paused-all');
   if (halt !== undefined) {
     const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
-    return about(halt, 'paused', textOf(`health.verdict.${word}`));
+    return about(halt, 'paused', textOf(`health.verdict.${word}`, directionOf(halt)));
   }
   return sitesVerdict(sites, conditions);
 }
@@ -135,6 +135,7 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
       return { do: 'syncers', site: '' };
     case 'peer-origin-unknown':
     case 'peer-too-large':
+    case 'peer-quarantined':
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':
@@ -159,6 +160,11 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
 /** Sites that were stopped on purpose are not counted as missing. */
 function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
   return sites.filter(({ tone }) => tone !== 'off');
+}
+
+/** What a pause stops. */
+function directionOf(pause: Condition | undefined): { readonly direction: string } {
+  return { direction: textArgument(pause?.text, 'direction') ?? 'import' };
 }
 
 function about(condition: Condition, tone: SiteTone, headline: Text): StatusVerdict {
@@ -314,7 +320,11 @@ function troubleVerdict(
   }
   const headline =
     troubled.length === 1
-      ? textOf('health.verdict.site', { site, kind: kind.replaceAll('-', '_') })
+      ? textOf('health.verdict.site', {
+          site,
+          kind: kind.replaceAll('-', '_'),
+          ...directionOf(cause),
+        })
       : textOf('health.sentence.partly', counts);
   return { tone, headline, detail, action };
 }

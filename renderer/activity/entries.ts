@@ -7,8 +7,8 @@ import type { ExportColumn } from '../components/export-list.ts';
 
 /** What belongs to each kind of incident: actions, and for removals the keys of their reasons. */
 const partsOf: Readonly<Record<string, readonly string[]>> = {
-  silent: ['silent', 'heard', 'reason.policy-over'],
-  away: ['left', 'heard', 'reason.policy-over'],
+  silent: ['silent', 'quarantined', 'quarantine-ended', 'heard', 'reason.policy-over'],
+  away: ['left', 'quarantined', 'quarantine-ended', 'heard', 'reason.policy-over'],
   paused: ['paused', 'resumed'],
   closed: ['retired', 'withdrawn', 'reopened', 'heard', 'reason.retired', 'reason.withdrawn'],
   registry: ['registry-away', 'registry-waits', 'wait-ended', 'registry-back'],

@@ -59,7 +59,7 @@ export function wordsOf(incident: Incident, t: Translate, nowMs: number): Incide
   const kind = incident.kind as Kind;
   const seconds = Math.round((instantOf(head, 'to') - incident.fromMs) / 1_000);
   const time = formatDuration(Math.max(1, seconds) * 1_000, t);
-  const facts = { ...parametersOf(head.arguments, t, nowMs), time };
+  const facts = { direction: 'import', ...parametersOf(head.arguments, t, nowMs), time };
   const clauses = [
     ...ownClauses(kind, facts, rest.length > 0, t),
     ...rest.map((text) => t(text.key as MessageKey, parametersOf(text.arguments, t, nowMs))),

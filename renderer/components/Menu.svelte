@@ -16,7 +16,7 @@
     /** Shows only the icon, by default three dots. */
     compact?: boolean;
     kind?: 'plain' | 'quiet';
-    size?: 'low' | 'normal';
+    size?: 'low' | 'normal' | 'high';
     disabled?: boolean;
   }
   const {
@@ -56,6 +56,7 @@
     >
       {#each allowed as item, index (item.text)}
         {#if item.divided === true && index > 0}<hr />{/if}
+        {#if item.heading !== undefined}<p class="heading small second">{item.heading}</p>{/if}
         <DropdownMenu.Item
           class="option"
           disabled={item.disabled === true || (item.does !== undefined && !canSend(item.does))}
@@ -75,6 +76,9 @@
 {/if}
 
 <style>
+  .heading {
+    padding: var(--space-1) var(--space-2);
+  }
   hr {
     margin: var(--space-1) calc(-1 * var(--space-1));
     border: 0;

@@ -11,6 +11,8 @@ export interface MenuItem {
   readonly disabled?: boolean;
   /** Starts a new group of items. */
   readonly divided?: boolean;
+  /** A line above the item, about its whole group. */
+  readonly heading?: string;
   /** As for a button: hides the item from people who may not send this request. */
   readonly does?: ControlMethod;
   readonly onselect: () => void;

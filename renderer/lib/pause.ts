@@ -1,5 +1,6 @@
-// Pausing and resuming from wherever it is offered: one click, and one click undoes it.
+// Pausing and resuming from wherever it is offered.
 
+import type { PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from './language.svelte.ts';
 import { carryOut } from './order.ts';
@@ -7,11 +8,20 @@ import { carryOut } from './order.ts';
 type Pauser = Pick<DaemonClient, 'pause' | 'resume'>;
 
 /** Pauses one cluster, or all (empty); `untilMs` by the daemon's clock: it goes on by itself then. */
-export function pause(daemon: Pauser, cluster: string, untilMs?: number): void {
+export function pause(
+  daemon: Pauser,
+  cluster: string,
+  untilMs?: number,
+  direction?: PauseDirection,
+): void {
   const { t } = language;
-  const order = daemon.pause({ cluster, ...(untilMs === undefined ? {} : { untilMs }) });
-  void carryOut(order, t, () =>
-    cluster === '' ? t('ui.pause.paused-all') : t('ui.pause.paused', { cluster }),
+  const order = daemon.pause({
+    cluster,
+    ...(untilMs === undefined ? {} : { untilMs }),
+    ...(direction && { direction }),
+  });
+  void carryOut(order, t, ({ exportPaused }) =>
+    t('health.pause.effect', { direction: exportPaused === true ? 'both' : 'import' }),
   );
 }
 

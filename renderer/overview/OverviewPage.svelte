@@ -1,6 +1,5 @@
 <!-- The overview: one verdict with its action, open incidents, four figures, and the topology. -->
 <script lang="ts">
-  import Pause from '@lucide/svelte/icons/pause';
   import Plus from '@lucide/svelte/icons/plus';
   import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
   import { renderText } from '../../proto/status/health.ts';
@@ -16,10 +15,10 @@
   import { keeping } from '../lib/keep-equal.ts';
   import { toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { pause } from '../lib/pause.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { overallState } from '../shell/overall-state.ts';
+  import PauseMenu from '../site/PauseMenu.svelte';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import { openInvitation } from '../sites/open-invitation.ts';
   import ActionButton from './ActionButton.svelte';
@@ -108,14 +107,12 @@
   {#snippet actions()}
     {#if verdict !== undefined}
       {#if pool?.figures?.pausedAll !== true}
-        <Button
-          does="pause"
-          icon={Pause}
+        <PauseMenu
+          site=""
+          isPaused={false}
+          label={t('ui.pause.pause')}
           size={verdict.action === undefined ? 'normal' : 'high'}
-          onclick={() => pause(daemon, '')}
-        >
-          {t('ui.pause.pause')}
-        </Button>
+        />
       {/if}
       {#if sites.length === 0 && pool?.registry?.reason === 'unreachable'}
         <!-- Without any other site, the address is probably wrong. -->

@@ -1,5 +1,6 @@
-<!-- When a pause ends: by hand, or by itself at a time that fits a night or an hour of work. -->
+<!-- What a pause stops, and when it ends: by hand, or by itself at a time that fits a night or an hour of work. -->
 <script lang="ts">
+  import { pauseDirections, type PauseDirection } from '../../proto/control/pause-choices.ts';
   import { timeOfDay } from '../../proto/status/health.ts';
   import { nextMorningMs } from '../../proto/text/next-morning.ts';
   import Choice from '../components/Choice.svelte';
@@ -28,6 +29,12 @@
     { value: 'morning', text: until(morningMs) },
   ]);
 
+  const paused = $derived(
+    cluster === ''
+      ? daemonState.state?.figures
+      : daemonState.state?.peers?.peers.find((peer) => peer.cluster === cluster),
+  );
+
   function choose(value: string): void {
     const ends: Readonly<Record<string, number | undefined>> = {
       hour: Date.now() + hourMs,
@@ -38,6 +45,15 @@
   }
 </script>
 
+<Choice
+  label={t('ui.pause.direction')}
+  value={paused?.exportPaused === true ? 'both' : 'import'}
+  options={pauseDirections.map((value) => ({
+    value,
+    text: t('ui.pause.stops', { direction: value }),
+  }))}
+  onchange={(direction: PauseDirection) => pause(daemon, cluster, untilMs, direction)}
+/>
 <Choice
   label={t('ui.pause.end')}
   value={untilMs === undefined ? 'never' : 'chosen'}

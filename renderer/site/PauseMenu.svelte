@@ -1,8 +1,8 @@
-<!-- Pauses the import from one site for a chosen time, or resumes it. An empty `site` stands for all. -->
+<!-- Pauses the import from a site, or both directions, for a chosen time, or resumes. An empty `site` stands for all. -->
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
-  import { nextMorningMs } from '../../proto/text/next-morning.ts';
+  import { pauseChoices } from '../../proto/control/pause-choices.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import { getHost } from '../lib/context.ts';
@@ -13,23 +13,25 @@
   interface Props {
     site: string;
     isPaused: boolean;
-    size?: 'low' | 'normal';
+    size?: 'low' | 'normal' | 'high';
+    label?: string;
   }
-  const { site, isPaused, size = 'normal' }: Props = $props();
+  const { site, isPaused, size = 'normal', label }: Props = $props();
   const { t } = language;
   const { daemon } = getHost();
-  const ends = {
-    hour: (nowMs: number) => nowMs + 3_600_000,
-    morning: nextMorningMs,
-    resumed: () => undefined,
-  };
   const items = $derived(
-    (['hour', 'morning', 'resumed'] as const).map((end) => ({
-      text: t(`ui.site.pause.${end}`),
+    pauseChoices.map(({ direction, end, untilMs }) => ({
+      text: t('health.pause.choice', { direction, end }),
+      ...(end === 'hour' && { divided: true, heading: t('health.pause.hint', { direction }) }),
       does: 'pause' as const,
       onselect: () => {
-        const untilMs = ends[end](Date.now());
-        pause(daemon, site, untilMs === undefined ? undefined : untilMs + daemonState.offsetMs);
+        const endMs = untilMs();
+        pause(
+          daemon,
+          site,
+          endMs === undefined ? undefined : endMs + daemonState.offsetMs,
+          direction,
+        );
       },
     })),
   );
@@ -37,7 +39,7 @@
 
 {#if !isPaused}
   <Menu
-    label={t(site === '' ? 'ui.site.pause.all' : 'ui.pause.pause')}
+    label={label ?? t(site === '' ? 'ui.site.pause.all' : 'ui.pause.pause')}
     icon={Pause}
     {size}
     {items}

@@ -60,8 +60,8 @@ describeShell('the tray', () => {
 
   it('pauses and resumes', async () => {
     const { tray } = stage;
-    await tray.click('For 1 hour');
-    await tray.waitFor(/: synchronisation is paused$/);
+    await tray.click('Import, for 1 hour');
+    await tray.waitFor(/: import is paused$/);
     const page = await shell.window();
     await page.getByRole('navigation').getByText('Paused').waitFor();
     await page

@@ -1,6 +1,7 @@
 // Sites that follow others through a third one.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { pausedReason } from '../../daemon/model/health-reason.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import { poll } from '../support/poll.ts';
@@ -58,6 +59,24 @@ describe('a site that follows another through a relay', () => {
     expect(sink.position).toEqual({ epoch: a.source.epoch, revision: a.source.revision });
     const link = b.replication.streams().find(({ cluster }) => cluster === 'origin');
     expect(link).toMatchObject({ state: 'connected', address: 'relay' });
+  });
+
+  it('stays connected and gets no change while the origin has paused its export', async () => {
+    const { stack, origin, sink } = await chain();
+    await using _ = stack;
+    await poll(() => truly(isEqual(origin.source, sink)), limitMs);
+    const heartbeat = vi.spyOn(sink, 'heartbeat');
+    const health = () => heartbeat.mock.lastCall?.[0].health;
+    Object.assign(origin.source, { isPausedFor: () => true });
+    origin.source.remove('i/a/1');
+    await poll(
+      () => truly(heartbeat.mock.calls.length > 2 && health()?.state === 'unknown'),
+      limitMs,
+    );
+    expect([sink.state, sink.removed, health()?.reason]).toEqual(['connected', [], pausedReason]);
+    Object.assign(origin.source, { isPausedFor: () => false });
+    await poll(() => truly(isEqual(origin.source, sink) && health()?.state === 'healthy'), limitMs);
+    expect(sink.snapshotsBegun).toBe(1);
   });
 
   it('is known to the origin', async () => {

@@ -10,11 +10,13 @@ it('shows on every page what is paused, until when, and what waits', async ({ op
     .getByRole('group', { name: 'shanghai' })
     .getByRole('button', { name: 'Pause' })
     .click();
-  await page.getByRole('menuitem', { name: 'Until I resume' }).click();
-  const line = page.getByText(/^shanghai has been paused since \d\d:\d\d/);
+  await page.getByRole('menuitem', { name: 'Import, until I resume' }).click();
+  const line = page.getByText(/^The import from shanghai has been paused since \d\d:\d\d/);
   await line.waitFor();
   await page.getByRole('combobox', { name: 'End of the pause' }).selectOption('for 1 hour');
-  await page.getByText(/^shanghai has been paused since \d\d:\d\d and resumes at /).waitFor();
+  await page
+    .getByText(/^The import from shanghai has been paused since \d\d:\d\d and resumes at /)
+    .waitFor();
   await visit('settings?section=pool');
   await line.waitFor();
   await page.locator('.field', { hasText: 'gossip.bind' }).locator('input').fill('0.0.0.0:7946');
@@ -220,8 +222,10 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
     .getByRole('group', { name: 'shanghai' })
     .getByRole('button', { name: 'Pause' })
     .click();
-  await page.getByRole('menuitem', { name: 'Until 08:00' }).click();
-  await page.getByText(/^shanghai has been paused since \d\d:\d\d and resumes at /).waitFor();
+  await page.getByRole('menuitem', { name: 'Import, until 08:00' }).click();
+  await page
+    .getByText(/^The import from shanghai has been paused since \d\d:\d\d and resumes at /)
+    .waitFor();
   // Let removals go.
   await clickTwice('Removals', 'Remove 12 …');
   await page.getByLabel('Type 12 to confirm').fill('12');

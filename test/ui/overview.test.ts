@@ -103,7 +103,9 @@ it('offers the command of a remedy as a button', async ({ open }) => {
   await page.getByRole('dialog', { name: /^Retire/ }).waitFor();
 });
 
-it('offers an invitation in the empty place, and a pause with one click', async ({ open }) => {
+it('offers an invitation in the empty place, and a pause that says what it stops', async ({
+  open,
+}) => {
   const alone = await open('empty', 'overview');
   await headlineOf(alone.page).toBe('No other site is in the pool');
   await pictureOf(alone.page).getByRole('button', { name: 'Invite a site' }).click();
@@ -117,7 +119,11 @@ it('offers an invitation in the empty place, and a pause with one click', async 
     .waitFor();
   await eventually(() => overflowing(page)).toEqual([]);
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  await headlineOf(page).toBe('Synchronisation is paused');
+  await page.getByRole('menuitem', { name: 'Import, for 1 hour' }).click();
+  await headlineOf(page).toBe('Import is paused');
+  await page.locator('summary', { hasText: 'changes here still go out' }).click();
+  await page.getByRole('combobox', { name: 'What is paused' }).selectOption('both directions');
+  await headlineOf(page).toBe('Both directions are paused');
   await page.getByRole('link', { name: /^Sites in sync 0 of 5; 5 paused/ }).waitFor();
   await page.getByRole('button', { name: 'Resume' }).first().click();
   await headlineOf(page).toBe('In sync with all 5 sites');

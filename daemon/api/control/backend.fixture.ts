@@ -396,6 +396,8 @@ function engineOf(
     },
     pause: (cluster, _untilMs, by) =>
       order(`pause ${cluster ?? 'all'}${by?.via === 'token' ? ` by ${by.name}` : ''}`),
+    quarantine: (cluster, isOn) => order(`quarantine ${cluster} ${isOn}`),
+    quarantineEffect: () => ({ copies: 3, losing: ['shop/orders 1.0.0'], unlisted: 0 }),
     stopWaiting: () => Promise.resolve(false),
     resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
     lookup: () => [],

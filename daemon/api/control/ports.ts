@@ -57,6 +57,8 @@ export interface ExportStatus {
   readonly reason: string;
   readonly sinceMs: number;
   readonly transport: 'subscribe' | 'push';
+  /** The site that passes our export on to the peer from its own copy of it. */
+  readonly mirror?: string;
   /** The last revision that the peer has acknowledged, if any. */
   readonly acknowledgedRevision: number | undefined;
   /** When digests last proved that the peer has the same content. */

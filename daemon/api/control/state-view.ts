@@ -1,6 +1,7 @@
 // The state of the daemon for the control API: sync, pool and health. Figures that were not
 // measured are missing.
 
+import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import type { Member as PoolMember, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { assess } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
@@ -25,6 +26,7 @@ import type {
   Summary,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { viewTolerance } from './cluster-view.ts';
+import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
 
 /** Returns the whole present state. */
@@ -79,6 +81,7 @@ export function conditionsOf(
     sync,
     ...sitesNotTaking(backend.exportStatuses()),
     exportStatuses: backend.exportStatuses(),
+    stillReceiving: stillReceiving(backend, sync),
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),
@@ -177,6 +180,7 @@ function viewFigures(
     servicesDown: isStrict ? engine.outages()?.length : engine.servicesDown(),
     copiesDayAgo: history.copiesDayAgo(),
     pausedAll: sync.pausedAll,
+    exportPaused: sync.exportPaused,
     pausedSinceMs: sync.pausedSinceMs,
     pausedUntilMs: sync.pausedUntilMs,
     withdrawn: sync.withdrawn === true,
@@ -279,7 +283,12 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
   const incoming = sync.peers.map((peer): Link => ({
     from: peer.cluster,
     to: own,
-    state: peer.paused || sync.pausedAll ? 'paused' : isRefused(peer) ? 'refused' : peer.link,
+    state:
+      peer.paused || sync.pausedAll || hasPausedExport(peer)
+        ? 'paused'
+        : isRefused(peer)
+          ? 'refused'
+          : peer.link,
     reason: peer.linkReason,
     sinceMs: peer.pausedSinceMs ?? peer.sinceMs,
     instances: peer.copies,
@@ -295,10 +304,14 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     renamed: peer.renamed,
     unexported: peer.unexported?.count,
   }));
+  const paused = new Set(
+    sync.peers.flatMap((peer) => (peer.exportPaused === true ? peer.cluster : [])),
+  );
+  for (const site of stillReceiving(backend, sync)) paused.delete(site);
   const outgoing = backend.exportStatuses().map((link): Link => ({
     from: own,
     to: link.cluster,
-    state: stateOf(link),
+    state: link.state === 'connected' && paused.has(link.cluster) ? 'paused' : stateOf(link),
     reason: link.reason,
     sinceMs: (link.state === 'connected' ? link.pausedSinceMs : undefined) ?? link.sinceMs,
     // The peer itself reports how many copies it has, and how fast they were.

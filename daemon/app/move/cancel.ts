@@ -40,7 +40,7 @@ export async function cancelMove(
   // A syncer that has started without its registry knows none of its instances, but their copies are still here.
   const copies = side?.state === 'current' ? 0 : (run.peer(to)?.copies ?? 0);
   const onlyNew = Math.max(counts?.onlyNew ?? 0, copies);
-  const { steps, refusal } = cancelPlan({
+  const { steps, refusal = run.pauseRefusal() } = cancelPlan({
     from,
     to,
     directory: run.second?.directory,

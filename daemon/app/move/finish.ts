@@ -60,7 +60,7 @@ export async function finishMove(
     unreached: thirdSites.filter((name) => !isHeard(name)),
   });
   // A person has decided already.
-  const refusal = run.ending === 'finishing' ? undefined : plan.refusal;
+  const refusal = run.ending === 'finishing' ? undefined : (run.pauseRefusal() ?? plan.refusal);
   const answer = { report, steps: plan.steps, refusal: refusal && stepOf(refusal) };
   if (request.dryRun) return answer;
   if (refusal !== undefined && !request.force) throw refusal;

@@ -108,6 +108,19 @@ export class MoveRun {
     );
   }
 
+  /** The end of a move removes the copies of one side, and a pause keeps their replacements from a third site. */
+  pauseRefusal(): SyncerError | undefined {
+    const { from, to } = this.move();
+    const sites = this.parts.engine
+      .status()
+      .peers.filter(
+        ({ cluster, exportPaused }) => exportPaused === true && ![from, to].includes(cluster),
+      )
+      .map(({ cluster }) => cluster)
+      .join(', ');
+    return sites === '' ? undefined : new SyncerError('move.export-paused', { sites });
+  }
+
   peer(site: string): PeerStatus | undefined {
     return this.parts.engine.status().peers.find(({ cluster }) => cluster === site);
   }

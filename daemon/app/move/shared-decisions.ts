@@ -149,8 +149,8 @@ export async function shareWithFirst(
 }
 
 function isShared(key: string): boolean {
-  const { paused, pausedAll, formerNames } = overrideKeys;
-  return [paused, pausedAll, formerNames].some((prefix) => key.startsWith(prefix));
+  const { paused, pausedAll, quarantined, formerNames } = overrideKeys;
+  return [paused, pausedAll, quarantined, formerNames].some((prefix) => key.startsWith(prefix));
 }
 
 async function sharedIn(store: Coordinator['store']): Promise<Readonly<Record<string, string>>> {

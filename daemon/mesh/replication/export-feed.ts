@@ -54,6 +54,8 @@ interface FeedOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly figures: StreamFigures;
+  /** During a pause, only what was begun before it is completed. */
+  readonly isPaused: () => boolean;
 }
 
 export class ExportFeed {
@@ -101,7 +103,7 @@ export class ExportFeed {
       case undefined:
         break;
     }
-    if (!source.ready) return undefined;
+    if (!source.ready || this.#options.isPaused()) return undefined;
     const position = this.#position;
     const entries =
       position?.epoch === source.epoch && position.revision <= source.revision

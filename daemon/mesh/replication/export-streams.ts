@@ -86,7 +86,8 @@ export class ExportStreams {
         const followers = session === undefined ? [] : figures.followers;
         const through = followers.map((follower) => {
           const pausedSinceMs = follower.report?.pausedSinceMs;
-          return { ...status, ...newFigures(), ...follower, pausedSinceMs, relay: status.cluster };
+          const way = { relay: status.cluster, mirror: status.cluster };
+          return { ...status, ...newFigures(), ...follower, pausedSinceMs, ...way };
         });
         return [status, ...through];
       },

@@ -199,15 +199,18 @@ export class ExporterSession {
     }
     this.#helloTimer?.cancel();
     this.#options.successors?.greeted(hello);
+    const whole = source;
+    const isPaused = (): boolean => whole.isPausedFor?.(hello.cluster) === true;
     source = source.offerFor?.(hello.cluster) ?? source;
     this.#options = { ...this.#options, source };
     // A window smaller than a frame would block the stream.
     this.#window.open(Math.min(limits.windowBytes, Math.max(limits.frameBytes, hello.windowBytes)));
-    this.#feed = new ExportFeed({ source, clock, limits, figures }, hello.position);
+    this.#feed = new ExportFeed({ source, clock, limits, figures, isPaused }, hello.position);
     figures.acknowledgedRevision =
       hello.position?.epoch === source.epoch ? hello.position.revision : undefined;
     this.#heartbeats = new OutgoingHeartbeats(this.#options, {
       peer: hello.cluster,
+      isPaused,
       heardMs: () => this.#heardMs,
       isFull: () => this.#isFull,
       hasSentAll: () => this.#feed?.isDone === true,

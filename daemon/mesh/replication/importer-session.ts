@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
+import { isPausedReason } from '../../model/health-reason.ts';
 import type { ImportSink, PeerHeartbeat } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';
@@ -274,7 +275,7 @@ export class ImporterSession {
     this.#lastBeat = { position, health, ...measured, quietMs, intervalMs };
     this.#isBeatOutdated = false;
     sink.heartbeat(this.#lastBeat);
-    this.#options.onHealth?.(health.state === 'healthy');
+    this.#options.onHealth?.(isSure(health));
     const echo = this.#echoOf(beat.senderTimeMs, receivedAtMs, provenEqual);
     if (this.#quiet === undefined) this.#answer(echo);
     else port.send(this.#quiet.sent(wantsDigests ? { ...echo, wantsDigests } : echo));
@@ -333,7 +334,7 @@ export class ImporterSession {
     this.#heardMs = clock.monotonicMs();
     if (this.#endsRefusal() || this.#lastBeat === undefined) return;
     if (!this.#isBeatOutdated) this.renew();
-    this.#options.onHealth?.(this.#lastBeat.health.state === 'healthy');
+    this.#options.onHealth?.(isSure(this.#lastBeat.health));
     this.#sendNews(quiet, this.#echoOf(0, clock.nowMs(), false));
   }
 
@@ -384,4 +385,9 @@ export class ImporterSession {
     this.#incoming.close();
     this.#options.port.end(end);
   }
+}
+
+/** During a pause, no other replica would send more. */
+function isSure({ state, reason }: PeerHeartbeat['health']): boolean {
+  return state === 'healthy' || isPausedReason(reason);
 }

@@ -2,6 +2,7 @@
 // the importer and its clock.
 
 import { bucketOf } from '../../model/digest.ts';
+import { isPausedReason, pausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -29,6 +30,7 @@ interface HeartbeatStream {
   /** When the last frame of the importer arrived, monotonic. */
   heardMs(): number;
   isFull(): boolean;
+  isPaused(): boolean;
   /** Whether the importer has been sent the whole export. */
   hasSentAll(): boolean;
   send(beat: HeartbeatContent): void;
@@ -149,7 +151,10 @@ export class OutgoingHeartbeats {
   /** The health that the heartbeats carry. */
   get #health(): ExportHealth {
     const { ready, health } = this.#options.source;
-    return ready ? (this.#quiet?.carried(health) ?? health) : starting;
+    if (this.#stream.isPaused()) return duringPause(health);
+    // A mirror that starts during a pause of the origin has nothing else to pass on.
+    if (!ready) return isPausedReason(health.reason) ? health : starting;
+    return this.#quiet?.carried(health) ?? health;
   }
 
   get #hasUrgentChange(): boolean {
@@ -227,6 +232,12 @@ const starting: ExportHealth = {
   state: 'unknown',
   reason: 'starting: nothing was read completely yet',
 };
+
+/** An unknown state proves no absence. The end of a move would remove copies whose replacements have not been sent. */
+function duringPause(health: ExportHealth): ExportHealth {
+  const move = health.move?.retired === undefined ? health.move : undefined;
+  return { ...health, state: 'unknown', reason: pausedReason, canary: undefined, move };
+}
 
 /** Returns the sum of two figures, if both were measured. */
 function sum(left: number | undefined, right: number | undefined): number | undefined {

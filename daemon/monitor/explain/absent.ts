@@ -195,6 +195,8 @@ function hasUnnamed({ unexported }: Site): boolean {
 }
 
 /** The link is being opened, or the export has not arrived completely. */
-function isBeingRead({ link, linkReason, isWhole, isOverdue = false }: Site): boolean {
+function isBeingRead(site: Site): boolean {
+  const { link, linkReason, isWhole, isOverdue = false } = site;
+  if (registryTrouble(site) === 'paused') return false;
   return link === 'connecting' ? linkReason === '' && !isOverdue : link === 'connected' && !isWhole;
 }

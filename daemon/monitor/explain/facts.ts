@@ -36,9 +36,10 @@ export interface WhyFacts extends SubjectFacts {
 }
 
 /** Returns why a connected site cannot vouch for what its registry has, if it cannot. */
-export function registryTrouble(site: Site | undefined): 'lost' | 'away' | undefined {
+export function registryTrouble(site: Site | undefined): 'lost' | 'away' | 'paused' | undefined {
   if (site?.link !== 'connected' || site.originHealth !== 'unknown') return undefined;
   const { code = '' } = decodeHealthReason(site.originReason);
+  if (code === 'paused') return code;
   if (isLoss(code)) return 'lost';
   return isResponding(code) || site.isWhole === false ? undefined : 'away';
 }

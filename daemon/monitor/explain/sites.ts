@@ -76,8 +76,8 @@ function lineOf(site: Site, counts: Counts): Text | undefined {
     return textOf('why.site.away', { link: site.link, since, count: counts.count });
   }
   if (site.excess !== undefined) return textOf('why.site.too-large');
-  if (site.isWhole === false) return textOf('why.site.not-read');
   const how = registryTrouble(site);
+  if (site.isWhole === false && how !== 'paused') return textOf('why.site.not-read');
   if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;
   if (site.paused) return textOf('why.site.paused', { ...counts });

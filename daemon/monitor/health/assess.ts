@@ -9,7 +9,6 @@ import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { strictCodes, type Severity, type TextValue } from '../../../proto/status/health.ts';
-import { shellWord } from '../../../proto/text/typed-text.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
@@ -17,7 +16,8 @@ import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
 import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { outageConditions } from './outage-conditions.ts';
-import { linksBetween, pauseFacts, peerConditions, withLongStop } from './peer-conditions.ts';
+import { pauseConditions } from './pause-conditions.ts';
+import { linksBetween, peerConditions, withLongStop } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { privateCopiesConditions, withCause } from './route-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
@@ -43,27 +43,20 @@ export function assess(input: HealthInput): readonly Condition[] {
     (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
   return [
     ...registryConditions(input.sync),
-    ...peers
-      .flatMap((peer) =>
-        peerConditions(peer, input.nowMs, input.admissions?.get(peer.cluster)).map((found) =>
-          withCause(
-            input.isStrict === true ? withLongStop(found, peer, input.nowMs) : found,
-            peer,
-            input,
-          ),
+    ...peers.flatMap((peer) =>
+      peerConditions(peer, input.nowMs, input.admissions?.get(peer.cluster)).map((found) =>
+        withCause(
+          input.isStrict === true ? withLongStop(found, peer, input.nowMs) : found,
+          peer,
+          input,
         ),
-      )
-      // A pause of all sites is one matter, and no site can be resumed by itself.
-      .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
+      ),
+    ),
     ...outageConditions(input.outages ?? []),
     ...linksBetween(peers),
     ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
-    ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
-      const facts = pauseFacts({ pausedSinceMs: sinceMs });
-      const values = { ...facts.values, own: shellWord(input.sync.cluster) };
-      return condition('paused-there', { ...facts, subject: cluster, values });
-    }),
+    ...pauseConditions(peers, input),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportStatuses ?? []),
     ...viewConditions(input.sync, peers, input.exportStatuses ?? []),
@@ -150,7 +143,6 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
     const values = { count: sync.foreignInstances };
     found.push(condition('withdrawn', { subject: '', values }));
   }
-  if (sync.pausedAll) found.push(condition('paused-all', { subject: '', ...pauseFacts(sync) }));
   const share = sync.leases.inTimeShare;
   if (share !== undefined && share < leasesInTimeShare) {
     found.push(

@@ -34,6 +34,8 @@ export interface HealthInput {
   readonly outages?: readonly Outage[] | undefined;
   /** Sites where a person has paused the import from here, if any. */
   readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
+  /** Sites that get our changes despite a pause in both directions. */
+  readonly stillReceiving?: readonly string[];
   /** Sites that have too little memory for our export, if any. */
   readonly refusedThere?: readonly string[];
   readonly exportStatuses?: readonly ReportedExport[];

@@ -1,11 +1,12 @@
 // Problems between us and one peer.
 
 import type { TextValue } from '../../../proto/status/health.ts';
+import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import type { Admission } from '../../mesh/directory/types.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
 import { causeOf } from '../../model/reason.ts';
 import type { PeerStatus } from '../../sync/types.ts';
-import { condition, type Condition, type ConditionFacts } from './condition.ts';
+import { condition, type Condition } from './condition.ts';
 
 /**
  * Heartbeats arrive every second. After this time without one, the figures of a connected link are
@@ -30,7 +31,7 @@ export function peerConditions(
   const found = [...linkConditions(peer, nowMs, admission)];
   const subject = peer.cluster;
   // What a silent peer last said about its registry is outdated.
-  if (peer.link === 'connected' && peer.originHealth === 'unknown') {
+  if (peer.link === 'connected' && peer.originHealth === 'unknown' && !hasPausedExport(peer)) {
     found.push(
       condition('peer-origin-unknown', {
         subject,
@@ -41,7 +42,7 @@ export function peerConditions(
   if (isRefused(peer)) {
     found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
   }
-  if (peer.paused) found.push(condition('peer-paused', { subject, ...pauseFacts(peer) }));
+  if (peer.quarantined === true) found.push(condition('peer-quarantined', { subject }));
   if (peer.unreachable !== undefined && peer.unreachable > 0) {
     found.push(condition('unreachable-copies', { subject, values: { count: peer.unreachable } }));
   }
@@ -87,25 +88,6 @@ export function isRefused({ excess, link }: PeerStatus): boolean {
 export function originCause(originReason: string): Readonly<Record<string, string>> {
   const [, code, detail] = /^([a-z-]+): (.*)$/s.exec(originReason) ?? [];
   return causeOf(code ?? 'other', detail ?? originReason);
-}
-
-/** Since when and until when something is paused, as far as that is known. */
-export function pauseFacts({
-  pausedSinceMs: sinceMs,
-  pausedUntilMs: untilMs,
-}: Pick<PeerStatus, 'pausedSinceMs' | 'pausedUntilMs'>): Pick<
-  ConditionFacts,
-  'sinceMs' | 'values'
-> {
-  return {
-    sinceMs,
-    values: {
-      begun: sinceMs === undefined ? 'unknown' : 'known',
-      begin: sinceMs === undefined ? '' : { atMs: sinceMs },
-      ends: untilMs === undefined ? 'never' : 'then',
-      end: untilMs === undefined ? '' : { atMs: untilMs },
-    },
-  };
 }
 
 function linkConditions(

@@ -1,6 +1,7 @@
 // The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
 // supervisor.
 
+import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -39,7 +40,7 @@ export function overallOf(
   if (present.some(isImpaired)) return 'degraded';
   if (held) return 'holding';
   if (present.length === 0) return 'alone';
-  if (present.some(({ paused }) => paused)) return 'paused';
+  if (present.some((peer) => peer.paused || hasPausedExport(peer))) return 'paused';
   if (backlog || !present.every((peer) => isInSync(peer, nowMs))) return 'catching-up';
   return 'in-sync';
 }
@@ -142,7 +143,10 @@ function main(
       if (!sync.pausedAll) {
         return textOf('health.sentence.partly', { good, total: present.length });
       }
-      return textOf('health.sentence.paused', { count: sync.foreignInstances });
+      return textOf('health.sentence.paused', {
+        direction: sync.exportPaused === true ? 'both' : 'import',
+        count: sync.foreignInstances,
+      });
     case 'alone':
       // A site that is away still is one of the pool.
       return textOf(`health.sentence.${sync.peers.length === 0 ? 'alone' : 'no-clusters'}`);

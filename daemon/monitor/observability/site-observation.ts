@@ -1,5 +1,6 @@
 // What the history of the sites records of the present: one state and four figures for each site.
 
+import { isPausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { Observation, ObservedSite } from '../../sync/measure/site-history.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
@@ -67,6 +68,7 @@ function peerState(peer: PeerStatus, sync: SyncStatus, nowMs: number): Stated {
   }
   if (isStale(peer, nowMs)) return { state: undefined };
   if (sync.condition.state !== 'answering') return { state: 'local-registry' };
+  if (isPausedReason(peer.originReason)) return { state: 'paused' };
   if (peer.originHealth === 'unknown') {
     return { state: peer.originReason.startsWith('starting') ? undefined : 'registry' };
   }

@@ -69,7 +69,7 @@ export function measureDelay(
   readBack.written(peer, event.source, event.ref, event.hash, {
     dueMs: plans.of(keyText)?.since.get(event.planned.copyId),
     // The time that a change waited for the end of a pause is no delay.
-    pausedUntilMs: state.peers.pauses.endedMs(peer.cluster),
+    pausedUntilMs: Math.max(state.peers.pauses.endedMs(peer.cluster), peer.resumedMs),
   });
 }
 

@@ -51,6 +51,11 @@ export function isStopped(
   return contentKey !== restoring && peers.isPaused(cluster);
 }
 
+/** Whether a copy is still up, although a person has taken those of its site out of service. */
+export function needsMark({ instance, stamp }: LocalCopy, peers: PeerRegistry): boolean {
+  return instance.status === 'UP' && peers.all.get(stamp.originCluster)?.isQuarantined === true;
+}
+
 export class Writer {
   readonly services: ServiceWriter;
   readonly #events = new Emitter<[WriteEvent]>();
@@ -132,6 +137,37 @@ export class Writer {
         state.view.putInstance(instance);
         const ref = { ...refOf({ ...service, serviceId: ensured.value }), instanceId };
         this.#events.emit({ type: 'restored', ref, copy, service, reason });
+        dirty.markWritten(keyText);
+        return result;
+      },
+    };
+  }
+
+  /** Marks a copy as out of service without the record of its instance, which is not kept across a restart. */
+  mark(keyText: string, planned: LocalCopy): WriteJob {
+    const { driver, state, role, dirty } = this.#options;
+    const { instanceId, serviceId } = planned.instance;
+    return {
+      key: copyJobKey(keyText, instanceId),
+      service: state.view.byId(serviceId)?.service.name ?? '',
+      instance: instanceId,
+      priority: priorities.update,
+      cluster: planned.stamp.originCluster,
+      contentKey: 'mark',
+      work: 'put',
+      run: async (signal) => {
+        const { service } = state.view.byId(serviceId) ?? {};
+        const copy = state.view.copy(planned.instance);
+        if (service === undefined || copy === undefined || !needsMark(copy, state.peers))
+          return undefined;
+        const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
+        const instance = driver.normalise({ ...copy.instance, status: 'OUTOFSERVICE', properties });
+        const result = await driver.putInstance(service, instance, signal);
+        if (!result.ok) {
+          this.#noteFailure(result.failure, serviceId, keyText);
+          return result;
+        }
+        state.view.putInstance(instance);
         dirty.markWritten(keyText);
         return result;
       },

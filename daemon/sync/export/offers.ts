@@ -26,7 +26,12 @@ export class OfferingLog extends ExportLog {
   readonly unexported = new Unexported();
   /** A follower may know of a successor before the leader does, whose rules have written the records. */
   successions: Successions | undefined;
+  pauses: { stopsExportTo(cluster: string): boolean } | undefined;
   readonly #offers = new Map<string, Offer>();
+
+  isPausedFor(cluster: string): boolean {
+    return cluster !== this.cluster && this.pauses?.stopsExportTo(cluster) === true;
+  }
 
   offerFor(cluster: string): ExportSource {
     // A replica of our own cluster needs everything, so that it can offer the same parts.

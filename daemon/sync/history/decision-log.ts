@@ -161,7 +161,7 @@ export class DecisionLog {
     }
     const { cause = '' } = trouble;
     // These belong to every start, or say nothing about the registry.
-    if (cause === 'starting' || cause === 'other') return;
+    if (cause === 'starting' || cause === 'paused' || cause === 'other') return;
     const isWait = cause === 'waiting_for_owners' || cause === 'suspicious_loss';
     const wasWait =
       open?.counters.waits !== undefined ||

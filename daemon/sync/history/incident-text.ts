@@ -48,9 +48,12 @@ function headOf(incident: Incident): Text {
   switch (kind) {
     case 'silent':
     case 'away':
-    case 'paused':
     case 'closed':
       return textOf(`incident.${kind}`, { ...span, ...whose, times, by });
+    case 'paused': {
+      const direction = textArgument(reason, 'direction') ?? 'import';
+      return textOf('incident.paused', { ...span, ...whose, times, by, direction });
+    }
     case 'registry':
     case 'origin': {
       const cause = textArgument(reason, 'cause') ?? '';

@@ -92,8 +92,8 @@ describe('incidents', () => {
        1 paused -
        9 resumed -`,
       [
-        'Synchronisation with all sites paused from 04:50:01 to 04:50:09.',
-        'Synchronisation with beijing paused from 04:50:00 to 04:50:09.',
+        'Import from all sites paused from 04:50:01 to 04:50:09.',
+        'Import from beijing paused from 04:50:00 to 04:50:09.',
       ],
     ],
     [
@@ -211,7 +211,7 @@ describe('incidents', () => {
     take(incidents, '0 paused beijing\n9 resumed beijing\n10 created wuhan ×150000');
     expect(notable(incidents)).toEqual([
       'Copies of wuhan: 150,000 added, at 04:50:10.',
-      'Synchronisation with beijing paused from 04:50:00 to 04:50:09.',
+      'Import from beijing paused from 04:50:00 to 04:50:09.',
     ]);
   });
 

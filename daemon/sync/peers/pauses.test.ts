@@ -41,3 +41,21 @@ describe('a pause', () => {
     expect(state.size).toBe(0);
   });
 });
+
+it('stops the export only on request, also at another replica and for a successor', () => {
+  const clock = new VirtualClock();
+  const overrides = localOverrides({ putState: () => undefined, deleteState: () => undefined });
+  const [here, replica] = [new Pauses(overrides, clock), new Pauses(overrides, clock)];
+  overrides.onWrite((key, value) => replica.take(key, value));
+  replica.successions = new Map([['b-2', { predecessors: ['b'], isProven: true }]]);
+  const stopped = () => ['b', 'b-2', 'c'].filter((site) => replica.stopsExportTo(site));
+  here.pause('b', undefined);
+  expect(stopped()).toEqual([]);
+  here.pause('b', undefined, 'both');
+  here.pause('b', clock.nowMs() + 1_000);
+  expect(stopped()).toEqual(['b', 'b-2']);
+  here.pause('b', undefined, 'import');
+  expect(stopped()).toEqual([]);
+  here.pause(undefined, undefined, 'both');
+  expect(stopped()).toHaveLength(3);
+});

@@ -1,5 +1,6 @@
 // Which peers a person has paused, since when and until when. Kept across restarts.
 
+import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -12,6 +13,8 @@ export interface Pause {
   readonly sinceMs?: number;
   /** Missing if it lasts until somebody resumes. */
   readonly untilMs?: number;
+  /** Missing if only the import is paused. */
+  readonly stopsExport?: true;
 }
 
 export class Pauses {
@@ -49,6 +52,13 @@ export class Pauses {
     return this.#pauses.get(this.#namesOf(cluster).find((name) => this.#pauses.has(name)));
   }
 
+  stopsExportTo(cluster: string): boolean {
+    if (this.#pauses.size === 0) return false;
+    return [undefined, ...this.#namesOf(cluster)].some(
+      (name) => this.#pauses.get(name)?.stopsExport === true,
+    );
+  }
+
   /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */
   endedMs(cluster: string): number {
     return Math.max(
@@ -56,11 +66,18 @@ export class Pauses {
     );
   }
 
-  /** Pauses one peer, or all. If it is already paused, only the end changes. */
-  pause(cluster: string | undefined, untilMs: number | undefined): void {
+  /** Pauses one peer, or all. If it is already paused, only the end changes, and the direction if one is given. */
+  pause(
+    cluster: string | undefined,
+    untilMs: number | undefined,
+    direction?: PauseDirection,
+  ): void {
+    const before = this.#pauses.get(cluster);
+    const stopsExport = direction === undefined ? before?.stopsExport : direction === 'both';
     const pause: Pause = {
-      sinceMs: this.#pauses.get(cluster)?.sinceMs ?? this.#clock.nowMs(),
+      sinceMs: before?.sinceMs ?? this.#clock.nowMs(),
       ...(untilMs === undefined ? {} : { untilMs }),
+      ...(stopsExport === true && { stopsExport }),
     };
     this.#set(cluster, pause);
     this.#overrides.putState(keyOf(cluster), JSON.stringify(pause));

@@ -1,4 +1,4 @@
-// All known peers, and what is stored about them: when each was last heard from, and which are away, paused or closed.
+// All known peers, and what is stored about them: when each was last heard from, and which are away, paused, quarantined or closed.
 
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
@@ -8,7 +8,11 @@ import { PeerState, type PeerObserver } from './peer-state.ts';
 
 const heardPrefix = 'peer-heard/';
 const awayPrefix = 'peer-away/';
-const { retired: retiredPrefix, withdrawn: withdrawnKey } = overrideKeys;
+const {
+  retired: retiredPrefix,
+  withdrawn: withdrawnKey,
+  quarantined: quarantinedPrefix,
+} = overrideKeys;
 
 /** How often the last contact is stored. After a restart, we assume that it was this much later. */
 const saveIntervalMs = 10_000;
@@ -25,6 +29,7 @@ export class PeerRegistry {
   readonly #away = new Map<string, number>();
   readonly pauses: Pauses;
   readonly #retired = new Set<string>();
+  readonly #quarantined = new Set<string>();
   #withdrawn = false;
 
   constructor(store: StateStore, overrides: OverrideStore, clock: Clock, observer: PeerObserver) {
@@ -70,6 +75,12 @@ export class PeerRegistry {
 
   #take(key: string, value: string | undefined): void {
     this.pauses.take(key, value);
+    if (key.startsWith(quarantinedPrefix)) {
+      const site = key.slice(quarantinedPrefix.length);
+      this.#markQuarantined(site, value !== undefined);
+      // It has come back since another replica received the command.
+      if (this.#peers.get(site)?.streamState === 'connected') this.setQuarantined(site, false);
+    }
     if (key === withdrawnKey) this.#withdrawn = value !== undefined;
     if (!key.startsWith(retiredPrefix)) return;
     const cluster = key.slice(retiredPrefix.length);
@@ -92,6 +103,7 @@ export class PeerRegistry {
       const awayUntilMs = this.#away.get(cluster);
       peer = new PeerState(cluster, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(cluster);
+      peer.isQuarantined = this.#quarantined.has(cluster);
       this.#peers.set(cluster, peer);
     }
     return peer;
@@ -112,6 +124,21 @@ export class PeerRegistry {
       this.#heard.set(cluster, heardMs + aheadMs);
       this.#store.putState(heardPrefix + cluster, String(heardMs + aheadMs));
     }
+  }
+
+  /** Returns whether that is a change. */
+  setQuarantined(cluster: string, isOn: boolean): boolean {
+    if (this.#quarantined.has(cluster) === isOn) return false;
+    this.#markQuarantined(cluster, isOn);
+    if (isOn) this.#overrides.putState(quarantinedPrefix + cluster, 'true');
+    else this.#overrides.deleteState(quarantinedPrefix + cluster);
+    return true;
+  }
+  #markQuarantined(cluster: string, isOn: boolean): void {
+    if (isOn) this.#quarantined.add(cluster);
+    else this.#quarantined.delete(cluster);
+    const peer = this.#peers.get(cluster);
+    if (peer !== undefined) peer.isQuarantined = isOn;
   }
 
   /** Whether `syncer withdraw` has removed all copies, so that none is written. */

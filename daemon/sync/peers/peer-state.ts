@@ -2,7 +2,7 @@
 // has been silent. Replication fills it through `ImportSink`; `sync/plan/desired-state.ts` and `sync/plan/evidence.ts` read it.
 
 import { isDeepStrictEqual } from 'node:util';
-import { decodeHealthReason } from '../../model/health-reason.ts';
+import { decodeHealthReason, isPausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type {
   CanaryChange,
@@ -43,12 +43,16 @@ export class PeerState implements ImportSink {
   readonly cluster: string;
   /** Set if a person has closed the site, or withdrawn all copies here: then none of its instances is wanted. */
   closed: 'retired' | 'withdrawn' | undefined;
+  /** See `Silence`. */
+  isQuarantined = false;
   /** Whether no earlier process has heard this site. */
   readonly isNew: boolean;
   /** When its last stream began, by the wall clock. For a stream of an earlier process, a time before its end. */
   connectedMs: number;
   /** When it has left the pool, according to another site. Only for display. */
   reportedLeftMs: number | undefined;
+  /** When it has last ended a pause of its export, by our wall clock. */
+  resumedMs = 0;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #records = new PeerRecords();
@@ -348,6 +352,8 @@ export class PeerState implements ImportSink {
     const { state, reason, move, unexported, registryNames } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
+    if (isPausedReason(reason) && !isPausedReason(health.reason))
+      this.resumedMs = this.#clock.nowMs();
     if (!isDeepStrictEqual(move, health.move)) return true;
     if ((unexported?.count ?? 0) !== (health.unexported?.count ?? 0)) return true;
     if (!isDeepStrictEqual(registryNames, health.registryNames)) return true;

@@ -13,6 +13,8 @@ export interface Silence {
   readonly silentForMs: number;
   /** How long this process has been listening. */
   readonly listeningForMs: number;
+  /** A person has taken its copies out of service. The countdown stays that of the policy. */
+  readonly isQuarantined?: boolean;
 }
 
 export type AbsencePhase =
@@ -36,6 +38,13 @@ const reconnectMs = 5_000;
 
 /** Applies `policy` to a silence (removal/README.md). */
 export function absencePhase(policy: AbsencePolicy, silence: Silence): AbsencePhase {
+  const found = phaseByPolicy(policy, silence);
+  return found.phase === 'kept' && silence.isQuarantined === true
+    ? { ...found, phase: 'quarantined' }
+    : found;
+}
+
+function phaseByPolicy(policy: AbsencePolicy, silence: Silence): AbsencePhase {
   if (silence.streamState === 'connected') return { phase: 'present' };
   if (silence.silentForMs < 0) return awayAsAnnounced(policy, -silence.silentForMs);
   const hasLeft = silence.streamState === 'left';

@@ -75,6 +75,10 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   /** The return that it announced, milliseconds since 1970, if any. */
   readonly awayUntilMs?: number | undefined;
   readonly paused: boolean;
+  /** Set if our changes are not sent to it either. */
+  readonly exportPaused?: true | undefined;
+  /** Set while a person has taken its copies out of service. */
+  readonly quarantined?: true | undefined;
   /** Milliseconds since 1970; missing if it is not paused, or the time is not known. */
   readonly pausedSinceMs?: number | undefined;
   /** When the pause ends by itself; missing if it lasts until somebody resumes. */
@@ -114,6 +118,7 @@ export interface SyncStatus {
   readonly conditionSinceMs: number;
   readonly pausedAll: boolean;
   /** As for a peer. */
+  readonly exportPaused?: true | undefined;
   readonly pausedSinceMs?: number | undefined;
   readonly pausedUntilMs?: number | undefined;
   /** True after `syncer withdraw`: all copies are removed, and none is written. */

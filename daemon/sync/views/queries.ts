@@ -31,6 +31,7 @@ import { explain } from './explain.ts';
 import { countServicesDown, presenceOf } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
+import { quarantineEffect } from './quarantine.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
@@ -106,6 +107,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       const gone = { service: '', endpoint: '' };
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
+    quarantineEffect: (cluster) => quarantineEffect(state, cluster),
     closing: (cluster) => closingServices(state, cluster),
     lookup: (service, instance) => lookupExport(log, service, instance),
     lookupOffered: (cluster, ...asked) =>

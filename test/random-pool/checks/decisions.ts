@@ -6,6 +6,7 @@ import type { Finding } from '../history.ts';
 import {
   allSites,
   hasReplicas,
+  isExportPaused,
   isHealthy,
   isMember,
   relaysBetween,
@@ -52,6 +53,8 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
       );
     const isPaused = site.decisions.every(({ paused }) => paused.includes(name));
     if (isPaused && peer?.paused === false && peer.unheard !== true) undone('pause');
+    const isSent = peer !== undefined && peer.unheard !== true && peer.exportPaused !== true;
+    if (isExportPaused(site, other) && isSent) undone('export-pause');
     const isExpelled = isMember(site) && other.expulsion?.knownAt.includes(site.id) === true;
     if (isExpelled && state.pool?.expelled.includes(name) !== true) undone('expulsion');
     const isWitness = (one: Site): boolean =>

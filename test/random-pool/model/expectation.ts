@@ -13,7 +13,13 @@ import {
   type Site,
 } from './model.ts';
 
-export type Barrier = 'export-rule' | 'import-rule' | 'withdrawal' | 'pause' | 'membership';
+export type Barrier =
+  | 'export-rule'
+  | 'import-rule'
+  | 'withdrawal'
+  | 'pause'
+  | 'export-pause'
+  | 'membership';
 
 export interface Expectation {
   /** What certainly forbids a new copy. */
@@ -39,7 +45,7 @@ export function expectationOf(model: Model, instance: Instance, registry: string
     answers.withdrawal,
     instance.state === 'running' ? 'no' : 'yes',
   ]);
-  const isStuck = any([answers.pause, answers.membership]) !== 'no';
+  const isStuck = any([answers.pause, answers['export-pause'], answers.membership]) !== 'no';
   return {
     barriers,
     isRemovable:
@@ -54,9 +60,10 @@ export function expectationOf(model: Model, instance: Instance, registry: string
 function barriersBetween(
   origin: Site,
   site: Site,
-  { service, registry: home }: Instance,
+  instance: Instance,
   registry: string,
 ): Readonly<Record<Barrier, Answer>> {
+  const { service, registry: home } = instance;
   /** What an operator has said about one name of a site may or may not hold for its other names. */
   const names = (listed: readonly string[], name: string, named: Site): Answer => {
     if (listed.includes(name)) return 'yes';
@@ -90,6 +97,18 @@ function barriersBetween(
     if (!paused.includes(allSites)) return against(paused, home, origin, site);
     return origin === site ? 'maybe' : 'yes';
   };
+  const sendsNothing = ({ pausedBoth = [] }: Decisions): Answer => {
+    const answer = pausedBoth.includes(allSites)
+      ? 'yes'
+      : against(pausedBoth, registry, site, origin);
+    // What the other site had received before, it may write at any time.
+    const isCertain =
+      instance.unsentTo?.includes(site.id) === true &&
+      !origin.isReleased &&
+      !origin.wasRestored &&
+      origin !== site;
+    return answer === 'yes' && !isCertain ? 'maybe' : answer;
+  };
   const withdraws = ({ isWithdrawn }: Decisions): Answer => {
     if (!isWithdrawn) return 'no';
     return registry === site.name ? 'yes' : 'maybe';
@@ -98,6 +117,7 @@ function barriersBetween(
     'export-rule': decided(origin, home, withholds),
     'import-rule': decided(site, registry, refuses),
     pause: decided(site, registry, pauses),
+    'export-pause': decided(origin, home, sendsNothing),
     withdrawal: agreed(site.decisions.map(withdraws)),
     membership: any([locksOut(origin, site), locksOut(site, origin)]),
   };

@@ -16,6 +16,8 @@ export interface Instance {
   readonly registry: string;
   state: 'running' | 'deregistered' | 'crashed';
   status: 'UP' | 'DOWN';
+  /** The sites to which the export has been paused ever since it registered. */
+  unsentTo?: readonly string[];
 }
 
 export interface Decisions {
@@ -23,6 +25,8 @@ export interface Decisions {
   imports: readonly Rule[];
   /** Names of sites, or `allSites`. */
   paused: readonly string[];
+  /** Those of `paused` to which nothing is sent either. */
+  pausedBoth?: readonly string[];
   isWithdrawn: boolean;
   tokens: readonly string[];
 }
@@ -119,7 +123,7 @@ export function createMachine(name: string): Machine {
   return { name, state: 'running', faults: [], backup: undefined, hasLostKey: false };
 }
 
-export function addInstance({ instances }: Model, site: Site, service: string): void {
+export function addInstance({ instances, sites }: Model, site: Site, service: string): void {
   instances.push({
     endpoint: `rest://203.0.113.1:${8000 + instances.length}`,
     service,
@@ -127,8 +131,18 @@ export function addInstance({ instances }: Model, site: Site, service: string): 
     registry: site.homes[service]!,
     state: 'running',
     status: 'UP',
+    // A replica that was out of reach may learn of a pause late.
+    unsentTo: sites
+      .filter((other) => site.recent.outage !== true && isExportPaused(site, other))
+      .map(({ id }) => id),
   });
 }
+
+export const isExportPaused = ({ decisions, isReleased }: Site, { name }: Site): boolean =>
+  !isReleased &&
+  decisions.every(
+    ({ pausedBoth = [] }) => pausedBoth.includes(allSites) || pausedBoth.includes(name),
+  );
 
 /** Changes the decisions of a site. Unless that is certain, the former ones stay possible. */
 export function decide(

@@ -14,7 +14,9 @@ import {
   outcomeOf,
   values,
   when,
+  type Choice,
   type Operations,
+  type Place,
   type Target,
 } from './operation.ts';
 
@@ -34,17 +36,38 @@ const pausedBy = ({ site, other }: Target): string => (other === site ? allSites
 const naming = (verb: string, name: string): string =>
   name === allSites ? verb : `${verb} ${name}`;
 
+/** The manual does not say how a pause of all sites combines with that of one. */
+function pausable(place: Place): readonly Choice[] {
+  const paused = possibly(place.site, 'paused');
+  return [...when(paused.length === 0), ...when(!paused.includes(allSites), others(place))];
+}
+const resuming = (name: string) => (before: Decisions) => ({
+  ...removing('paused', name)(before),
+  ...(before.pausedBoth && { pausedBoth: before.pausedBoth.filter((one) => one !== name) }),
+});
+
 export const decisions: Operations = {
   pause: {
     requests: ['pause'],
-    // The manual does not say how a pause of all sites combines with that of one.
-    choices(place) {
-      const paused = possibly(place.site, 'paused');
-      return [...when(paused.length === 0), ...when(!paused.includes(allSites), others(place))];
-    },
+    choices: pausable,
     run: (target) => outcomeOf(target.syncer.run(naming('pause', pausedBy(target)))),
     apply: (target, isCertain) =>
       decide(target.site, isCertain, adding('paused', pausedBy(target))),
+  },
+  'pause-both': {
+    choices: (place) => when(!place.site.isReleased, pausable(place)),
+    run: (target) =>
+      outcomeOf(target.syncer.run(naming('pause --direction both', pausedBy(target)))),
+    apply(target, isCertain) {
+      // An earlier pause may have ended since.
+      for (const instance of target.model.instances) {
+        if (instance.site === target.site.id) instance.unsentTo = [];
+      }
+      decide(target.site, isCertain, (before) => ({
+        ...adding('paused', pausedBy(target))(before),
+        pausedBoth: [...new Set([...(before.pausedBoth ?? []), pausedBy(target)])],
+      }));
+    },
   },
   resume: {
     requests: ['resume'],
@@ -52,10 +75,9 @@ export const decisions: Operations = {
     run: ({ syncer, value }) => outcomeOf(syncer.run(naming('resume', value))),
     apply({ model, site, value }, isCertain) {
       const { names = [] } = model.sites.find((one) => one.names.includes(value)) ?? {};
-      decide(site, isCertain, removing('paused', value));
+      decide(site, isCertain, resuming(value));
       // That also ends the pauses that a successor has inherited.
-      for (const name of names.slice(0, names.indexOf(value)))
-        decide(site, false, removing('paused', name));
+      for (const name of names.slice(0, names.indexOf(value))) decide(site, false, resuming(name));
     },
   },
   withdraw: {
@@ -74,6 +96,16 @@ export const decisions: Operations = {
     choices: (place) => others(place, ({ machines }) => !machines.some(isRunning)),
     run: ({ syncer, other }) => outcomeOf(syncer.run(`retire ${other.name} --yes`)),
     apply: ({ site, other }) => void (site.recent.retired ??= []).push(other.id),
+  },
+  // Nothing changes in the model: no copy may be removed, and all have their status again once the site is back.
+  quarantine: {
+    requests: ['quarantine'],
+    choices: (place) =>
+      when(
+        !place.site.isReleased,
+        others(place, ({ machines }) => !machines.some(isRunning)),
+      ),
+    run: ({ syncer, other }) => outcomeOf(syncer.run(`quarantine ${other.name}`)),
   },
   // These three change nothing in the model: only the removals of instances that have ended may ever wait.
   'approve-held': { requests: ['approve'], run: command('held approve --all') },

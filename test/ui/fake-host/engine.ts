@@ -103,14 +103,30 @@ export function engineOf(situation: Situation, changed: () => void) {
       changed();
       return ids.length;
     },
-    pause(cluster = '', untilMs) {
-      pauses.set(cluster, { sinceMs: pauses.get(cluster)?.sinceMs ?? clock.nowMs(), untilMs });
+    pause(cluster = '', untilMs, _by, direction) {
+      const stopsExport =
+        direction === undefined
+          ? pauses.get(cluster)?.stopsExport
+          : direction === 'both' || undefined;
+      pauses.set(cluster, {
+        sinceMs: pauses.get(cluster)?.sinceMs ?? clock.nowMs(),
+        untilMs,
+        stopsExport,
+      });
       changed();
     },
     resume(cluster) {
       if (cluster === undefined) pauses.clear();
       else pauses.delete(cluster);
       changed();
+    },
+    quarantine(cluster, isOn) {
+      situation.quarantined[isOn ? 'add' : 'delete'](cluster);
+      changed();
+    },
+    quarantineEffect(cluster) {
+      const names = Array.from(filtered(situation.rows, { cluster }), ({ key }) => key.name);
+      return { copies: names.length, losing: [...new Set(names)].slice(0, 2), unlisted: 0 };
     },
     async stopWaiting() {
       const wasWaiting = situation.isWaiting;
@@ -148,6 +164,7 @@ function statusOf(situation: Situation): SyncStatus {
       : { state: 'answering' },
     conditionSinceMs: startMs - (isWaiting ? 25_000 : 7_318_000),
     pausedAll: pauses.has(''),
+    exportPaused: pauses.get('')?.stopsExport,
     pausedSinceMs: pauses.get('')?.sinceMs,
     pausedUntilMs: pauses.get('')?.untilMs,
     serviceNames: countsOf(situation.rows).names,

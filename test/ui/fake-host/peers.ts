@@ -47,6 +47,8 @@ export function peerOf(site: Site, situation: Situation, held: number): PeerStat
     held,
     expiresAtMs: site.link === 'silent' ? startMs + 559_000 : undefined,
     paused: pause !== undefined,
+    exportPaused: pause?.stopsExport,
+    quarantined: situation.quarantined.has(site.name) || undefined,
     pausedSinceMs: pause?.sinceMs,
     pausedUntilMs: pause?.untilMs,
     lag: lagOf(site.medianMs, startMs),

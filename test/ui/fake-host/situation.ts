@@ -12,6 +12,7 @@ import { makeActivity } from './story.ts';
 interface Pause {
   readonly sinceMs: number;
   readonly untilMs: number | undefined;
+  readonly stopsExport?: true | undefined;
 }
 
 export interface Situation {
@@ -25,6 +26,7 @@ export interface Situation {
   readonly pauses: Map<string, Pause>;
   /** The ids of the held copies that a person keeps. */
   readonly kept: Set<string>;
+  readonly quarantined: Set<string>;
   sites: readonly Site[];
   rows: readonly InstanceRow[];
   move: Move | undefined;
@@ -48,6 +50,7 @@ export function situationOf(scenario: Scenario, frozenMs: number | undefined): S
     activity: [...makeActivity(scenario, rows, startMs)],
     pauses: new Map(paused.map(({ name }) => [name, pause])),
     kept: new Set(),
+    quarantined: new Set(),
     sites,
     rows,
     move: isMoving ? move : undefined,

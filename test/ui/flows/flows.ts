@@ -85,7 +85,7 @@ export async function pauseALink(
 ): Promise<void> {
   await goTo(page, `link?from=${from}&to=${to}`, from);
   await page.getByRole('button', { name: 'Pause' }).first().click();
-  await page.getByRole('menuitem', { name: 'Until I resume' }).click();
+  await page.getByRole('menuitem', { name: 'Import, until I resume' }).click();
   await page.getByRole('button', { name: 'Resume' }).first().waitFor();
   const serviceId = await elsewhere.service({ serviceName: 'parked' });
   await elsewhere.instance(serviceId, { endpoints: ['rest://10.5.5.5:5555'] });

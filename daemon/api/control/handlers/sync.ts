@@ -1,5 +1,6 @@
 // Requests by which people steer synchronisation: held removals, pauses, retiring a site.
 
+import { pauseDirections, type PauseDirection } from '../../../../proto/control/pause-choices.ts';
 import type {
   ControlServiceServer,
   HeldSelection as HeldSelectionMessage,
@@ -9,6 +10,8 @@ import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { longestAbsenceMs } from '../../../model/records.ts';
 import { idsOfGroup } from '../../../sync/removal/held-review.ts';
 import type { HeldSelection } from '../../../sync/types.ts';
+import { requirePausableExport } from '../export-pause.ts';
+import { quarantineSite } from '../quarantine-site.ts';
 import { closeSite } from '../retire-site.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
@@ -28,15 +31,22 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
     keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
       count: await engine.keep(selectionOf(backend, selection), untilMs, by),
     })),
-    pause: serve.unary(async ({ cluster, untilMs }, _signal, by) => {
-      engine.pause(knownPeer(backend, cluster), endOfPause(untilMs, backend.clock.nowMs()), by);
+    pause: serve.unary(async ({ cluster, untilMs, direction: asked }, _signal, by) => {
+      const [site, direction] = [knownPeer(backend, cluster), directionOf(asked)];
+      if (site !== undefined && direction === 'both') requirePausableExport(backend, site);
+      engine.pause(site, endOfPause(untilMs, backend.clock.nowMs()), by, direction);
       await storage.confirmOverrides();
-      return pausedNow(backend);
+      return pausedNow(backend, cluster);
     }),
     resume: serve.unary(async ({ cluster }, _signal, by) => {
       engine.resume(knownPeer(backend, cluster), by);
       await storage.confirmOverrides();
-      return pausedNow(backend);
+      return pausedNow(backend, cluster);
+    }),
+    quarantine: serve.unary(async (request, _signal, by) => {
+      const outcome = quarantineSite(backend, request, by);
+      if (request.action !== 'plan') await storage.confirmOverrides();
+      return outcome;
     }),
     stopWaiting: serve.unary(async (_request, _signal, by) => ({
       ended: await engine.stopWaiting(by),
@@ -55,6 +65,12 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
       return { dismissed };
     }),
   } satisfies Partial<ControlServiceServer>;
+}
+
+function directionOf(asked: string | undefined): PauseDirection | undefined {
+  const direction = pauseDirections.find((each) => each === asked);
+  if (direction !== undefined || asked === undefined) return direction;
+  throw wrongArgument('direction', asked, pauseDirections.join(', '));
 }
 
 function endOfPause(untilMs: number | undefined, nowMs: number): number | undefined {
@@ -76,10 +92,11 @@ function knownPeer({ engine }: ControlBackend, cluster: string): string | undefi
   throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
 }
 
-function pausedNow({ engine }: ControlBackend): PauseResponse {
+function pausedNow({ engine }: ControlBackend, cluster: string): PauseResponse {
   const status = engine.status();
   return {
     pausedAll: status.pausedAll,
+    exportPaused: (status.peers.find((peer) => peer.cluster === cluster) ?? status).exportPaused,
     pausedClusters: status.peers.filter((peer) => peer.paused).map((peer) => peer.cluster),
   };
 }

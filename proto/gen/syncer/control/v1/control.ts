@@ -394,7 +394,11 @@ export interface Figures {
     | number
     | undefined;
   /** All services of the registry, counted in the same way. */
-  services?: number | undefined;
+  services?:
+    | number
+    | undefined;
+  /** Set if the pause of all sites is in both directions. */
+  exportPaused?: boolean | undefined;
 }
 
 /** From a change in the origin's registry until a consumer's read at the other one shows it, over a window. */
@@ -521,7 +525,15 @@ export interface Peer {
     | number
     | undefined;
   /** Services that it cannot export; absent: none, or it does not say. */
-  unexported?: number | undefined;
+  unexported?:
+    | number
+    | undefined;
+  /** Set if a pause here also keeps our changes from it. */
+  exportPaused?:
+    | boolean
+    | undefined;
+  /** Set while an operator has taken its copies out of service. */
+  quarantined?: boolean | undefined;
 }
 
 export interface Route {
@@ -1075,7 +1087,25 @@ export interface PauseRequest {
   /** Empty: all. */
   cluster: string;
   /** Of a pause: when it ends by itself. Absent: when somebody resumes. */
-  untilMs?: number | undefined;
+  untilMs?:
+    | number
+    | undefined;
+  /** Of a pause: `import` or `both`. Absent: `import`, but a pause that is in force keeps its direction. */
+  direction?: string | undefined;
+}
+
+export interface QuarantineRequest {
+  cluster: string;
+  /** `plan` changes nothing, `start`, `end`. */
+  action: string;
+}
+
+export interface QuarantineResponse {
+  copies: number;
+  /** The services that have no other instance up here. */
+  losing: string[];
+  /** Copies that `end` does not bring back, because their status at the site is not known. */
+  unlisted: number;
 }
 
 export interface StopWaitingRequest {
@@ -1089,6 +1119,8 @@ export interface StopWaitingResponse {
 export interface PauseResponse {
   pausedAll: boolean;
   pausedClusters: string[];
+  /** Set if the site of the request, or all sites, are paused in both directions. */
+  exportPaused?: boolean | undefined;
 }
 
 export interface CloseSiteRequest {
@@ -4221,6 +4253,7 @@ function createBaseFigures(): Figures {
     servicesDown: undefined,
     copiesDayAgo: undefined,
     services: undefined,
+    exportPaused: undefined,
   };
 }
 
@@ -4303,6 +4336,9 @@ export const Figures: MessageFns<Figures> = {
     }
     if (message.services !== undefined) {
       writer.uint32(336).uint64(message.services);
+    }
+    if (message.exportPaused !== undefined) {
+      writer.uint32(560).bool(message.exportPaused);
     }
     return writer;
   },
@@ -4528,6 +4564,14 @@ export const Figures: MessageFns<Figures> = {
             message.services = longToNumber(reader.uint64());
             continue;
           }
+          case 70: {
+            if (tag !== 560) {
+              break;
+            }
+
+            message.exportPaused = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4571,6 +4615,7 @@ export const Figures: MessageFns<Figures> = {
     message.servicesDown = object.servicesDown ?? undefined;
     message.copiesDayAgo = object.copiesDayAgo ?? undefined;
     message.services = object.services ?? undefined;
+    message.exportPaused = object.exportPaused ?? undefined;
     return message;
   },
 };
@@ -4844,6 +4889,8 @@ function createBasePeer(): Peer {
     impaired: undefined,
     renamed: undefined,
     unexported: undefined,
+    exportPaused: undefined,
+    quarantined: undefined,
   };
 }
 
@@ -4962,6 +5009,12 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.unexported !== undefined) {
       writer.uint32(496).uint64(message.unexported);
+    }
+    if (message.exportPaused !== undefined) {
+      writer.uint32(560).bool(message.exportPaused);
+    }
+    if (message.quarantined !== undefined) {
+      writer.uint32(568).bool(message.quarantined);
     }
     return writer;
   },
@@ -5283,6 +5336,22 @@ export const Peer: MessageFns<Peer> = {
             message.unexported = longToNumber(reader.uint64());
             continue;
           }
+          case 70: {
+            if (tag !== 560) {
+              break;
+            }
+
+            message.exportPaused = reader.bool();
+            continue;
+          }
+          case 71: {
+            if (tag !== 568) {
+              break;
+            }
+
+            message.quarantined = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5340,6 +5409,8 @@ export const Peer: MessageFns<Peer> = {
     message.impaired = object.impaired ?? undefined;
     message.renamed = object.renamed ?? undefined;
     message.unexported = object.unexported ?? undefined;
+    message.exportPaused = object.exportPaused ?? undefined;
+    message.quarantined = object.quarantined ?? undefined;
     return message;
   },
 };
@@ -10907,7 +10978,7 @@ export const CountResponse: MessageFns<CountResponse> = {
 };
 
 function createBasePauseRequest(): PauseRequest {
-  return { cluster: "", untilMs: undefined };
+  return { cluster: "", untilMs: undefined, direction: undefined };
 }
 
 export const PauseRequest: MessageFns<PauseRequest> = {
@@ -10917,6 +10988,9 @@ export const PauseRequest: MessageFns<PauseRequest> = {
     }
     if (message.untilMs !== undefined) {
       writer.uint32(17).double(message.untilMs);
+    }
+    if (message.direction !== undefined) {
+      writer.uint32(26).string(message.direction);
     }
     return writer;
   },
@@ -10950,6 +11024,14 @@ export const PauseRequest: MessageFns<PauseRequest> = {
             message.untilMs = reader.double();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.direction = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10969,6 +11051,153 @@ export const PauseRequest: MessageFns<PauseRequest> = {
     const message = createBasePauseRequest();
     message.cluster = object.cluster ?? "";
     message.untilMs = object.untilMs ?? undefined;
+    message.direction = object.direction ?? undefined;
+    return message;
+  },
+};
+
+function createBaseQuarantineRequest(): QuarantineRequest {
+  return { cluster: "", action: "" };
+}
+
+export const QuarantineRequest: MessageFns<QuarantineRequest> = {
+  encode(message: QuarantineRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cluster !== "") {
+      writer.uint32(10).string(message.cluster);
+    }
+    if (message.action !== "") {
+      writer.uint32(18).string(message.action);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QuarantineRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQuarantineRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cluster = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.action = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<QuarantineRequest>): QuarantineRequest {
+    return QuarantineRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QuarantineRequest>): QuarantineRequest {
+    const message = createBaseQuarantineRequest();
+    message.cluster = object.cluster ?? "";
+    message.action = object.action ?? "";
+    return message;
+  },
+};
+
+function createBaseQuarantineResponse(): QuarantineResponse {
+  return { copies: 0, losing: [], unlisted: 0 };
+}
+
+export const QuarantineResponse: MessageFns<QuarantineResponse> = {
+  encode(message: QuarantineResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.copies !== 0) {
+      writer.uint32(8).uint64(message.copies);
+    }
+    for (const v of message.losing) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.unlisted !== 0) {
+      writer.uint32(24).uint64(message.unlisted);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QuarantineResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQuarantineResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.copies = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.losing.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.unlisted = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<QuarantineResponse>): QuarantineResponse {
+    return QuarantineResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QuarantineResponse>): QuarantineResponse {
+    const message = createBaseQuarantineResponse();
+    message.copies = object.copies ?? 0;
+    message.losing = object.losing?.map((e) => e) || [];
+    message.unlisted = object.unlisted ?? 0;
     return message;
   },
 };
@@ -11072,7 +11301,7 @@ export const StopWaitingResponse: MessageFns<StopWaitingResponse> = {
 };
 
 function createBasePauseResponse(): PauseResponse {
-  return { pausedAll: false, pausedClusters: [] };
+  return { pausedAll: false, pausedClusters: [], exportPaused: undefined };
 }
 
 export const PauseResponse: MessageFns<PauseResponse> = {
@@ -11082,6 +11311,9 @@ export const PauseResponse: MessageFns<PauseResponse> = {
     }
     for (const v of message.pausedClusters) {
       writer.uint32(18).string(v!);
+    }
+    if (message.exportPaused !== undefined) {
+      writer.uint32(24).bool(message.exportPaused);
     }
     return writer;
   },
@@ -11115,6 +11347,14 @@ export const PauseResponse: MessageFns<PauseResponse> = {
             message.pausedClusters.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.exportPaused = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11134,6 +11374,7 @@ export const PauseResponse: MessageFns<PauseResponse> = {
     const message = createBasePauseResponse();
     message.pausedAll = object.pausedAll ?? false;
     message.pausedClusters = object.pausedClusters?.map((e) => e) || [];
+    message.exportPaused = object.exportPaused ?? undefined;
     return message;
   },
 };
@@ -16760,6 +17001,16 @@ export const ControlServiceService = {
     responseSerialize: (value: PauseResponse): Buffer => Buffer.from(PauseResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PauseResponse => PauseResponse.decode(value),
   },
+  /** Marks the copies of a site that is not connected as out of service, until it connects again. */
+  quarantine: {
+    path: "/syncer.control.v1.ControlService/Quarantine" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: QuarantineRequest): Buffer => Buffer.from(QuarantineRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): QuarantineRequest => QuarantineRequest.decode(value),
+    responseSerialize: (value: QuarantineResponse): Buffer => Buffer.from(QuarantineResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): QuarantineResponse => QuarantineResponse.decode(value),
+  },
   /** Ends the wait for applications after the registry has lost instances. */
   stopWaiting: {
     path: "/syncer.control.v1.ControlService/StopWaiting" as const,
@@ -17223,6 +17474,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Stops writing for one peer or for all; leases are renewed on. */
   pause: handleUnaryCall<PauseRequest, PauseResponse>;
   resume: handleUnaryCall<PauseRequest, PauseResponse>;
+  /** Marks the copies of a site that is not connected as out of service, until it connects again. */
+  quarantine: handleUnaryCall<QuarantineRequest, QuarantineResponse>;
   /** Ends the wait for applications after the registry has lost instances. */
   stopWaiting: handleUnaryCall<StopWaitingRequest, StopWaitingResponse>;
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
@@ -17681,6 +17934,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: PauseResponse) => void,
+  ): ClientUnaryCall;
+  /** Marks the copies of a site that is not connected as out of service, until it connects again. */
+  quarantine(
+    request: QuarantineRequest,
+    callback: (error: ServiceError | null, response: QuarantineResponse) => void,
+  ): ClientUnaryCall;
+  quarantine(
+    request: QuarantineRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: QuarantineResponse) => void,
+  ): ClientUnaryCall;
+  quarantine(
+    request: QuarantineRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: QuarantineResponse) => void,
   ): ClientUnaryCall;
   /** Ends the wait for applications after the registry has lost instances. */
   stopWaiting(

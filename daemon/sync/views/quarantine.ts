@@ -1,0 +1,27 @@
+// What consumers here lose while the copies of a site are out of service.
+
+import type { QuarantineResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { isAlias } from '../../model/stamp.ts';
+import type { SyncState } from '../plan/state.ts';
+
+export function quarantineEffect({ view, peers }: SyncState, cluster: string): QuarantineResponse {
+  const peer = peers.all.get(cluster);
+  const effect: QuarantineResponse = { copies: 0, losing: [], unlisted: 0 };
+  for (const keyText of view.keysWithCopiesOf(cluster)) {
+    const local = view.byKey(keyText);
+    if (local === undefined) continue;
+    let hasOther = local.natives.values().some(({ status }) => status === 'UP');
+    for (const { instance, stamp } of local.copies.values()) {
+      if (stamp.originCluster !== cluster) hasOther ||= instance.status === 'UP';
+      else if (!isAlias(instance)) {
+        effect.copies += 1;
+        const source = peer?.service(stamp.originService);
+        if (source?.instances.has(stamp.originInstance) !== true) effect.unlisted += 1;
+      }
+    }
+    if (!hasOther) effect.losing.push(serviceTitle(local.service));
+  }
+  effect.losing.sort();
+  return effect;
+}
