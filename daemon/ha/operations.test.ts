@@ -22,6 +22,7 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
     leader: more.leader === undefined ? undefined : entry(more.leader, 1),
     foreign: undefined,
     leaderlessMs: more.leader === undefined ? 700 : undefined,
+    prefer: (node: string) => void calls.push(`prefer ${node}`),
     async handOver() {
       calls.push('hand over');
       clock.after(200, () => (leadership.leader = entry('two', 2)));
@@ -47,8 +48,8 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
   } as unknown as EtcdClient;
   const pool = {
     answer: () => undefined,
-    async query() {
-      await leadership.handOver();
+    async query(name: string) {
+      if (name === 'syncer-hand-over') await leadership.handOver();
       return { responses: [{ from: 'two', payload: Buffer.from('done') }] };
     },
     async forceLeave(node: string) {
@@ -130,6 +131,24 @@ describe('the operations of a cluster', () => {
       expect(calls).toEqual(['hand over']);
     },
   );
+
+  it('prefers the chosen replica before it hands over, and fails if another one wins', async () => {
+    const { operations, calls, settle } = setUp({ leader: 'one' });
+    await expect(settle(operations.transferLeader('three'))).rejects.toMatchObject({
+      code: 'cluster.cannot-lead',
+      parameters: { node: 'three', leader: 'two' },
+    });
+    expect(calls).toEqual(['prefer three', 'hand over']);
+  });
+
+  it('keeps the leader if it is the chosen one, or if the chosen one does not run', async () => {
+    const { operations, calls } = setUp({ leader: 'one', dead: ['three'] });
+    expect(await operations.transferLeader('one')).toEqual({ from: 'one', to: 'one' });
+    await expect(operations.transferLeader('three')).rejects.toMatchObject({
+      code: 'cluster.cannot-lead',
+    });
+    expect(calls).toEqual([]);
+  });
 
   it('refuses a hand-over if nobody leads or no other replica is alive', async () => {
     const nobody = setUp().operations.transferLeader();

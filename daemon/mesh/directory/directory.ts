@@ -157,7 +157,7 @@ export class Directory {
   /** Returns what the names in a setting stand for now: the site or its successors, whichever is alive, or else all. */
   resolve(names: readonly string[]): readonly string[] {
     const resolved = names.flatMap((name) => {
-      const all = [name, ...this.successors.successorsOf(name)];
+      const all = this.successors.withSuccessors(name);
       if (all.length === 1) return all;
       const syncers = this.syncers().filter(({ status }) => status === 'alive');
       const alive = all.filter((site) => syncers.some(({ info }) => info.cluster === site));

@@ -40,6 +40,11 @@ export class Successors {
     );
   }
 
+  /** Returns the sites that a name in a setting stands for. */
+  withSuccessors(site: string): readonly string[] {
+    return [site, ...this.successorsOf(site)];
+  }
+
   /** Our own predecessors are a setting, whatever another replica says. */
   greeted({
     cluster,

@@ -294,7 +294,7 @@ export class Links {
 
   get #pinned(): readonly string[] {
     const { through, directory, closedPool } = this.#options;
-    const sites = through.flatMap((site) => [site, ...directory.successors.successorsOf(site)]);
+    const sites = through.flatMap((site) => directory.successors.withSuccessors(site));
     return sites.includes(closedPool.site) ? [] : sites;
   }
 
