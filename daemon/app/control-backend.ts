@@ -104,6 +104,8 @@ export function controlBackend(
           ? (parts.storage.state().markers ?? [])
           : undefined,
     }),
+    consumerNames: (peer, request, timeoutMs) =>
+      replication.consumerNames(peer, request, timeoutMs),
     lookup: (peer, request, timeoutMs) => lookupAtPeer(replication, peer, request, timeoutMs),
     onChange(listener) {
       const stops = [membership.onChange(listener), replication.onChange(listener)];

@@ -27,6 +27,7 @@ import type {
   Rewritten,
   ServiceRow,
   Trace,
+  TriedAddress,
 } from './types/rows.ts';
 import type { SyncStatus } from './types/status.ts';
 
@@ -67,6 +68,12 @@ export interface Queries {
   prepareDifferences(): boolean;
   explain(subject: string): Promise<Explanation>;
   trace(row: InstanceRow): Trace;
+  /** Connects to the addresses that these services have, at one site or at all. They are named as in `InstanceFilter`. */
+  tryAddresses(
+    services: readonly string[],
+    cluster: string | undefined,
+    signal: AbortSignal,
+  ): Promise<{ readonly addresses: TriedAddress[]; readonly omitted: number }>;
   /** The rewritten endpoints that have this host, in lower case, at the other end. */
   rewrittenAt(host: string): Iterable<Rewritten>;
   /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */

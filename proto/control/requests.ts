@@ -155,6 +155,7 @@ export const requests = {
         id: name,
         compact: z.boolean().optional(),
         strict: z.boolean().optional(),
+        name: name.optional(),
       }),
     },
   },
@@ -184,11 +185,22 @@ export const requests = {
     routes: { instance: body({ instanceId: name, serviceId: name }) },
   },
   explain: { role: 'viewer', replicas: 'leader', routes: { explain: body({ subject: name }) } },
-  why: { role: 'viewer', replicas: 'leader', routes: { why: body({ subject: name }) } },
+  why: {
+    role: 'viewer',
+    replicas: 'leader',
+    routes: { why: body({ subject: name, service: name.optional() }) },
+  },
   getImpact: {
     role: 'viewer',
     replicas: 'leader',
     routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
+  },
+  getServiceUse: { role: 'viewer', replicas: 'leader', routes: { serviceUse: body({ id: name }) } },
+  // Like the self-checks, it takes no address from the caller.
+  tryAddresses: {
+    role: 'viewer',
+    replicas: 'leader',
+    routes: { tryAddresses: body({ services: z.array(name).max(1000), site: name }) },
   },
   suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
   plan: {

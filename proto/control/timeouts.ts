@@ -11,6 +11,8 @@ const moveTimeoutMs = (): number => 600_000;
 /** The requests that need more than the default. */
 const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Method>) => number } = {
   getImpact: slow,
+  getServiceUse: slow,
+  tryAddresses: slow,
   plan: slow,
   previewRules: slow,
   applyRules: slow,

@@ -165,6 +165,7 @@ export function fixtureBackend(
     poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
     troubles: () => [],
     consumersOf: undefined,
+    consumerNames: async () => ({ names: [] }),
     moves: {
       secondDaemon: () => undefined,
       health: () => undefined,
@@ -402,6 +403,7 @@ function engineOf(
     resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
     lookup: () => [],
     lookupOffered: () => [],
+    tryAddresses: async () => ({ addresses: [], omitted: 0 }),
     exported: () => undefined,
     asked: () => undefined,
     onChange: listen,

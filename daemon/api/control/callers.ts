@@ -1,5 +1,6 @@
 // Asks the registry here who uses its services.
 
+import type { Callers } from '../../../proto/gen/syncer/control/v1/impact.ts';
 import type { Consumer, ServiceRef, BuiltInFeatures } from '../../registry/driver.ts';
 import { inBatches } from '../../support/batches.ts';
 import type { SyncEngine } from '../../sync/types.ts';
@@ -37,4 +38,15 @@ export async function askCallers(
     if (signal?.aborted === true || !timeout.aborted) throw error;
   }
   return found;
+}
+
+/** Joins the consumers of the versions of a service. They are unknown unless the registry has told about each. */
+export function callersAmong(
+  consumers: ReadonlyMap<string, readonly Consumer[]>,
+  serviceIds: Iterable<string>,
+): Callers | undefined {
+  const lists = Array.from(serviceIds, (serviceId) => consumers.get(serviceId));
+  if (lists.length === 0 || lists.includes(undefined)) return undefined;
+  const names = lists.flatMap((list = []) => list.map(({ name }) => name));
+  return { names: [...new Set(names)].sort() };
 }

@@ -87,7 +87,14 @@ describe('if shanghai fails', () => {
           c: [{ name: 'x', serviceId: 'ended' }],
         })[serviceId],
     });
-    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([undefined, ['cart'], []]);
+    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([['cart'], undefined, []]);
+  });
+
+  it('a called service comes first, also from beyond the limit', async () => {
+    const consumersOf: ImpactSources['consumersOf'] = async ({ serviceId }) =>
+      serviceId === 'stock' ? [{ name: 'cart' }] : [];
+    const sources = { ...sourcesOf(['a shanghai', 'a shanghai', 'stock shanghai']), consumersOf };
+    expect((await ask(sources, 'shanghai', 1)).services).toMatchObject([{ name: 'stock' }]);
   });
 
   it('the answer is not current while the registry is unknown', async () => {
@@ -103,4 +110,8 @@ it('for this site, an instance that a rule leaves out still runs elsewhere', asy
 
 it('rejects an unknown site', async () => {
   await expect(ask(sourcesOf([]), 'shangai')).rejects.toMatchObject({ code: 'request.not-found' });
+});
+
+it('still lists the services of a silent site whose copies are out of service', async () => {
+  expect(await ask(sourcesOf(['orders silent quarantined']), 'silent')).toMatchObject({ lost: 1 });
 });

@@ -13,7 +13,7 @@ import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
-import { askCallers, type CallerSources } from './callers.ts';
+import { askCallers, callersAmong, type CallerSources } from './callers.ts';
 import type { SiteViews } from './site-views.ts';
 
 export interface ImpactSources extends CallerSources {
@@ -58,17 +58,19 @@ export async function impactOf(
       return service === undefined ? [] : [{ supply, service }];
     })
     .sort((a, b) => worstFirst(a.service, b.service));
-  const listed = limit === 0 ? affected : affected.slice(0, limit);
   const current = status.condition.state === 'answering';
-  const asked = current ? listed.slice(0, maxAskedServices).map(({ supply }) => supply) : [];
+  const asked = current ? affected.slice(0, maxAskedServices).map(({ supply }) => supply) : [];
   const callers = await callersOf(sources, asked, signal);
+  const services = affected
+    .map(({ supply, service }) => ({ ...service, callers: callers.get(supply) }))
+    .sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
   const count = (outcome: string): number =>
     affected.filter(({ service }) => service.outcome === outcome).length;
   return {
     cluster,
     own,
     current,
-    services: listed.map(({ supply, service }) => ({ ...service, callers: callers.get(supply) })),
+    services: limit === 0 ? services : services.slice(0, limit),
     lost: count('lost'),
     versionsLost: count('version-lost'),
     uncertain: count('uncertain'),
@@ -85,11 +87,16 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
       .filter((peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused)
       .map(({ cluster }) => cluster),
   ]);
+  const isCutOff = status.peers.some(
+    ({ cluster, link }) => cluster === failing && link !== 'connected',
+  );
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
-    if (row.instance.status !== 'UP' || row.state === 'quarantined') continue;
+    const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);
+    if (!isLost && (row.instance.status !== 'UP' || row.state === 'quarantined')) continue;
     // If this site fails, it does not matter which instances its own consumers get.
-    if (row.state === 'left-out' && failing !== status.cluster && !standsIn(row, failing)) continue;
+    const isLeftOut = row.state === 'left-out' && failing !== status.cluster;
+    if (isLeftOut && !isLost && !standsIn(row, failing)) continue;
     const { key, originCluster, state } = row;
     const name = withoutVersion(serviceKeyText(key));
     const id = status.ignoresCase === true ? name.toLowerCase() : name;
@@ -106,6 +113,11 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
     } else supply.remainingVersions.add(key.version);
   }
   return [...supplies.values()].filter(({ instances }) => instances > 0);
+}
+
+/** A site that has failed already must not look harmless because its copies were taken out of service, or removed. */
+function isOutOfService({ state, stateReason }: InstanceRow): boolean {
+  return state === 'quarantined' || stateReason?.key === 'reason.policy-over';
 }
 
 /** Whether an instance has no copy only because it is also registered at the failing site. */
@@ -136,6 +148,7 @@ function judge(supply: Supply): ImpactedService | undefined {
   if (versions.length === 0) return undefined;
   const { name, app, environment } = key;
   const service = {
+    id: withoutVersion(serviceKeyText(key)),
     name,
     app,
     environment,
@@ -147,6 +160,10 @@ function judge(supply: Supply): ImpactedService | undefined {
   if (remainingVersions.size > 0) return { ...service, outcome: 'version-lost', versions };
   if (uncertainSites.size === 0) return { ...service, outcome: 'lost' };
   return { ...service, outcome: 'uncertain', remainingAt: [...uncertainSites].sort() };
+}
+
+function isCalled({ callers }: ImpactedService): boolean {
+  return (callers?.names.length ?? 0) > 0;
 }
 
 function worstFirst(a: ImpactedService, b: ImpactedService): number {
@@ -163,17 +180,10 @@ async function callersOf(
   sources: ImpactSources,
   supplies: readonly Supply[],
   signal: AbortSignal,
-): Promise<ReadonlyMap<Supply, Callers>> {
+): Promise<ReadonlyMap<Supply, Callers | undefined>> {
   const services = supplies.flatMap(({ key: { domain, project }, serviceIds }) =>
     Array.from(serviceIds, (serviceId) => ({ domain, project, serviceId })),
   );
   const consumers = await askCallers(sources, services, callersTimeoutMs, signal);
-  const found = new Map<Supply, Callers>();
-  for (const supply of supplies) {
-    const lists = Array.from(supply.serviceIds, (serviceId) => consumers.get(serviceId));
-    if (lists.length === 0 || lists.includes(undefined)) continue;
-    const names = lists.flatMap((list = []) => list.map(({ name }) => name));
-    found.set(supply, { names: [...new Set(names)].sort() });
-  }
-  return found;
+  return new Map(supplies.map((supply) => [supply, callersAmong(consumers, supply.serviceIds)]));
 }

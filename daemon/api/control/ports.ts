@@ -30,6 +30,8 @@ import type { SyncEngine } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type {
+  ConsumerNames,
+  ConsumerNamesRequest,
   LookupRequest,
   LookupResponse,
   MoveFacts,
@@ -134,6 +136,12 @@ export interface ControlBackend {
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
   moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
+  /** Asks another site for the names of some services there. Rejects if it does not answer. */
+  consumerNames(
+    site: string,
+    request: ConsumerNamesRequest,
+    timeoutMs: number,
+  ): Promise<ConsumerNames>;
   /** Returns the current facts for the self-checks. */
   checkContext(): CheckContext;
   /**

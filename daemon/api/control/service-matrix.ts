@@ -24,6 +24,7 @@ import { compareStrings } from '../../support/compare-strings.ts';
 import { takePage } from './page.ts';
 import { pageOf } from './page-request.ts';
 import { ServiceCells } from './service-cells.ts';
+import { ruleDecisions } from './service-rules.ts';
 
 /** All versions of a service. */
 interface Row {
@@ -72,7 +73,10 @@ export function serviceMatrix(
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
   return {
-    rows: takePage(shown, worstFirst, page).rows.map((row) => viewRow(row, sites, cells, request)),
+    rows: takePage(shown, worstFirst, page).rows.map((row) => ({
+      ...viewRow(row, sites, cells, request),
+      ...(request.id !== '' && { rules: { decisions: ruleDecisions(row.versions, presence) } }),
+    })),
     total: shown.length,
     groups: countHealths(shown),
     views: Object.fromEntries(
@@ -158,8 +162,10 @@ function idOf(service: ServicePresence): string {
 function filterOf(request: ServiceMatrixRequest, cells: ServiceCells): (row: Row) => boolean {
   const { id, app, site, text } = request;
   const lower = text.toLowerCase();
+  const name = request.name?.toLowerCase();
   return (row) =>
     (id === '' || row.id === id || row.serviceIds.includes(id)) &&
+    (name === undefined || row.lowerName === name) &&
     (app === '' || row.key.app === app) &&
     (row.lowerName.includes(lower) ||
       row.lowerApp.includes(lower) ||

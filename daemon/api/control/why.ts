@@ -40,11 +40,18 @@ const shownDecisions = 20;
 /** The longest wait for other sites. */
 const lookupTimeoutMs = 2_000;
 
-export async function why(sources: WhySources, subject: string): Promise<WhyAnswer> {
+/** `service` tells services of one name apart, as in `InstanceFilter`. */
+export async function why(
+  sources: WhySources,
+  subject: string,
+  service?: string,
+): Promise<WhyAnswer> {
   const { engine, audit } = sources;
   const question = questionOf(engine, subject);
   const present = presentFacts(engine, (ignoresCase) =>
-    matchingInstances(engine, question, ignoresCase),
+    service === undefined
+      ? matchingInstances(engine, question, ignoresCase)
+      : [...engine.instances({ service })],
   );
   const rows = present.instances;
   // The subject may be the name of a service here, or else the id of an instance.
@@ -86,7 +93,7 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     total: listed.length,
     history: facts.decisions.map(viewActivity),
     view: viewOf(listed),
-    probe: probeOf(listed),
+    probe: probeOf(listed, sources.clock.nowMs()),
   };
 }
 

@@ -85,7 +85,7 @@ export function listAddresses(syncers: readonly Syncer[], weDialOut: boolean): S
 }
 
 /**
- * Returns the hosts of each site. It leaves out the private address of a site that dials out, and of any site if we dial
+ * Returns the hosts of each site. It leaves out the private address of a site that dials out, and of any other site if we dial
  * out from the same private network: that may well lead to a machine of our own.
  */
 export function routableHosts(
@@ -101,7 +101,7 @@ export function routableHosts(
   for (const { address, info } of syncers) {
     const network = privateNetworkOf(address);
     const isRoutable = network === undefined || (info.dialsOut !== true && network !== ownNetwork);
-    if (isRoutable) add(info.cluster, address);
+    if (isRoutable || info.cluster === own?.info.cluster) add(info.cluster, address);
   }
   for (const { cluster, address } of named) add(cluster, address.host);
   return hosts;

@@ -45,4 +45,6 @@ it('leaves out private addresses that may lead to a machine of our own', () => {
   };
   expect(hostsFrom(own)).toEqual(['203.0.113.9', '192.168.7.1', '10.1.0.1']);
   expect(hostsFrom(edge(own))).toEqual(['203.0.113.9', '10.1.0.1']);
+  const { directory } = directoryWith({ node: own.name, members: () => [edge(own)] });
+  expect(directory.hostsOf('own')).toEqual(['192.168.1.10']);
 });

@@ -24,6 +24,7 @@ export const replicationService = {
   subscribe: { ...ReplicationServiceService.subscribe, ...bytesOnly },
   push: { ...ReplicationServiceService.push, ...bytesOnly },
   lookup: ReplicationServiceService.lookup,
+  getConsumerNames: ReplicationServiceService.getConsumerNames,
   getMoveFacts: ReplicationServiceService.getMoveFacts,
   getGossipAddress: ReplicationServiceService.getGossipAddress,
 } as const satisfies ServiceDefinition;

@@ -2,10 +2,7 @@
 
 import { Client } from '@grpc/grpc-js';
 import type { ChannelOptions, MethodDefinition, ServiceError } from '@grpc/grpc-js';
-import type {
-  MoveFacts,
-  MoveFactsRequest,
-} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type {} from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportRecord } from '../../model/records.ts';
 import { pingOptions } from '../transport/grpc-servers.ts';
 import type { Channel } from '../transport/types.ts';
@@ -97,15 +94,16 @@ export function lookupRecords(
   });
 }
 
-/** Returns a peer's part of the report of a move. Rejects with the gRPC error. */
-export function askMoveFacts(
+/** Makes one call that has one answer. */
+export function askOnce<Request, Response>(
   options: PeerClientOptions,
-  request: MoveFactsRequest,
+  method: MethodDefinition<Request, Response>,
+  request: Request,
   timeoutMs: number,
-): Promise<MoveFacts> {
+): Promise<Response> {
   const deadline = Date.now() + timeoutMs;
   return withClient({ ...options, more: pingOptions }, (client) =>
-    unary(client, replicationService.getMoveFacts, request, deadline),
+    unary(client, method, request, deadline),
   );
 }
 

@@ -3,6 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type {
+  ConsumerNames,
+  ConsumerNamesRequest,
   GossipAddress,
   MoveFacts,
   MoveFactsRequest,
@@ -16,7 +18,7 @@ import type { Caller } from '../transport/types.ts';
 import { Dialer } from './dialer.ts';
 import { ExportStreams } from './export-streams.ts';
 import type { ExporterFrame, PredecessorDirectory, StreamEnd } from './frames.ts';
-import { refuseImpostor } from './grpc-service.ts';
+import { refuseImpostor, replicationService } from './grpc-service.ts';
 import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { ImportStream, openImport } from './import-stream.ts';
 import type { ImporterPort } from './importer-session.ts';
@@ -27,7 +29,7 @@ import type { StreamStatus } from './stream-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
 import { createPeerCalls, type Peer, type ReplicationPeer } from './peer-calls.ts';
 import { probeHeaders } from './probe.ts';
-import { askMoveFacts, lookupRecords, type PeerClientOptions } from './peer-client.ts';
+import { askOnce, lookupRecords, type PeerClientOptions } from './peer-client.ts';
 import { PushAcceptor } from './push-acceptor.ts';
 import { limitedEnd, Mirror } from './mirror.ts';
 import type { Followed } from './mirror.ts';
@@ -57,6 +59,7 @@ export interface ReplicationOptions {
   readonly through?: () => readonly string[];
   readonly lookup: LookupSource;
   readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
+  readonly consumerNames?: (request: ConsumerNamesRequest) => ConsumerNames;
   /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
   /** It listens from `start` until `stop`. */
@@ -99,6 +102,12 @@ export interface Replication {
   ): Promise<LookupAnswer>;
   /** Returns a peer's part of the report of a move. Rejects like `lookup`. */
   moveFacts(cluster: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
+  /** Returns the names that consumers at a peer ask for. Rejects like `lookup`. */
+  consumerNames(
+    cluster: string,
+    request: ConsumerNamesRequest,
+    timeoutMs: number,
+  ): Promise<ConsumerNames>;
   /** Calls `listener` when a stream's state changes. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
@@ -248,6 +257,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       serveReplication(transport, {
         lookup: options.lookup,
         moveFacts: options.moveFacts,
+        consumerNames: options.consumerNames,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
         onSubscribe: (caller, port) =>
@@ -309,7 +319,11 @@ export function createReplication(options: ReplicationOptions): Replication {
     lookup: (name, query, limit, timeoutMs) =>
       ask(name, (client) => lookupRecords(client, query, limit, timeoutMs)),
     moveFacts: (name, request, timeoutMs) =>
-      ask(name, (client) => askMoveFacts(client, request, timeoutMs)),
+      ask(name, (client) => askOnce(client, replicationService.getMoveFacts, request, timeoutMs)),
+    consumerNames: (name, request, timeoutMs) =>
+      ask(name, (client) =>
+        askOnce(client, replicationService.getConsumerNames, request, timeoutMs),
+      ),
 
     onChange: changes.on,
 

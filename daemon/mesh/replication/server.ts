@@ -6,6 +6,8 @@ import type { handleUnaryCall, Metadata, ServerOptions } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import { errorMessage } from '../../../proto/error-message.ts';
 import type {
+  ConsumerNames,
+  ConsumerNamesRequest,
   GossipAddress,
   LookupRequest,
   LookupResponse,
@@ -36,6 +38,7 @@ export interface ReplicationServerOptions {
   readonly lookupHeaders?: () => Metadata;
   /** Answers a site that makes the report of a move. */
   readonly moveFacts?: ((request: MoveFactsRequest) => Promise<MoveFacts>) | undefined;
+  readonly consumerNames?: ((request: ConsumerNamesRequest) => ConsumerNames) | undefined;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;
   /** Called when a peer requests our export. */
@@ -73,6 +76,15 @@ export function serveReplication(transport: Transport, options: ReplicationServe
       (error: unknown) => callback({ code: status.UNAVAILABLE, details: errorMessage(error) }),
     );
   };
+  const getConsumerNames: handleUnaryCall<ConsumerNamesRequest, ConsumerNames> = (
+    call,
+    callback,
+  ) => {
+    const refusal = refuseImpostor(transport.callerAt(call.getPeer()), call.request.site);
+    if (options.consumerNames === undefined) callback({ code: status.UNIMPLEMENTED });
+    else if (refusal !== undefined) callback({ code: status.PERMISSION_DENIED });
+    else callback(null, options.consumerNames(call.request));
+  };
   const getGossipAddress: handleUnaryCall<unknown, GossipAddress> = (_call, callback) => {
     if (options.gossipAddress === undefined) callback({ code: status.UNIMPLEMENTED });
     else void options.gossipAddress.then((address) => callback(null, address));
@@ -91,6 +103,7 @@ export function serveReplication(transport: Transport, options: ReplicationServe
         decode: decodeExporterFrame,
       })) as UntypedHandleCall,
     lookup: lookup as UntypedHandleCall,
+    getConsumerNames: getConsumerNames as UntypedHandleCall,
     getMoveFacts: getMoveFacts as UntypedHandleCall,
     getGossipAddress: getGossipAddress as UntypedHandleCall,
   };

@@ -59,7 +59,7 @@ it('fails only if no site answers', async () => {
   const unknown = { cluster: 'unknown', syncers: [] };
   expect(await run({ sites: [down, unknown] })).toEqual({
     'peer:down': expect.stringMatching(
-      /^warn Its RPC port .* cannot be reached.*gossip port/,
+      /^warn Its RPC port .* cannot be reached.*, nor can its gossip port/,
     ) as string,
     'peer:unknown': expect.stringMatching(/^warn Its address is unknown/) as string,
     peers: 'fail None of the 2 other sites answers.',

@@ -53,7 +53,7 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   if (worst === undefined) {
     return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
   }
-  const texts = failures.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
+  const texts = troubleTexts(failures);
   if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
   if (stream !== undefined && !found.some((one) => one.answers)) {
     texts.push(textOf('doctor.text.peer-indirect'));
@@ -64,6 +64,32 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
     text: joined(texts),
     remedy: textOf(remedies[worst.kind], { cluster }),
   };
+}
+
+/** Ports that cannot be reached for the same reason share one sentence. */
+function troubleTexts(failures: SyncerFinding['failures']): Text[] {
+  const groups = Map.groupBy(failures, ({ kind, values }, index) =>
+    kind === 'unreachable' || (kind === 'gossip-closed' && values.udp !== 'yes')
+      ? values.detail
+      : index,
+  );
+  return [...groups.values()].flatMap((group) => {
+    const addresses = (wanted: ProbeFailure): string =>
+      group
+        .flatMap(({ kind, values: { address } }) =>
+          kind === wanted && typeof address === 'string' ? address : [],
+        )
+        .join(', ');
+    const [rpc, gossip] = [addresses('unreachable'), addresses('gossip-closed')];
+    if (rpc === '' || gossip === '') {
+      return group.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
+    }
+    return textOf('doctor.trouble.all-ports', {
+      rpc,
+      gossip,
+      detail: group[0]?.values.detail ?? '',
+    });
+  });
 }
 
 /** Returns several sentences, at least one, as one text. */

@@ -137,3 +137,15 @@ it.each<[string, RegExp, Pool]>([
 ])('reports for %s: %s', async (id, expected, pool) => {
   expect((await run(pool))[id]).toMatch(expected);
 });
+
+it('names one reason once, and no version, for a site of this version that is cut off', async () => {
+  const dialled = ['hub:443', 'hub:444'].map((address) => ({
+    site: 'hub',
+    address,
+    reason: 'it hangs',
+    atMs: 0,
+  }));
+  const found = await run({ sites: { spare: {}, hub: { isLinked: false, failures: dialled } } });
+  expect(found['peer:hub']).toContain('hub:443, hub:444 failed: it hangs.');
+  expect(found['peer:hub']).not.toContain('version');
+});

@@ -5,7 +5,7 @@ import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
-import type { DialFailure, Routes } from '../../mesh/directory/types.ts';
+import type { DialFailure, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { clocksApart } from '../health/route-conditions.ts';
 import { skipped, type CheckContext, type OtherSite } from './check.ts';
 import { joined, type SiteFinding } from './site-probe.ts';
@@ -49,7 +49,7 @@ export function findingByRoute(
       ? 'health.route-remedy.cut-off'
       : state === 'edge'
         ? 'health.route-remedy.edge'
-        : 'health.remedy.peer-unheard';
+        : remedyOfAbsent(route);
   return {
     answers: false,
     status: 'warn',
@@ -77,18 +77,32 @@ export function withRoute(
     return { ...found, remedy: joined([found.remedy, textOf('doctor.remedy.peer-open-pool')]) };
   }
   if (standing !== 'closed' || found.answers === true) return found;
-  const failures = failureTexts(routes?.sites.get(site.cluster)?.failures ?? []);
+  const route = routes?.sites.get(site.cluster);
+  // The ports were tried just now, but not through a proxy.
+  const isNews = ({ address, reason }: DialFailure): boolean =>
+    reason.includes('proxy') || !site.syncers.some(({ rpc }) => rpc === address);
+  const failures = failureTexts(route?.failures.filter(isNews) ?? []);
   return {
     ...found,
     text: joined([found.text, ...failures]),
-    remedy: textOf('health.remedy.peer-unheard', values),
+    remedy: textOf(remedyOfAbsent(route), values),
   };
 }
 
+/** Only a site that is known to lack links gets advice about versions. */
+function remedyOfAbsent(route: SiteRoute | undefined) {
+  return route?.isOlder === true ? 'health.remedy.peer-unheard' : 'doctor.remedy.peer-cut-off';
+}
+
+/** Addresses of a site that fail for the same reason share one sentence. */
 export function failureTexts(failures: readonly DialFailure[]): readonly Text[] {
-  return failures
-    .slice(0, maxFailures)
-    .map(({ site, address, reason }) =>
-      textOf('doctor.trouble.dial', { site, address, detail: reason }),
-    );
+  const groups = Map.groupBy(
+    failures.slice(0, maxFailures),
+    ({ site, reason }) => `${site} ${reason}`,
+  );
+  return Array.from(groups.values(), (group) => {
+    const { site = '', reason: detail = '' } = group[0] ?? {};
+    const address = group.map((each) => each.address).join(', ');
+    return textOf('doctor.trouble.dial', { site, address, detail });
+  });
 }

@@ -8,6 +8,8 @@ import type { InstanceRow } from '../../sync/types.ts';
 import { endpointOf } from './present.ts';
 
 const maxDifferences = 5;
+/** An older attempt says nothing about the present. */
+const freshMs = 60_000;
 /** What tells most comes first. */
 const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader', 'not-offered'];
 
@@ -24,16 +26,23 @@ export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {
 }
 
 /** Returns the most telling attempt to connect to one of these instances. */
-export function probeOf(rows: readonly InstanceRow[]): Probe | undefined {
+export function probeOf(rows: readonly InstanceRow[], nowMs: number): Probe | undefined {
   let best: { readonly row: InstanceRow; readonly rank: number } | undefined;
   for (const row of rows) {
     const { probe } = row;
     if (probe === undefined && row.state !== 'native') continue;
     const rank = probe === undefined ? results.length : results.indexOf(probe.result);
-    if (rank < (best?.rank ?? Infinity)) best = { row, rank };
+    const isNewer = rank === best?.rank && (probe?.atMs ?? 0) > (best.row.probe?.atMs ?? 0);
+    if (isNewer || rank < (best?.rank ?? Infinity)) best = { row, rank };
   }
   if (best === undefined) return undefined;
   const { result = 'native', address = endpointOf(best.row), atMs } = best.row.probe ?? {};
   const ago = atMs === undefined ? '' : { elapsedSinceMs: atMs };
-  return { result, address, atMs, text: textOf(`why.probe.${result}`, { address, ago }) };
+  // The site of a copy may have fallen silent since it answered.
+  const isDoubtful = result === 'open' && best.row.state !== 'in-sync';
+  const text =
+    isDoubtful || nowMs - (atMs ?? nowMs) > freshMs
+      ? textOf('why.probe.outdated', { address, ago, result })
+      : textOf(`why.probe.${result}`, { address, ago });
+  return { result, address, atMs, text };
 }

@@ -152,3 +152,17 @@ describe('trying whether copies can be called', () => {
     ]);
   });
 });
+
+it('lets a trial end a finding, but never make one', async () => {
+  const at = '10.0.0.2:80';
+  const { clock, reachability } = setUp({ a: [at] }, { [at]: 'refused' });
+  const target = { host: '10.0.0.2', port: 80, endpoint: `rest://${at}` };
+  const trial = { site: 'a', keyText: 'a', instanceId: at, target };
+  for (let count = 0; count < 3; count++) reachability.noteTrial([{ ...trial, result: 'refused' }]);
+  expect(reachability.probeOf('a', copyOf(at)).result).toBe('refused');
+  expect(reasonOf(reachability, at)).toBeUndefined();
+  await clock.advanceAsync(hourMs);
+  expect(reasonOf(reachability, at)).toBeDefined();
+  reachability.noteTrial([{ ...trial, result: 'open' }]);
+  expect(reasonOf(reachability, at)).toBeUndefined();
+});

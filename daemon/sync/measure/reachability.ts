@@ -5,7 +5,7 @@ import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { ProbeLane, Prober } from '../peers/prober.ts';
+import type { ProbeLane, ProbeResult, Prober } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
@@ -74,6 +74,15 @@ interface Candidate {
   readonly keyText: string;
   readonly copy: ProbedCopy;
   readonly targets: readonly ProbeTarget[];
+}
+
+/** An attempt that a person has asked for. */
+interface Trial {
+  readonly site: string;
+  readonly keyText: string;
+  readonly instanceId: string;
+  readonly target: ProbeTarget;
+  readonly result: ProbeResult;
 }
 
 export class Reachability {
@@ -148,6 +157,26 @@ export class Reachability {
       return { result: 'open', address: addressOf(answered.target), atMs: wallMs(answered.atMs) };
     }
     return undefined;
+  }
+
+  /**
+   * An answer ends a finding at once. A failure only counts as the first one, so that asking again and again cannot
+   * get a copy taken out of service.
+   */
+  noteTrial(trials: readonly Trial[]): void {
+    const open = trials.filter(({ result }) => result === 'open');
+    const failed = trials.filter(
+      (each) => !open.some(({ instanceId }) => instanceId === each.instanceId),
+    );
+    // Answers first: one that follows a failure would count as its control probe.
+    for (const { site, keyText, instanceId, target, result } of [...open, ...failed]) {
+      const candidate = this.#candidate(site, keyText, instanceId);
+      if (candidate === undefined) continue;
+      if (result === 'open') this.#noteAnswer(candidate, target);
+      else if (this.#failureOf(candidate.copy) === undefined) {
+        this.#noteFailure(candidate, { answer: result, endpoint: addressOf(target) });
+      }
+    }
   }
 
   /** Returns how many copies from a site answered recently. */

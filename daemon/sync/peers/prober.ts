@@ -1,6 +1,6 @@
 // Opens TCP connections to endpoints that peers have exported, and closes them at once. Every such connection is made
-// here, so that none bypasses the address scope. Two policies use it: measure/reachability.ts samples all copies
-// slowly, and removal/refused-endpoints.ts checks missing ones in bursts.
+// here, so that none bypasses the address scope. Three policies use it: measure/reachability.ts samples all copies
+// slowly, removal/refused-endpoints.ts checks missing ones in bursts, and measure/address-trial.ts tries on request.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import { probeTargetOf, type ProbeTarget } from '../rules/address-scope.ts';

@@ -110,6 +110,14 @@ export interface Probe {
   readonly atMs?: number;
 }
 
+export interface TriedAddress {
+  /** As in `InstanceFilter`. */
+  readonly service: string;
+  readonly site: string;
+  readonly endpoint: string;
+  readonly result: 'open' | 'refused' | 'silent' | 'never';
+}
+
 /** An answer to a `syncer-lookup` query. */
 export interface LookupHit {
   readonly service: Service;

@@ -3,6 +3,7 @@
 import { because, type Reason } from '../../model/reason.ts';
 import { serviceKeyText, serviceTitle, type ServiceKey } from '../../model/service.ts';
 import type { Loss } from '../../registry/driver.ts';
+import { audienceOf } from '../rules/audience.ts';
 import type { ExplainStep, Explanation, InstanceRow, KnownService } from '../types.ts';
 import {
   maxItems,
@@ -131,7 +132,7 @@ function serviceSteps(provenance: ServiceProvenance): readonly ExplainStep[] {
 
 function exportSteps(
   service: ServiceKey,
-  { included, ruleName: rule, exportedAs, epoch, record }: ExportProvenance,
+  { included, ruleName: rule, exportedAs, offeredTo, epoch, record }: ExportProvenance,
 ): readonly ExplainStep[] {
   if (!included) return [step('export-rule', because('export-excluded', { rule }))];
   const steps: ExplainStep[] = [];
@@ -139,13 +140,14 @@ function exportSteps(
   if (place !== serviceTitle(service))
     steps.push(step('export-rule', because('export-renamed', { rule, place })));
   if (record !== undefined) {
-    steps.push(
-      step(
-        'exported',
-        because('exported', { revision: record.revision, epoch }),
-        record.originTimeMs,
-      ),
-    );
+    const { to, except } = audienceOf(offeredTo);
+    const values = { revision: record.revision, epoch };
+    const limits = { rule, sites: to?.join(', ') ?? 'all', except: except.join(', ') || 'none' };
+    const text =
+      offeredTo === undefined
+        ? because('exported', values)
+        : because('exported-to', { ...values, ...limits });
+    steps.push(step('exported', text, record.originTimeMs));
   }
   return steps;
 }

@@ -34,6 +34,8 @@ type RecordVersion = Pick<ExportRecord, 'revision' | 'originTimeMs'>;
 /** What the export rules decided, and the record in the export log. */
 export interface ExportProvenance extends Choice {
   readonly exportedAs: ServiceKey;
+  /** Set if a rule offers the service to some sites only. */
+  readonly offeredTo?: readonly string[] | undefined;
   readonly epoch: string;
   readonly record: RecordVersion | undefined;
 }
@@ -165,8 +167,9 @@ function ofExport(
   key: string,
   { included, ruleName }: Choice,
 ): ExportProvenance {
-  const exportedAs = state.rules.exportVerdict(service).rename?.(service, '') ?? service;
-  return { included, ruleName, exportedAs, epoch: log.epoch, record: log.record(key) };
+  const { rename, offeredTo } = state.rules.exportVerdict(service);
+  const exportedAs = rename?.(service, '') ?? service;
+  return { included, ruleName, exportedAs, offeredTo, epoch: log.epoch, record: log.record(key) };
 }
 
 function rejectionsOf(

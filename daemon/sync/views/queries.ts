@@ -12,12 +12,14 @@ import type { WriteQueue } from '../apply/write-queue.ts';
 import { lookupExport, lookupOffered } from '../export/lookup.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import { createAddressTrial } from '../measure/address-trial.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { DownWatch } from '../measure/down-watch.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { Reachability } from '../measure/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import type { Prober } from '../peers/prober.ts';
 import { differenceFigures } from '../plan/plan-counts.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
@@ -61,6 +63,7 @@ export interface QueryDependencies {
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
   readonly downWatch: DownWatch;
+  readonly prober: Prober;
   readonly reachability: Reachability;
   readonly consumerViews: ConsumerViews;
 }
@@ -97,6 +100,9 @@ export function createQueries(deps: QueryDependencies): Queries {
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => traceOf(state, deps.driver, row),
+    tryAddresses: createAddressTrial(deps.prober, reachability, (filter) =>
+      instanceRows(rows, filter),
+    ),
     rewrittenAt: (host) => rewrittenAt(state, host),
     originalEndpoints: (cluster) => originalEndpoints(state, deps.plans, cluster),
     plan: (rules) => finish(previewPlan(deps, rules)),

@@ -23,6 +23,7 @@ import {
 import { type Serve } from '../serve.ts';
 import { listServices } from '../service-list.ts';
 import { serviceMatrix } from '../service-matrix.ts';
+import { serviceUse } from '../service-use.ts';
 import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
@@ -63,11 +64,20 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       requireText('subject', subject);
       return viewExplanation(await engine.explain(subject));
     }),
-    why: serve.unary(async ({ subject }) => {
+    why: serve.unary(async ({ subject, service }) => {
       requireText('subject', subject.trim());
-      return why(backend, subject);
+      return why(backend, subject, service);
     }),
     getImpact: serve.unary((request, signal) => impactOf(backend, request, signal)),
+    getServiceUse: serve.unary(({ id }, signal) => {
+      requireText('id', id);
+      return serviceUse(backend, id, signal);
+    }),
+    tryAddresses: serve.unary(async ({ services, site }, signal) => {
+      requireText('services', services.join(''));
+      const tried = await engine.tryAddresses(services, site === '' ? undefined : site, signal);
+      return { ...tried, atMs: backend.clock.nowMs() };
+    }),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
     listDifferences: serve.unary(async (request, _signal, _by, inTurn) => {
       while (await inTurn(() => engine.prepareDifferences())) await setImmediate();

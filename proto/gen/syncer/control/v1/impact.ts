@@ -23,7 +23,7 @@ export interface Impact {
   own: boolean;
   /** False while the registry here cannot be read: the answer is from its last reading. */
   current: boolean;
-  /** The worst first. */
+  /** Those with a known caller first, then the worst. */
   services: ImpactedService[];
   /** The services that the site has an instance up of, by their outcome. `unaffected` are not listed. */
   lost: number;
@@ -49,7 +49,11 @@ export interface ImpactedService {
   /** For uncertain: the sites of the remaining instances. */
   remainingAt: string[];
   /** Absent if the registry does not tell. It may not know every caller. */
-  callers: Callers | undefined;
+  callers:
+    | Callers
+    | undefined;
+  /** As in `MatrixRow`. */
+  id?: string | undefined;
 }
 
 export interface Callers {
@@ -282,6 +286,7 @@ function createBaseImpactedService(): ImpactedService {
     versions: [],
     remainingAt: [],
     callers: undefined,
+    id: undefined,
   };
 }
 
@@ -310,6 +315,9 @@ export const ImpactedService: MessageFns<ImpactedService> = {
     }
     if (message.callers !== undefined) {
       Callers.encode(message.callers, writer.uint32(66).fork()).join();
+    }
+    if (message.id !== undefined) {
+      writer.uint32(74).string(message.id);
     }
     return writer;
   },
@@ -391,6 +399,14 @@ export const ImpactedService: MessageFns<ImpactedService> = {
             message.callers = Callers.decode(reader, reader.uint32());
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -418,6 +434,7 @@ export const ImpactedService: MessageFns<ImpactedService> = {
     message.callers = (object.callers !== undefined && object.callers !== null)
       ? Callers.fromPartial(object.callers)
       : undefined;
+    message.id = object.id ?? undefined;
     return message;
   },
 };

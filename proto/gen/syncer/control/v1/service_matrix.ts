@@ -29,6 +29,10 @@ export interface ServiceMatrixRequest {
   compact?:
     | boolean
     | undefined;
+  /** Only services with this whole name; case does not count. */
+  name?:
+    | string
+    | undefined;
   /**
    * Whether a service that has lost all instances is `down`, and has a row even if the registry has forgotten it.
    * Absent: as the setting `notify.strict` says.
@@ -102,6 +106,10 @@ export interface MatrixRow {
   kept: number;
   /** The sites at which it is registered. */
   homes: string[];
+  /** Only if the request has an `id`. */
+  rules?:
+    | ServiceRules
+    | undefined;
   /** By site. Without `usual`, nothing is known of a site that is absent. */
   cells: { [key: string]: MatrixCell };
   /** Only in a `compact` answer: the cell of each site of the answer that is absent from `cells`. */
@@ -121,6 +129,24 @@ export interface MatrixVersion {
   version: string;
   /** Empty if the registry here does not have it. */
   serviceId: string;
+}
+
+export interface ServiceRules {
+  decisions: RuleDecision[];
+}
+
+/** What one rule of this site, or the lack of one, does with a service. */
+export interface RuleDecision {
+  /** `export`, `import`. */
+  direction: string;
+  /** Empty if no rule matches. */
+  rule: string;
+  /** The sites that instances are offered to or imported from, and those for which none is. */
+  allowed: string[];
+  denied: string[];
+  /** Single instances that are left out, although their sites are allowed. */
+  leftOut: number;
+  versions: string[];
 }
 
 export interface MatrixCell {
@@ -149,7 +175,18 @@ export interface MatrixSource {
 }
 
 function createBaseServiceMatrixRequest(): ServiceMatrixRequest {
-  return { offset: 0, limit: 0, text: "", app: "", site: "", view: "", id: "", compact: undefined, strict: undefined };
+  return {
+    offset: 0,
+    limit: 0,
+    text: "",
+    app: "",
+    site: "",
+    view: "",
+    id: "",
+    compact: undefined,
+    name: undefined,
+    strict: undefined,
+  };
 }
 
 export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
@@ -177,6 +214,9 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     }
     if (message.compact !== undefined) {
       writer.uint32(64).bool(message.compact);
+    }
+    if (message.name !== undefined) {
+      writer.uint32(242).string(message.name);
     }
     if (message.strict !== undefined) {
       writer.uint32(160).bool(message.strict);
@@ -261,6 +301,14 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
             message.compact = reader.bool();
             continue;
           }
+          case 30: {
+            if (tag !== 242) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
           case 20: {
             if (tag !== 160) {
               break;
@@ -294,6 +342,7 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     message.view = object.view ?? "";
     message.id = object.id ?? "";
     message.compact = object.compact ?? undefined;
+    message.name = object.name ?? undefined;
     message.strict = object.strict ?? undefined;
     return message;
   },
@@ -743,6 +792,7 @@ function createBaseMatrixRow(): MatrixRow {
     up: 0,
     kept: 0,
     homes: [],
+    rules: undefined,
     cells: {},
     usual: undefined,
     downSinceMs: undefined,
@@ -786,6 +836,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     }
     for (const v of message.homes) {
       writer.uint32(98).string(v!);
+    }
+    if (message.rules !== undefined) {
+      ServiceRules.encode(message.rules, writer.uint32(242).fork()).join();
     }
     globalThis.Object.entries(message.cells).forEach(([key, value]: [string, MatrixCell]) => {
       MatrixRow_CellsEntry.encode({ key: key as any, value }, writer.uint32(106).fork()).join();
@@ -908,6 +961,14 @@ export const MatrixRow: MessageFns<MatrixRow> = {
             message.homes.push(reader.string());
             continue;
           }
+          case 30: {
+            if (tag !== 242) {
+              break;
+            }
+
+            message.rules = ServiceRules.decode(reader, reader.uint32());
+            continue;
+          }
           case 13: {
             if (tag !== 106) {
               break;
@@ -964,6 +1025,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     message.up = object.up ?? 0;
     message.kept = object.kept ?? 0;
     message.homes = object.homes?.map((e) => e) || [];
+    message.rules = (object.rules !== undefined && object.rules !== null)
+      ? ServiceRules.fromPartial(object.rules)
+      : undefined;
     message.cells = (globalThis.Object.entries(object.cells ?? {}) as [string, MatrixCell][]).reduce(
       (acc: { [key: string]: MatrixCell }, [key, value]: [string, MatrixCell]) => {
         if (value !== undefined) {
@@ -1113,6 +1177,176 @@ export const MatrixVersion: MessageFns<MatrixVersion> = {
     const message = createBaseMatrixVersion();
     message.version = object.version ?? "";
     message.serviceId = object.serviceId ?? "";
+    return message;
+  },
+};
+
+function createBaseServiceRules(): ServiceRules {
+  return { decisions: [] };
+}
+
+export const ServiceRules: MessageFns<ServiceRules> = {
+  encode(message: ServiceRules, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.decisions) {
+      RuleDecision.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServiceRules {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServiceRules();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.decisions.push(RuleDecision.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ServiceRules>): ServiceRules {
+    return ServiceRules.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ServiceRules>): ServiceRules {
+    const message = createBaseServiceRules();
+    message.decisions = object.decisions?.map((e) => RuleDecision.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRuleDecision(): RuleDecision {
+  return { direction: "", rule: "", allowed: [], denied: [], leftOut: 0, versions: [] };
+}
+
+export const RuleDecision: MessageFns<RuleDecision> = {
+  encode(message: RuleDecision, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.direction !== "") {
+      writer.uint32(10).string(message.direction);
+    }
+    if (message.rule !== "") {
+      writer.uint32(18).string(message.rule);
+    }
+    for (const v of message.allowed) {
+      writer.uint32(26).string(v!);
+    }
+    for (const v of message.denied) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.leftOut !== 0) {
+      writer.uint32(40).uint64(message.leftOut);
+    }
+    for (const v of message.versions) {
+      writer.uint32(50).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RuleDecision {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRuleDecision();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.direction = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.rule = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.allowed.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.denied.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.leftOut = longToNumber(reader.uint64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.versions.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RuleDecision>): RuleDecision {
+    return RuleDecision.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RuleDecision>): RuleDecision {
+    const message = createBaseRuleDecision();
+    message.direction = object.direction ?? "";
+    message.rule = object.rule ?? "";
+    message.allowed = object.allowed?.map((e) => e) || [];
+    message.denied = object.denied?.map((e) => e) || [];
+    message.leftOut = object.leftOut ?? 0;
+    message.versions = object.versions?.map((e) => e) || [];
     return message;
   },
 };

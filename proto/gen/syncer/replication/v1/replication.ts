@@ -491,6 +491,22 @@ export interface LookupResponse {
   keptBack: boolean;
 }
 
+export interface ConsumerNamesRequest {
+  /** The site that asks. It is only told about services that are offered to it. */
+  site: string;
+  origins: OriginServices[];
+}
+
+export interface OriginServices {
+  site: string;
+  /** The ids at that site. */
+  serviceIds: string[];
+}
+
+export interface ConsumerNames {
+  names: string[];
+}
+
 export interface MoveFactsRequest {
   /** The other site of the move. */
   other: string;
@@ -4553,6 +4569,195 @@ export const LookupResponse: MessageFns<LookupResponse> = {
   },
 };
 
+function createBaseConsumerNamesRequest(): ConsumerNamesRequest {
+  return { site: "", origins: [] };
+}
+
+export const ConsumerNamesRequest: MessageFns<ConsumerNamesRequest> = {
+  encode(message: ConsumerNamesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    for (const v of message.origins) {
+      OriginServices.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConsumerNamesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConsumerNamesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.origins.push(OriginServices.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ConsumerNamesRequest>): ConsumerNamesRequest {
+    return ConsumerNamesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConsumerNamesRequest>): ConsumerNamesRequest {
+    const message = createBaseConsumerNamesRequest();
+    message.site = object.site ?? "";
+    message.origins = object.origins?.map((e) => OriginServices.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseOriginServices(): OriginServices {
+  return { site: "", serviceIds: [] };
+}
+
+export const OriginServices: MessageFns<OriginServices> = {
+  encode(message: OriginServices, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    for (const v of message.serviceIds) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OriginServices {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOriginServices();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.serviceIds.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<OriginServices>): OriginServices {
+    return OriginServices.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OriginServices>): OriginServices {
+    const message = createBaseOriginServices();
+    message.site = object.site ?? "";
+    message.serviceIds = object.serviceIds?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseConsumerNames(): ConsumerNames {
+  return { names: [] };
+}
+
+export const ConsumerNames: MessageFns<ConsumerNames> = {
+  encode(message: ConsumerNames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConsumerNames {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConsumerNames();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ConsumerNames>): ConsumerNames {
+    return ConsumerNames.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConsumerNames>): ConsumerNames {
+    const message = createBaseConsumerNames();
+    message.names = object.names?.map((e) => e) || [];
+    return message;
+  },
+};
+
 function createBaseMoveFactsRequest(): MoveFactsRequest {
   return { other: "", wantsPlaces: false, site: "" };
 }
@@ -6120,6 +6325,16 @@ export const ReplicationServiceService = {
     responseSerialize: (value: MoveFacts): Buffer => Buffer.from(MoveFacts.encode(value).finish()),
     responseDeserialize: (value: Buffer): MoveFacts => MoveFacts.decode(value),
   },
+  /** The names under which consumers at this site find some services. */
+  getConsumerNames: {
+    path: "/syncer.replication.v1.ReplicationService/GetConsumerNames" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ConsumerNamesRequest): Buffer => Buffer.from(ConsumerNamesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ConsumerNamesRequest => ConsumerNamesRequest.decode(value),
+    responseSerialize: (value: ConsumerNames): Buffer => Buffer.from(ConsumerNames.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ConsumerNames => ConsumerNames.decode(value),
+  },
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress: {
     path: "/syncer.replication.v1.ReplicationService/GetGossipAddress" as const,
@@ -6145,6 +6360,8 @@ export interface ReplicationServiceServer extends UntypedServiceImplementation {
   lookup: handleUnaryCall<LookupRequest, LookupResponse>;
   /** What only this site knows about a move between it and another one. */
   getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts>;
+  /** The names under which consumers at this site find some services. */
+  getConsumerNames: handleUnaryCall<ConsumerNamesRequest, ConsumerNames>;
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress: handleUnaryCall<GetGossipAddressRequest, GossipAddress>;
 }
@@ -6192,6 +6409,22 @@ export interface ReplicationServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: MoveFacts) => void,
+  ): ClientUnaryCall;
+  /** The names under which consumers at this site find some services. */
+  getConsumerNames(
+    request: ConsumerNamesRequest,
+    callback: (error: ServiceError | null, response: ConsumerNames) => void,
+  ): ClientUnaryCall;
+  getConsumerNames(
+    request: ConsumerNamesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ConsumerNames) => void,
+  ): ClientUnaryCall;
+  getConsumerNames(
+    request: ConsumerNamesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ConsumerNames) => void,
   ): ClientUnaryCall;
   /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
   getGossipAddress(

@@ -1,0 +1,103 @@
+// Tries the addresses of some services at once, because a person asks. It takes them from the rows of instances, and
+// the prober decides which may be tried.
+
+import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { inBatches } from '../../support/batches.ts';
+import type { ProbeResult, ProbeRound, Prober } from '../peers/prober.ts';
+import type { ProbeTarget } from '../rules/address-scope.ts';
+import type { InstanceRow, Queries, TriedAddress } from '../types.ts';
+import type { Reachability } from './reachability.ts';
+
+/** With these, a request takes at most four timeouts of a probe. */
+const maxAddresses = 128;
+const parallelProbes = 32;
+
+interface Listed extends Omit<TriedAddress, 'result'> {
+  readonly keyText: string;
+  readonly instanceId: string;
+  readonly target: ProbeTarget | undefined;
+  /** Its position among the addresses of its service. */
+  readonly turn: number;
+}
+
+export function createAddressTrial(
+  prober: Prober,
+  reachability: Pick<Reachability, 'noteTrial'>,
+  instances: Queries['instances'],
+): Queries['tryAddresses'] {
+  const lane = prober.lane(() => undefined);
+  /** Requests wait for each other, so that many of them open no more connections at a time than one. */
+  let previous: Promise<unknown> = Promise.resolve();
+
+  const run: Queries['tryAddresses'] = async (services, cluster, signal) => {
+    signal.throwIfAborted();
+    const [service, second] = services;
+    const rows = instances({
+      ...(cluster !== undefined && { cluster }),
+      ...(service !== undefined && second === undefined && { service }),
+    });
+    const all = listAddresses(prober, rows, new Set(services));
+    const chosen = all.slice(0, maxAddresses);
+    const results = await lane.run((round) => probeAll(round, chosen));
+    const tried = chosen.flatMap((each) => {
+      const result = results?.get(each);
+      return each.target === undefined || result === undefined
+        ? []
+        : { ...each, target: each.target, result };
+    });
+    reachability.noteTrial(tried);
+    return {
+      addresses: chosen.map((each) => ({
+        service: each.service,
+        site: each.site,
+        endpoint: each.endpoint,
+        result: results?.get(each) ?? 'never',
+      })),
+      omitted: all.length - chosen.length,
+    };
+  };
+  return (...request) => {
+    const answer = previous.then(() => run(...request));
+    previous = answer.catch(() => undefined);
+    return answer;
+  };
+}
+
+/** Those that may be tried come first, one of each service in turn. */
+function listAddresses(
+  prober: Prober,
+  rows: Iterable<InstanceRow>,
+  services: ReadonlySet<string>,
+): readonly Listed[] {
+  const listed: Listed[] = [];
+  const turns = new Map<string, number>();
+  for (const row of rows) {
+    const keyText = serviceKeyText(row.key);
+    const service = withoutVersion(keyText);
+    if (!services.has(service)) continue;
+    const {
+      originCluster: site,
+      instance: { instanceId, endpoints },
+    } = row;
+    for (const endpoint of endpoints) {
+      const turn = turns.get(service) ?? 0;
+      const [target] = turn < maxAddresses ? prober.targetsOf(site, [endpoint]) : [];
+      if (target !== undefined) turns.set(service, turn + 1);
+      listed.push({ service, site, endpoint, keyText, instanceId, target, turn });
+    }
+  }
+  const rank = ({ target, turn }: Listed): number => (target === undefined ? maxAddresses : turn);
+  return listed.sort((a, b) => rank(a) - rank(b));
+}
+
+async function probeAll(
+  round: ProbeRound,
+  listed: readonly Listed[],
+): Promise<ReadonlyMap<Listed, ProbeResult>> {
+  const results = new Map<Listed, ProbeResult>();
+  const probe = async (each: Listed): Promise<void> => {
+    if (each.target !== undefined) results.set(each, await round.probe(each.target));
+  };
+  for (const batch of inBatches(listed, parallelProbes)) await Promise.all(batch.map(probe));
+  return results;
+}
