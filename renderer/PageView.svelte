@@ -20,6 +20,7 @@
     held: () => import('./removals/RemovalsPage.svelte'),
     move: () => import('./move/MovePage.svelte'),
     activity: () => import('./activity/ActivityPage.svelte'),
+    service: () => import('./service/ServicePage.svelte'),
     site: () => import('./site/SitePage.svelte'),
     rules: () => import('./rules/RulesPage.svelte'),
     settings: () => import('./settings/SettingsPage.svelte'),

@@ -40,6 +40,14 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Why a service, an application or an address cannot be reached.',
     'zh-CN': '为什么访问不到某个服务、应用或地址。',
   },
+  serviceUse: {
+    en: 'Who calls a service here, and its name at each site.',
+    'zh-CN': '某个服务在本站点的调用方，以及它在各站点的名称。',
+  },
+  tryAddresses: {
+    en: 'Opens a TCP connection to the listed addresses of some services, within `reach.try`.',
+    'zh-CN': '在 `reach.try` 范围内，向若干服务已登记的地址建立 TCP 连接。',
+  },
   impact: {
     en: 'The services that would have no instance left here if a site failed, and their callers.',
     'zh-CN': '某个站点故障后在本站点将没有实例的服务，以及它们的调用方。',

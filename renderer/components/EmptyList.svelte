@@ -1,6 +1,6 @@
 <!-- Why a list of services or instances has no rows. -->
 <script lang="ts">
-  import { isRegistryRead } from '../lib/counted-here.ts';
+  import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { language } from '../lib/language.svelte.ts';
   import { whyBox } from '../why/why-box.svelte.ts';
   import Button from './Button.svelte';
@@ -16,7 +16,7 @@
 </script>
 
 <p class="second">
-  {t(!isRegistryRead() ? 'ui.empty.unread' : isFiltered ? 'ui.empty.filtered' : `ui.empty.${list}`)}
+  {isRegistryRead() ? t(isFiltered ? 'ui.empty.filtered' : `ui.empty.${list}`) : unreadText()}
 </p>
 {#if text !== ''}
   <Button onclick={() => whyBox.open(text)}>{t('ui.instances.why-not', { text })}</Button>

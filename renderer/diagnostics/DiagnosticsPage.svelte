@@ -6,6 +6,7 @@
   import { checkTitle } from '../../proto/status/checks.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import type { ExportColumn } from '../components/export-list.ts';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -14,10 +15,12 @@
   import VerdictSign from '../overview/VerdictSign.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
-  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { isCutOff } from '../site/cut-off.ts';
+  import Impact from '../site/Impact.svelte';
   import CheckGroup from './CheckGroup.svelte';
   import { countsOf, groupsOf, verdictOf, type Result } from './results.ts';
   import SupportBundle from './SupportBundle.svelte';
@@ -31,6 +34,17 @@
   let error = $state.raw<unknown>();
   let close: (() => void) | undefined;
 
+  /** Each card asks the registry and tries addresses. The checks of further sites link to their pages. */
+  const maxCutOff = 3;
+  const cutOff = $derived(
+    (daemonState.state
+      ? siteStates(daemonState.state, daemonState.connection.state !== 'connected')
+      : []
+    )
+      .filter((site) => isCutOff(site) && (site.peer?.copies ?? 0) > 0)
+      .sort((a, b) => (b.peer?.copies ?? 0) - (a.peer?.copies ?? 0))
+      .slice(0, maxCutOff),
+  );
   const groups = $derived(groupsOf(results));
   const sorted = $derived(groups.flatMap((group) => group.results));
   const verdict = $derived(
@@ -124,6 +138,7 @@
       onretry={() => run([])}
     />
   {/if}
+  {#each cutOff as { name } (name)}<Impact site={name} isCutOff />{/each}
   {#each groups as group (group.name)}
     <CheckGroup
       {group}

@@ -9,11 +9,15 @@
   import { language } from '../lib/language.svelte.ts';
   import { loadPart } from '../lib/load-part.ts';
   import { carryOut } from '../lib/order.ts';
+  import { router } from '../lib/router.svelte.ts';
 
   const { daemon, desktop } = getHost();
   const { t } = language;
   let preview = $state.raw<BundlePreview | undefined>();
   let busy = $state(false);
+  $effect(() => {
+    if (router.takes('bundle')) void look();
+  });
 
   async function look(): Promise<void> {
     busy = true;

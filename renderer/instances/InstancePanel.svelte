@@ -18,6 +18,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
   import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
   import ExplainSteps from './ExplainSteps.svelte';
   import Loading from '../components/Loading.svelte';
@@ -133,7 +134,7 @@
       <dl class="pairs">
         <dt>{t('ui.column.service')}</dt>
         <dd>
-          <a href={formatRoute({ page: 'services', query: { text: row.key?.name ?? '' } })}>
+          <a href={formatRoute(serviceRoute(row.key ?? { name: '' }))}>
             {row.key?.app}/{row.key?.name}
             {row.key?.version}
           </a>

@@ -61,7 +61,7 @@
       rank: 1,
     },
     { id: 'state', title: t('ui.instances.sync'), min: 118, cell: stateCell, rank: 2 },
-    { id: 'since', title: t('ui.column.since'), min: 80, cell: sinceCell, rank: 4, spare: true },
+    { id: 'since', title: t('ui.column.since'), min: 100, cell: sinceCell, rank: 4, spare: true },
     {
       id: 'lease_until',
       title: t('ui.column.lease-left'),

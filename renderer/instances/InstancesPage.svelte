@@ -16,7 +16,7 @@
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
   import { getHost } from '../lib/context.ts';
-  import { isRegistryRead } from '../lib/counted-here.ts';
+  import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -84,7 +84,7 @@
     {#if answer !== undefined && figures !== undefined}
       <p>
         {#if !isRegistryRead()}
-          {t('ui.empty.unread')}
+          {unreadText()}
         {:else if isFiltered}
           {t('ui.instances.filtered', { count: answer.total })}
         {:else}

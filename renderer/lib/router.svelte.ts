@@ -16,7 +16,7 @@ export const pages = [
 ] as const;
 
 /** Pages that have no entry in the side bar. */
-const otherPages = ['site', 'replicas', 'wizard'] as const;
+const otherPages = ['service', 'site', 'replicas', 'wizard'] as const;
 
 export type MainPage = (typeof pages)[number];
 export type Page = MainPage | (typeof otherPages)[number];
@@ -31,8 +31,11 @@ function parseRoute(fragment: string): Route {
   const [path = '', search = ''] = fragment.replace(/^#\/?/, '').split('?');
   // The page of a site has replaced those of its two links, and reads their queries.
   const wanted = path === 'link' ? 'site' : path;
+  const query = Object.fromEntries(new URLSearchParams(search));
+  // The page of a service has replaced the panel beside the matrix.
+  if (path === 'services' && query.row) return { page: 'service', query: { row: query.row } };
   const page = [...pages, ...otherPages].find((name) => name === wanted) ?? 'overview';
-  return { page, query: Object.fromEntries(new URLSearchParams(search)) };
+  return { page, query };
 }
 
 /** Returns the fragment of a route, without empty parts. */
@@ -70,6 +73,13 @@ class Router {
   /** One part of the query; empty where it is not given. */
   get(name: string): string {
     return this.#route.query[name] ?? '';
+  }
+
+  /** Whether the address asks for this action (`do=…`). It is then removed, so that a reload does not repeat it. */
+  takes(action: string): boolean {
+    if (this.get('do') !== action) return false;
+    this.refine({ do: '' });
+    return true;
   }
 
   /** Opens something beside its list: the back button closes it. */

@@ -17,6 +17,7 @@
   import Segmented from '../components/Segmented.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
   import ServiceRow from './ServiceRow.svelte';
   import { countsByState, qualifiersOf, rowsOf, serviceCount } from './view.ts';
 
@@ -48,7 +49,7 @@
 
 {#snippet row(service: MoveService)}
   <ServiceRow {service} {report}>
-    <a href={formatRoute({ page: 'services', query: { text: service.name } })}>
+    <a href={formatRoute(serviceRoute({ name: service.name }))}>
       {harmless(service.name)}
     </a>
     {#if qualifiers.has(service.id)}

@@ -6,7 +6,7 @@
   import { cellText, homeTone } from './cells.ts';
   import CellSign from './CellSign.svelte';
 
-  const { cell, chosen = false }: { cell: MatrixCell; chosen?: boolean } = $props();
+  const { cell }: { cell: MatrixCell } = $props();
   /** Without the daemon, a home is only what was last known. */
   const kind = $derived(
     cell.kind === 'home' && daemonState.connection.state === 'lost' ? 'kept' : cell.kind,
@@ -14,12 +14,7 @@
   const tone = $derived(homeTone(cell));
 </script>
 
-<span
-  class="cell small num"
-  class:chosen
-  data-kind={kind}
-  data-tone={kind === 'home' ? tone : undefined}
->
+<span class="cell small num" data-kind={kind} data-tone={kind === 'home' ? tone : undefined}>
   <CellSign {kind} {tone} />
   <span class="truncate">{cellText(cell, language.t)}</span>
 </span>
@@ -52,15 +47,6 @@
   [data-kind='kept'] {
     border: 1px dashed var(--line-strong);
     color: var(--text-second);
-    font-weight: 500;
-  }
-  .chosen {
-    outline: 2px solid var(--accent);
-    outline-offset: -1px;
-  }
-  .chosen:not([data-kind='home']) {
-    background: var(--accent-soft);
-    color: var(--accent);
     font-weight: 500;
   }
 </style>

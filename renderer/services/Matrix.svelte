@@ -10,9 +10,9 @@
   import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
   import Cell from './Cell.svelte';
-  import CellPopover from './CellPopover.svelte';
-  import { cellAt, type Sharing } from './cells.ts';
+  import { cellAt } from './cells.ts';
   import FoundHere from './FoundHere.svelte';
   import {
     fixedColumns,
@@ -43,27 +43,16 @@
     /** When it changes, the matrix starts at its top. */
     filterKey: string;
     onview: (rows: Range) => void;
-    onshare: (row: MatrixRow, sharing: Sharing) => void;
     empty: Snippet;
   }
-  const {
-    sites,
-    states,
-    groups,
-    hasEnvironments,
-    rowAt,
-    filterKey,
-    onview,
-    onshare,
-    empty,
-  }: Props = $props();
+  const { sites, states, groups, hasEnvironments, rowAt, filterKey, onview, empty }: Props =
+    $props();
   const { t } = language;
   const titles = ['ui.column.service', 'ui.services.found-here', 'ui.services.homes'] as const;
 
   let viewport = $state<HTMLElement>();
   let [top, left, width, height] = $state([0, 0, 0, 0]);
   let wanted = $state.raw<Position>({ row: 0, column: 0 });
-  let opened = $state.raw<{ row: MatrixRow; site: string; anchor: HTMLElement }>();
 
   const total = $derived(groups.reduce((sum, { count }) => sum + count, 0));
   const last = $derived({ row: total - 1, column: fixedColumns + sites.length - 1 });
@@ -77,7 +66,6 @@
       return indexesOf(inView, focus.column - fixedColumns).map((site) => site + fixedColumns);
     }),
   );
-  const selected = $derived(router.get('row'));
   const siteAt = (column: number): string => sites[column - fixedColumns] ?? '';
   const tabindexOf = (row: number, column: number): number =>
     focus.row === row && focus.column === column ? 0 : -1;
@@ -91,28 +79,19 @@
     });
   });
 
-  function activate(position: Position, anchor: HTMLElement): void {
+  function activate(position: Position): void {
     wanted = position;
-    // The event of the scrolling that has brought this cell into view may still come, and must not close its popover.
-    if (viewport !== undefined) ({ scrollTop: top, scrollLeft: left } = viewport);
     const site = siteAt(position.column);
     const row = position.row < 0 ? undefined : rowAt(position.row);
     if (position.row < 0 && site !== '') router.go('site', { name: site });
-    else if (row !== undefined && site !== '') opened = { row, site, anchor };
-    else if (row !== undefined) router.open({ row: row.id });
-  }
-
-  function close(): void {
-    const { anchor } = opened ?? {};
-    opened = undefined;
-    anchor?.focus({ preventScroll: true });
+    else if (row !== undefined) router.go('service', serviceRoute(row, site).query);
   }
 
   async function press(event: KeyboardEvent): Promise<void> {
     if (event.altKey || event.metaKey) return;
     if (event.key === 'Enter' || event.key === ' ') {
       event.preventDefault();
-      activate(focus, event.target as HTMLElement);
+      activate(focus);
       return;
     }
     const target = moved(focus, event, last);
@@ -130,7 +109,7 @@
     // Selecting a name to copy it must not open anything.
     if (cell === null || getSelection()?.isCollapsed === false) return;
     const row = Number(cell.parentElement?.dataset.index ?? -1);
-    activate({ row, column: Number(cell.ariaColIndex) - 1 }, cell);
+    activate({ row, column: Number(cell.ariaColIndex) - 1 });
   }
 </script>
 
@@ -156,9 +135,7 @@
   bind:clientWidth={width}
   bind:clientHeight={height}
   onscroll={({ currentTarget }) => {
-    if (currentTarget.scrollTop === top && currentTarget.scrollLeft === left) return;
     ({ scrollTop: top, scrollLeft: left } = currentTarget);
-    if (opened !== undefined) close();
   }}
 >
   <div
@@ -194,7 +171,6 @@
       {@const row = rowAt(index)}
       <!-- The cells of sites do not depend on `row`: after a new filter, most of them stay as they are. -->
       {@const cells = row?.cells}
-      {@const chosenSite = opened?.row.id === row?.id ? opened?.site : undefined}
       {@const group = groups.find(({ first }) => first === index)}
       {@const rowIndex = 2 + index + headingsBefore(index, groups)}
       {@const y = headHeight + rowTop(index, groups)}
@@ -217,7 +193,6 @@
         role="row"
         aria-rowindex={rowIndex}
         aria-busy={row === undefined}
-        aria-selected={row?.id === selected}
         data-index={index}
         style:top={`${y}px`}
         style:height={`${rowHeight}px`}
@@ -237,12 +212,11 @@
             role="gridcell"
             class="site"
             aria-colindex={column + 1}
-            aria-haspopup="dialog"
             tabindex={tabindexOf(index, column)}
             style:grid-column={column + 1}
           >
             {#if cells !== undefined}
-              <Cell cell={cellAt({ cells }, site)} chosen={site === chosenSite} />
+              <Cell cell={cellAt({ cells }, site)} />
             {/if}
           </div>
         {/each}
@@ -251,24 +225,6 @@
   </div>
   {#if total === 0}<div class="empty">{@render empty()}</div>{/if}
 </div>
-
-{#if opened !== undefined}
-  {@const { row, site, anchor } = opened}
-  {#key anchor}
-    <CellPopover
-      service={row}
-      {site}
-      own={sites[0] ?? ''}
-      state={states.get(site)}
-      {anchor}
-      onclose={close}
-      onshare={(sharing: Sharing) => {
-        onshare(row, sharing);
-        close();
-      }}
-    />
-  {/key}
-{/if}
 
 <style>
   .matrix {
@@ -334,9 +290,6 @@
   .service:hover,
   .service:focus-within {
     background: var(--surface-sunken);
-  }
-  .service[aria-selected='true'] {
-    background: var(--accent-soft);
   }
   /* An app that does not fit wraps out of sight, so that it takes no room from the name. */
   .name {

@@ -7,7 +7,7 @@
     ServiceMatrix,
     ServiceMatrixRequest,
   } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import { isInTrouble, siteStates } from '../../proto/status/site-state.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
   import Choice from '../components/Choice.svelte';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
@@ -20,18 +20,16 @@
   import Segmented from '../components/Segmented.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
   import { getHost } from '../lib/context.ts';
-  import { isRegistryRead } from '../lib/counted-here.ts';
+  import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import SharingDialog from '../rules/SharingDialog.svelte';
-  import { exportColumns, type Sharing } from './cells.ts';
+  import { exportColumns } from './cells.ts';
   import CellSign from './CellSign.svelte';
   import { groupsOf } from './matrix-layout.ts';
   import Matrix from './Matrix.svelte';
-  import ServicePanel from './ServicePanel.svelte';
   import { verdictOf } from './verdict.ts';
 
   const { t } = language;
@@ -45,7 +43,6 @@
 
   let filteredMs = 0;
   let inView = $state.raw<Range>({ from: 0, end: 0 });
-  let sharing = $state.raw<{ row: MatrixRow; change: Sharing }>();
 
   const view = $derived(views.find((name) => name === router.get('view')) ?? 'all');
   const filter = $derived({
@@ -71,23 +68,13 @@
     const all = daemonState.state === undefined ? [] : siteStates(daemonState.state, isLost);
     return new Map(all.map((site) => [site.name, site]));
   });
-  /** This site, then those in trouble, so that they are in view. */
-  const sites = $derived.by(
-    keeping(() => {
-      const [own, ...others] = matrix?.sites ?? [];
-      const rank = (site: string): number =>
-        Number(!isInTrouble(states.get(site) ?? { tone: 'off' }));
-      return own === undefined
-        ? []
-        : [own, ...others.sort((left, right) => rank(left) - rank(right))];
-    }),
-  );
+  const sites = $derived.by(keeping(() => matrix?.sites ?? []));
   const healths = $derived(matrix?.healths);
   const verdict = $derived.by(() => {
     if (isLost) return { headline: t('ui.services.unknown'), sentence: '' };
     if (healths === undefined) return { headline: t('ui.page.services'), sentence: '' };
     if (!isRegistryRead()) {
-      return { headline: t('ui.services.unknown'), sentence: t('ui.empty.unread') };
+      return { headline: t('ui.services.unknown'), sentence: unreadText() };
     }
     return verdictOf(healths, silentForMs, t);
   });
@@ -98,7 +85,7 @@
   }
 
   async function load(request: ServiceMatrixRequest): Promise<ServiceMatrix> {
-    return expandCells(await daemon.serviceMatrix({ ...request, compact: true }));
+    return expandCells(await daemon.serviceMatrix({ ...request, compact: true, strict: true }));
   }
 
   function allRows(progress: Progress): Promise<readonly MatrixRow[]> {
@@ -183,7 +170,6 @@
           hasEnvironments={matrix.hasEnvironments}
           rowAt={(index: number) => rows.at(index)}
           onview={(range: Range) => (inView = range)}
-          onshare={(row: MatrixRow, change: Sharing) => (sharing = { row, change })}
         >
           {#snippet empty()}
             <EmptyList list="services" isFiltered={total > 0} text={filter.text} />
@@ -199,22 +185,8 @@
         </footer>
       {/if}
     </div>
-    {#if router.get('row') !== ''}
-      <ServicePanel id={router.get('row')} onclose={() => router.refine({ row: '' })} />
-    {/if}
   </div>
 </Page>
-
-{#if sharing !== undefined}
-  {@const { row, change } = sharing}
-  <SharingDialog
-    service={{ name: row.name, app: row.app, environment: row.environment }}
-    site={change.site}
-    share={change.share}
-    direction={change.direction}
-    onclose={() => (sharing = undefined)}
-  />
-{/if}
 
 <style>
   .table {

@@ -32,6 +32,19 @@ export function homeTone({ instances, up }: MatrixCell): 'good' | 'warn' | 'bad'
   return up === 0 ? 'bad' : up < instances ? 'warn' : 'good';
 }
 
+/** Joins the sources of a cell by their kind, across homes and versions. */
+export function sourceGroups({ sources }: MatrixCell) {
+  return Array.from(
+    Map.groupBy(sources, ({ kind }) => kind),
+    ([kind, group]) => ({
+      kind,
+      count: group.reduce((sum, { instances }) => sum + instances, 0),
+      up: group.reduce((sum, { up }) => sum + up, 0),
+      sites: [...new Set(group.map(({ site }) => site))],
+    }),
+  );
+}
+
 /** A change of the rules here that a cell offers. */
 export interface Sharing {
   readonly site: string;
@@ -41,7 +54,7 @@ export interface Sharing {
   readonly leavesNoneAt: string;
 }
 
-/** More would make the popover longer than the window. Each is also offered in the cell of its site. */
+/** More would make the menu longer than the window. Each is also offered in the row of its site. */
 const maxImports = 3;
 
 /** `row` must have its sources. A site only has rules for its own instances and its own registry. */
@@ -62,8 +75,8 @@ export function sharingsOf(row: Pick<MatrixRow, 'cells'>, site: string, own: str
     ];
   };
   if (site !== own) return [...between(own, site), ...between(site, own)];
-  const { sources } = cellAt(row, own);
-  return sources.length > maxImports ? [] : sources.flatMap((source) => between(source.site, own));
+  const homes = [...new Set(cellAt(row, own).sources.map((source) => source.site))];
+  return homes.length > maxImports ? [] : homes.flatMap((home) => between(home, own));
 }
 
 export function exportColumns(sites: readonly string[], t: Translate): ExportColumn<MatrixRow>[] {

@@ -1,5 +1,7 @@
-<!-- “If this site fails”: the services that would have no instance left here, and who calls them. -->
+<!-- “If this site fails”: the services that would have no instance left here, and who calls them. For a site that is
+  cut off, the same services are at risk now, and their addresses are tried. -->
 <script lang="ts">
+  import Radar from '@lucide/svelte/icons/radar';
   import { untrack } from 'svelte';
   import {
     callersText,
@@ -19,17 +21,27 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
+  import { Trial } from '../service/trial.svelte.ts';
+  import TrialNote from '../service/TrialNote.svelte';
+  import OutOfService from './OutOfService.svelte';
 
-  const { site }: { site: string } = $props();
+  const { site, isCutOff = false }: { site: string; isCutOff?: boolean } = $props();
   const { t } = language;
   const { daemon } = getHost();
   const firstRows = 5;
   const moreRows = 200;
   /** An answer goes through all instances and asks the registry, so it is not renewed with each change. */
   const leastIntervalMs = 5_000;
+  /** Each affected service costs the registry a request. */
+  const intervalPerServiceMs = 200;
+  /** One attempt covers no more. */
+  const maxTriedServices = 128;
 
   let limit = $state(firstRows);
-  const impact = new Resource(() => daemon.impact({ cluster: site, limit }));
+  const impact = new Resource(() =>
+    daemon.impact({ cluster: site, limit: isCutOff ? Math.max(limit, maxTriedServices) : limit }),
+  );
   $effect(() => {
     dependOn(limit);
     const subject = site;
@@ -39,18 +51,53 @@
     dependOn(daemonState.pulse);
     untrack(() => {
       const isAnswered = impact.value !== undefined || impact.error !== undefined;
-      if (isAnswered && Date.now() - impact.loadedMs > leastIntervalMs) void impact.refresh();
+      const intervalMs = Math.max(
+        leastIntervalMs,
+        Math.min(affected * intervalPerServiceMs, 60_000),
+      );
+      if (isAnswered && Date.now() - impact.loadedMs > intervalMs) void impact.refresh();
     });
   });
 
   const answer = $derived(impact.value);
-  const verdict = $derived(answer && impactVerdict(answer, t));
-  const unlisted = $derived(
-    answer ? answer.lost + answer.uncertain + answer.versionsLost - answer.services.length : 0,
+  const affected = $derived(answer ? answer.lost + answer.uncertain + answer.versionsLost : 0);
+  const shown = $derived(answer?.services.slice(0, limit) ?? []);
+  const unlisted = $derived(affected - shown.length);
+  const verdict = $derived(
+    isCutOff && answer?.current === true
+      ? { state: affected > 0 ? 'warn' : 'ok', text: t('impact.now.verdict', { count: affected }) }
+      : answer && impactVerdict(answer, t),
   );
+
+  const ids = $derived(
+    answer?.services.slice(0, maxTriedServices).flatMap(({ id }) => id ?? []) ?? [],
+  );
+  const trial = new Trial(daemon, () => ({ services: ids, site }));
+  const isTrialDue = $derived(isCutOff && ids.length > 0);
+  $effect(() => {
+    if (isTrialDue) untrack(() => void trial.run());
+  });
 </script>
 
-<Card title={t('impact.title')} divided>
+{#snippet remedies()}
+  <div class="note-of-trial">
+    {#if affected > 0}<TrialNote {trial} />{/if}
+  </div>
+  <div class="tools">
+    {#if affected > 0}
+      <Button does="tryAddresses" icon={Radar} onclick={() => void trial.run()}>
+        {t('impact.now.try')}
+      </Button>
+    {/if}
+    <OutOfService {site} />
+  </div>
+{/snippet}
+
+<Card
+  title={isCutOff ? t('impact.now.title', { site }) : t('impact.title')}
+  footer={isCutOff ? remedies : undefined}
+  divided
+>
   {#snippet actions()}
     {#if verdict}<StateBadge chip tone={toneOf(verdict.state)} word={verdict.text} />{/if}
   {/snippet}
@@ -66,12 +113,10 @@
     <p class="row quiet"><Loading text={t('impact.loading')} error={impact.error} brief /></p>
   {:else}
     <ul>
-      {#each answer.services as service, index (index)}
-        <li>
-          <a
-            class="truncate"
-            href={formatRoute({ page: 'services', query: { text: service.name } })}
-          >
+      {#each shown as service, index (index)}
+        {@const outcome = trial.outcomeOf((address) => address.service === service.id)}
+        <li class:tried={isCutOff}>
+          <a href={formatRoute(serviceRoute(service))}>
             {service.name}
             <span class="small quiet">{service.app} {service.environment}</span>
           </a>
@@ -83,6 +128,7 @@
           <span class={service.callers?.names.length ? 'second' : 'quiet'}>
             {callersText(service, t)}
           </span>
+          {#if outcome !== undefined}<StateBadge calm {...outcome} />{/if}
         </li>
       {/each}
     </ul>
@@ -117,6 +163,17 @@
     align-items: center;
     gap: var(--space-3);
     overflow-wrap: anywhere;
+  }
+  .tried {
+    grid-template-columns: repeat(auto-fill, minmax(max(120px, 22%), 1fr));
+    row-gap: 0;
+  }
+  .note-of-trial {
+    flex: 1 1 240px;
+  }
+  .tools {
+    font: var(--type-body);
+    padding-block: var(--space-1);
   }
   li + li,
   ul:has(li) + p {

@@ -23,6 +23,7 @@
   import { passingOf } from '../shell/standing.ts';
   import MemberTable from '../sites/MemberTable.svelte';
   import Chart from './Chart.svelte';
+  import { isCutOff } from './cut-off.ts';
   import Differences from './Differences.svelte';
   import Directions from './Directions.svelte';
   import Impact from './Impact.svelte';
@@ -113,6 +114,9 @@
   {/snippet}
 
   <Conditions conditions={troubles} />
+  {#if site !== undefined && isCutOff(site)}
+    {#key name}<Impact site={name} isCutOff />{/key}
+  {/if}
   {#if history.error !== undefined && !isOutdated}
     <Failed
       what={t('ui.site.history')}
@@ -144,7 +148,7 @@
   {#if current !== undefined && site?.peer !== undefined && site.peer.unheard !== true}
     <div class="two">
       <Directions {site} {current} />
-      <Impact site={name} />
+      {#if !isCutOff(site)}<Impact site={name} />{/if}
     </div>
     <Differences cluster={name} />
   {/if}

@@ -29,6 +29,9 @@
 
   const { t } = language;
   let inviting = $state(false);
+  $effect(() => {
+    if (access.may('invite') && router.takes('invite')) inviting = true;
+  });
 
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');

@@ -1,16 +1,15 @@
-<!-- An answer with one sentence, one button, and the evidence below. -->
+<!-- The answer about an address, an application or an unknown name. A service has a page instead. -->
 <script lang="ts">
-  import type { ControlMethod } from '../../proto/control/requests.ts';
   import type { WhyAction, WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { whyNotes } from '../../proto/text/why-notes.ts';
   import Button from '../components/Button.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
-  import Timeline from '../components/Timeline.svelte';
-  import { syncState } from '../instances/status.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
+  import { methodOf } from './take-action.ts';
+  import { whyBox } from './why-box.svelte.ts';
 
   interface Props {
     answer: WhyAnswer;
@@ -18,13 +17,14 @@
   }
   const { answer, onact }: Props = $props();
   const { t } = language;
-  /** What the daemon is asked for in the end, where a button leads to that. */
-  const methods: Readonly<Record<string, ControlMethod>> = {
-    resume: 'resume',
-    decide: 'approve',
-    'edit-rule': 'applyRules',
-  };
-  const { sentence, action, sites, instances, total, history } = $derived(answer);
+  const { sentence, action, sites, instances } = $derived(answer);
+  const services = $derived([
+    ...new Map(
+      instances.flatMap(({ key }) =>
+        key === undefined ? [] : [[formatRoute(serviceRoute(key)), key] as const],
+      ),
+    ),
+  ]);
 </script>
 
 <div class="said" role="status">
@@ -35,7 +35,7 @@
 </div>
 {#if action !== undefined}
   <div class="tools">
-    <Button does={methods[action.verb]} kind="main" onclick={() => onact(action)}>
+    <Button does={methodOf(action)} kind="main" onclick={() => onact(action)}>
       {action.label === undefined ? action.verb : renderText(action.label, t, 0)}
     </Button>
     <span class="quiet">{t('ui.why.command')} <code>{action.command}</code></span>
@@ -55,26 +55,15 @@
   </dl>
 </section>
 
-{#if total > 0 || history.length > 0}
-  <details>
-    <summary>{t('ui.why.details', { count: total })}</summary>
-    <ul>
-      {#each instances as row (`${row.serviceId}/${row.instanceId}/${row.originCluster}`)}
-        <li>
-          <StateBadge tone={toneOf(syncState(row))} word={stateLabel(syncState(row))} />
-          <code>{row.endpoints[0]?.split('?')[0] ?? row.hostName}</code>
-          <span class="quiet">
-            {row.key?.name}
-            {row.key?.version} · {row.originCluster} · {row.status}
-          </span>
-        </li>
+{#if services.length > 0}
+  <section class="section">
+    <h3>{t('ui.page.services')}</h3>
+    <div class="tools">
+      {#each services as [href, { app, name, environment }] (href)}
+        <a {href} onclick={() => whyBox.close()}>{app}/{name} {environment}</a>
       {/each}
-    </ul>
-    {#if total > instances.length}
-      <p class="quiet">{t('ui.why.more', { count: total - instances.length })}</p>
-    {/if}
-    <Timeline entries={history} narrow />
-  </details>
+    </div>
+  </section>
 {/if}
 
 <style>
@@ -85,15 +74,5 @@
   }
   .sentence {
     font: var(--type-heading);
-  }
-  ul {
-    padding: var(--space-2) 0;
-    list-style: none;
-  }
-  li {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0 var(--space-2);
-    overflow-wrap: anywhere;
   }
 </style>

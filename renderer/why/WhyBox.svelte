@@ -1,8 +1,8 @@
-<!-- The search, on every page by click or Ctrl-K (⌘K). It answers “Why can't I reach …?”, and leads to sites, pages and settings. -->
+<!-- The search, on every page by click or Ctrl-K (⌘K). It answers “Why can't I reach …?”, and finds services, sites, pages, actions and settings. -->
 <script lang="ts">
   import Search from '@lucide/svelte/icons/search';
   import { Command } from 'bits-ui';
-  import { untrack } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import type { WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
   import Failed from '../components/Failed.svelte';
   import { getHost } from '../lib/context.ts';
@@ -10,16 +10,22 @@
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { router, type Route } from '../lib/router.svelte.ts';
+  import { router } from '../lib/router.svelte.ts';
+  import { serviceRoute } from '../service/service-route.ts';
+  import { idOf, rankOf, ranks, type Result } from './ranking.ts';
+  import { resultsOf } from './results.ts';
   import SearchResults from './SearchResults.svelte';
   import { takeAction } from './take-action.ts';
   import WhyAnswer from './WhyAnswer.svelte';
   import { whyBox } from './why-box.svelte.ts';
 
   const { t } = language;
-  const { daemon } = getHost();
+  const host = getHost();
+  const { daemon } = host;
   /** Between two letters of somebody who types; a higher value shows suggestions later. */
   const pauseMs = 80;
+  /** How long Enter waits for suggestions. */
+  const patienceMs = 2_000;
 
   let dialog = $state<HTMLDialogElement>();
   let field = $state<HTMLInputElement | null>(null);
@@ -28,13 +34,34 @@
   /** The subject whose answer is shown. Empty while the results of the search are shown instead. */
   let asked = $state('');
   const answer = new Resource(() => daemon.why({ subject: asked }));
-  const suggested = new Resource(() => daemon.suggest({ text }));
+  const suggested = new Resource(async () => ({ text, ...(await daemon.suggest({ text })) }));
+  /** Whether somebody has moved the selection since the last letter. */
+  let hasMoved = false;
+
+  // The state is read once per text: the results must not move while somebody chooses.
+  const hasState = $derived(daemonState.state !== undefined);
+  const results = $derived.by(() => {
+    if (!whyBox.isOpen) return [];
+    const known = hasState ? untrack(() => daemonState.state) : undefined;
+    return resultsOf(text.trim(), {
+      host,
+      state: known,
+      subjects: suggested.value?.subjects ?? [],
+      ask,
+    });
+  });
+  $effect(() => {
+    const [best] = results;
+    // After the list has chosen its own first entry.
+    if (best !== undefined && !hasMoved) void tick().then(() => (selected = idOf(best)));
+  });
 
   $effect(() => {
     if (!whyBox.isOpen) return;
     dialog?.showModal();
     // The last answer stays to be read, and typing replaces it.
     field?.select();
+    hasMoved = false;
     const { subject } = whyBox;
     if (subject !== '') untrack(() => ask(subject));
     return () => dialog?.close();
@@ -69,13 +96,48 @@
     text = subject;
     asked = subject.trim();
     answer.clear();
-    if (asked !== '') void answer.refresh();
+    if (asked !== '') void answer.refresh().then(openService);
   }
 
-  function go({ page, query }: Route): void {
-    text = '';
+  /** A question that names a service is answered by its page, even if only its history is left. */
+  function openService(): void {
+    if (answer.value === undefined || !whyBox.isOpen) return;
+    const { subject, instances, code } = answer.value;
+    const { app = '', name = code === 'gone' ? subject : '' } = instances[0]?.key ?? {};
+    const isNamed = (title: string): boolean => title.toLowerCase() === subject.toLowerCase();
+    if (!isNamed(name) && !isNamed(`${app}/${name}`)) return;
+    finish();
+    router.go('service', serviceRoute(isNamed(name) ? { name } : { app, name }).query);
+  }
+
+  function finish(): void {
+    [text, asked] = ['', ''];
+    answer.clear();
     whyBox.close();
-    router.go(page, query);
+  }
+
+  function choose(result: Result): void {
+    result.choose();
+    if (asked === '') finish();
+  }
+
+  /** Enter waits for the suggestions, so that it does the same however fast somebody types. */
+  async function press(event: KeyboardEvent): Promise<void> {
+    if (['ArrowUp', 'ArrowDown', 'Home', 'End'].includes(event.key)) hasMoved = true;
+    if (event.key !== 'Enter' || event.isComposing || hasMoved || asked !== '') return;
+    const [typed, [best]] = [text, results];
+    if (best === undefined || typed.trim() === '' || suggested.value?.text === typed) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (best.kind !== 'page' || rankOf(typed, best) !== ranks.exact) {
+      await Promise.race([
+        suggested.refresh(),
+        new Promise((resolve) => {
+          setTimeout(resolve, patienceMs);
+        }),
+      ]);
+    }
+    if (whyBox.isOpen && text === typed) choose(results[0] ?? best);
   }
 
   function act(action: WhyAction): void {
@@ -111,7 +173,9 @@
           bind:ref={field}
           bind:value={text}
           placeholder={t('ui.search.label')}
+          onkeydown={(event: KeyboardEvent) => void press(event)}
           oninput={() => {
+            hasMoved = false;
             asked = '';
             answer.clear();
           }}
@@ -121,13 +185,7 @@
         <Command.Viewport>
           {#if asked === ''}
             <div class="results">
-              <SearchResults
-                text={text.trim()}
-                subjects={suggested.value?.subjects ?? []}
-                onfirst={(id: string) => (selected = id)}
-                onask={ask}
-                ongo={go}
-              />
+              <SearchResults {results} onchoose={choose} />
             </div>
           {/if}
         </Command.Viewport>

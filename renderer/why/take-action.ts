@@ -1,5 +1,6 @@
 // Carries out the action of an answer, or opens the page where it can be done.
 
+import type { ControlMethod } from '../../proto/control/requests.ts';
 import type { WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from '../lib/language.svelte.ts';
@@ -21,6 +22,17 @@ const places: Readonly<
   check: () => ['diagnostics', {}],
   watch: () => ['overview', {}],
 };
+
+const methods: Readonly<Record<string, ControlMethod>> = {
+  resume: 'resume',
+  decide: 'approve',
+  'edit-rule': 'applyRules',
+};
+
+/** Returns what the daemon is asked for in the end, if the action leads to that. */
+export function methodOf({ verb }: WhyAction): ControlMethod | undefined {
+  return methods[verb];
+}
 
 /** Returns whether the answer should close. `ask` is handled by the caller. */
 export function takeAction(

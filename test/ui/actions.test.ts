@@ -36,7 +36,7 @@ it('says why something cannot be reached, from the table where it is missing', a
   const box = page.getByRole('dialog');
   await box.getByText('No site offers paymnets; the nearest name is payments.').waitFor();
   await box.getByRole('button', { name: 'Ask about payments' }).click();
-  await box.getByText('is here and UP').waitFor();
+  await page.getByRole('heading', { level: 1, name: 'payments' }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
 });
 
@@ -57,16 +57,50 @@ it('finds sites, pages, settings and services', async ({ open }) => {
   await search('guangz', 'guangzhou');
   await page.keyboard.press('Enter');
   await eventually(() => page.url()).toContain('#/site?name=guangzhou');
-  await search('paym', /^Why can’t I reach/);
+  await search('paym', /^payments /);
   await page.getByRole('option', { name: 'Services that match “paym”' }).click();
   await eventually(() => page.url()).toContain('#/services?text=paym');
   expect(complaints).toEqual([]);
 });
 
+it('takes the best match with Enter, also an action', async ({ open }) => {
+  const { page, complaints } = await open('calm', 'logs');
+  const enter = async (text: string): Promise<void> => {
+    await page.keyboard.press('Control+k');
+    await page.keyboard.insertText(text);
+    await page.keyboard.press('Enter');
+  };
+  await enter('webhook');
+  await eventually(() => page.url()).toContain('#/settings?key=notify.');
+  await enter('orders');
+  await eventually(() => page.url()).toContain('#/service?name=orders');
+  await enter('dark');
+  await page.locator('html[data-theme=dark]').waitFor();
+  await enter('pause shanghai');
+  await page.getByRole('button', { name: /^Resume/ }).waitFor();
+  await enter('resume');
+  await page.getByText('has resumed').waitFor();
+  await enter('chinese');
+  await page.locator('html[lang=zh-CN]').waitFor();
+  await enter('邀请');
+  await page.getByRole('dialog', { name: '邀请站点' }).waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('offers a viewer no action that needs more rights', async ({ open }) => {
+  const { page } = await open('calm', 'logs', { viewer: true });
+  await page.keyboard.press('Control+k');
+  for (const text of ['pause', 'invite']) {
+    await page.getByRole('dialog').getByRole('combobox').fill(text);
+    await page.getByRole('option', { name: `Why can’t I reach “${text}”?` }).waitFor();
+    expect(await page.getByRole('option', { name: /Action$/ }).count()).toBe(0);
+  }
+});
+
 it('stays open when it is opened right after it has led to another page', async ({ open }) => {
   const { page } = await open('loaded', 'logs');
   await page.keyboard.press('Control+k');
-  await page.keyboard.type('diagn');
+  await page.keyboard.type('diagnostics');
   await page.getByRole('option', { name: 'Diagnostics', selected: true }).waitFor();
   // Both keys within one task, so that the second comes before the events `close` and `hashchange`.
   await page.evaluate(`(async () => {
@@ -114,13 +148,11 @@ it('answers by keyboard on every page, with suggestions while typing', async ({ 
   // At once, so that no suggestions for fewer letters are replaced after the arrow key.
   await page.keyboard.insertText('paym');
   const box = page.getByRole('dialog');
-  await box.getByRole('option', { name: /^payments / }).waitFor();
+  await box.getByRole('option', { name: /^payments /, selected: true }).waitFor();
   await page.keyboard.press('ArrowDown');
+  await page.keyboard.press('ArrowUp');
   await page.keyboard.press('Enter');
-  await box.getByText('Who has it').waitFor();
-  await page.keyboard.press('Tab');
-  await page.keyboard.press('Enter');
-  await eventually(() => page.url()).toContain('#/instances?text=payments');
+  await eventually(() => page.url()).toContain('#/service?name=payments');
   expect(await box.count()).toBe(0);
   expect(complaints).toEqual([]);
 });

@@ -79,6 +79,15 @@ describe.skipIf(missing !== undefined)(
 
     it('keeps page and filter when reloaded', () => reloadInPlace(page));
 
+    it('asks the other site for the name of a service, and tries nothing outside reach.try', async () => {
+      await page.evaluate("location.hash = '#/service?name=orders'");
+      await page.getByRole('row', { name: /^shanghai.*orders/ }).waitFor();
+      await page.getByRole('row', { name: /^beijing.*from shanghai.*orders/ }).waitFor();
+      await page.getByRole('button', { name: 'Try its addresses now' }).click();
+      await page.getByText('No address was tried.').waitFor();
+      await goTo(page, 'instances', 'Instances');
+    });
+
     it('changes language and theme at once', () => changeLanguageAndTheme(page));
 
     it('pauses a link, and resumes it', () =>

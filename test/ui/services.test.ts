@@ -32,10 +32,10 @@ it('leads from a service with nothing up to its instances, which have no tick', 
   expect(services.map(({ health }) => health)).toEqual(['down', 'unknown', 'partial']);
 
   await rowAt(page, 0).getByRole('gridcell', { name: '0/6 up' }).click();
-  const popover = page.getByRole('dialog', { name: 'refunds at beijing' });
-  await popover.getByText('0 of 6 up').waitFor();
+  await page.getByRole('heading', { level: 1, name: 'refunds', exact: true }).waitFor();
+  await page.locator('.chip').getByText('0 of 6 up').waitFor();
   expect(await axeFindings(page)).toEqual([]);
-  await popover.getByRole('link', { name: 'Show the instances' }).click();
+  await page.getByRole('link', { name: 'Show the instances', exact: true }).click();
   await page.getByRole('heading', { name: '6 of 6 instances are not up' }).waitFor();
   await rowAt(page, 0).click();
   await page.locator('aside').getByText('lists this instance as DOWN').waitFor();
@@ -64,47 +64,50 @@ it('is used with the keyboard alone, under fixed names, among 5,000 services and
   expect((await lastName.boundingBox())?.x).toBe(before?.x);
   expect(await page.locator('[role=gridcell]').count()).toBeLessThan(400);
 
+  // The site of the cell is shown, however far down the list it is.
   await page.keyboard.press('Enter');
-  await page
-    .getByRole('dialog')
-    .getByText(/^From /)
-    .first()
-    .waitFor();
-  await page.keyboard.press('Escape');
-  await eventually(() => focused(page).getAttribute('aria-colindex')).toBe('43');
-
-  // A link opens the service, however far down it is.
-  await page.keyboard.press('Home');
-  await eventually(() => focused(page).getAttribute('aria-colindex')).toBe('1');
-  await page.keyboard.press('Enter');
-  const title = await page.locator('aside h2').innerText();
+  await page.locator('tr[aria-current]').waitFor();
+  const title = await page.locator('h1').innerText();
   const address = page.url().split('#/')[1] ?? '';
   await visit('logs');
   await visit(address);
-  await page
-    .locator('aside')
-    .getByRole('link', { name: `Show the instances of ${title} in` })
-    .first()
-    .waitFor();
+  await page.locator('tr[aria-current]').waitFor();
+  expect(await page.locator('h1').innerText()).toBe(title);
   expect(complaints).toEqual([]);
 });
 
-it('keeps the popover of a cell that is opened right after the key that scrolls to it', async ({
+it('keeps the columns in the order of their names while a site is silent', async ({ open }) => {
+  const { page } = await open('loaded', 'services');
+  await page.setViewportSize({ width: 1_600, height: 800 });
+  await page.getByRole('columnheader', { name: /^shanghai/ }).waitFor();
+  const [, ...others] = await page.locator('[role=columnheader] b').allInnerTexts();
+  expect(others).toEqual(others.toSorted());
+});
+
+it('opens a service from a link of an earlier version, and tries its addresses', async ({
   open,
 }) => {
-  const { page } = await open('crowded', 'services');
-  await rowAt(page, 0).getByRole('rowheader').getByText(/./).first().waitFor();
-  await rowAt(page, 0).getByRole('rowheader').focus();
-  // Both keys within one task, so that the second comes before the event `scroll`.
-  await page.evaluate(`(async () => {
-    const scrolled = new Promise((resolve) => addEventListener('scroll', resolve, { capture: true }));
-    for (const key of ['End', 'Enter']) {
-      document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
-      for (let step = 0; step < 100; step++) await Promise.resolve();
-    }
-    await scrolled;
-  })()`);
-  await page.getByRole('dialog').waitFor();
+  const { page, visit, complaints } = await open(
+    'loaded',
+    'services?row=default|default|production|bank|refunds',
+  );
+  await page.getByRole('row', { name: /^shanghai.*6 copies.*bank\/refunds/ }).waitFor();
+  await page.getByRole('button', { name: 'Try its addresses now' }).press('Enter');
+  await page.getByText(/0 of \d+ addresses accepted a connection/).waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await visit('service?name=paymnets');
+  await page.getByText('the nearest name is payments').waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('names the services at risk without a silent site, and tries them', async ({ open }) => {
+  const { page, complaints } = await open('loaded', 'site?name=guangzhou');
+  const risk = page.getByRole('region', { name: 'At risk now without guangzhou' });
+  await risk.getByText(/0 of \d+ addresses accepted a connection/).waitFor();
+  expect(await page.getByText('If this site fails').count()).toBe(0);
+  await risk.getByRole('link', { name: /^tax/ }).click();
+  await page.getByText('Registered only at guangzhou').waitFor();
+  expect(complaints).toEqual([]);
 });
 
 it('offers to share what a rule keeps from a site, and to stop what is shared', async ({
@@ -114,12 +117,15 @@ it('offers to share what a rule keeps from a site, and to stop what is shared', 
   await page.setViewportSize({ width: 1_280, height: 800 });
   await rowAt(page, 0).getByRole('gridcell', { name: 'Left out' }).first().click();
   await page.getByRole('link', { name: 'Rule bank' }).waitFor();
-  await page.getByRole('button', { name: /^Share with / }).waitFor();
+  await page.getByText(/^Withheld from /).waitFor();
+  await page.getByText('Offered to shanghai').waitFor();
+  await page.locator('tr[aria-current]').getByRole('button').click();
+  await page.getByRole('menuitem', { name: /^Share with / }).waitFor();
   await page.keyboard.press('Escape');
-  await rowAt(page, 0).getByRole('gridcell', { name: '6 down' }).click();
+  await page.getByRole('button', { name: 'Sharing at shanghai' }).click();
   const [request] = await Promise.all([
     page.waitForRequest((each) => each.postData()?.includes('"sharing"') === true),
-    page.getByRole('button', { name: 'shanghai would have none left' }).click(),
+    page.getByRole('menuitem', { name: 'shanghai would have none left' }).click(),
   ]);
   expect(request.postDataJSON()).toMatchObject({
     sharing: { direction: 'export', site: 'shanghai', share: false, name: 'refunds', app: 'bank' },

@@ -54,12 +54,20 @@ it.each<[RegExp, Partial<OtherSites>]>([
   expect((await run(others))['peer:b']).toMatch(expected);
 });
 
+it('gives one reason for both ports once', async () => {
+  const sites = [site('down', { rpc: closed, gossip: closed })];
+  const found = await run({ sites, ping: async () => ({ tcp: false, udp: false }) });
+  expect(found['peer:down']).toMatch(
+    /^warn Its RPC port [^(]*\([^(]*nor can its gossip port [^(]*$/,
+  );
+});
+
 it('fails only if no site answers', async () => {
   const down = site('down', { rpc: closed, gossip: closed });
   const unknown = { cluster: 'unknown', syncers: [] };
   expect(await run({ sites: [down, unknown] })).toEqual({
     'peer:down': expect.stringMatching(
-      /^warn Its RPC port .* cannot be reached.*, nor can its gossip port/,
+      /^warn Its RPC port .* cannot be reached.*gossip port/,
     ) as string,
     'peer:unknown': expect.stringMatching(/^warn Its address is unknown/) as string,
     peers: 'fail None of the 2 other sites answers.',

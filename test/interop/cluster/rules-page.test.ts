@@ -138,7 +138,8 @@ it(
 
     await show(await hasLeader(site), 'services?text=payments');
     await page.getByRole('gridcell', { name: 'Left out' }).click();
-    await page.getByRole('button', { name: /^Share with shanghai/ }).click();
+    await page.getByRole('button', { name: 'Sharing at shanghai' }).click();
+    await page.getByRole('menuitem', { name: /^Share with shanghai/ }).click();
     await page.getByRole('dialog').getByText('shanghai gains 1 service').waitFor();
     await page.getByRole('button', { name: 'Share', exact: true }).click();
     await endpointsAt(farSite).toContain(payments);

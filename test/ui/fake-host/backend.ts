@@ -110,6 +110,12 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
     joinState: () => joinStateOf(situation),
     importStatuses,
     exportStatuses: () => exportStatusesOf(situation),
+    async consumerNames(_site, { origins }) {
+      const { key } =
+        situation.rows.find(({ instance }) => instance.serviceId === origins[0]?.serviceIds[0]) ??
+        {};
+      return { names: key === undefined ? [] : [`${key.app}/${key.name}`] };
+    },
     consumersOf: async ({ serviceId }) =>
       serviceId.length % 2 === 0 ? [{ name: 'checkout' }] : [],
     checkContext: () => ({

@@ -62,6 +62,23 @@ export function engineOf(situation: Situation, changed: () => void) {
       }));
     },
     explain: async (subject) => explain(situation.rows, subject, activity),
+    /** Opens no connection: only the addresses of connected sites answer. */
+    tryAddresses: async (services, cluster) => ({
+      omitted: 0,
+      addresses: services.flatMap((service) =>
+        [...filtered(situation.rows, { service, ...(cluster && { cluster }) })].flatMap(
+          ({ originCluster: site, instance }) => {
+            const isAway = situation.sites.some(
+              ({ name, link }) => name === site && link !== 'connected',
+            );
+            const result = isAway ? 'silent' : instance.status === 'UP' ? 'open' : 'refused';
+            return instance.endpoints.map(
+              (endpoint) => ({ service, site, endpoint, result }) as const,
+            );
+          },
+        ),
+      ),
+    }),
     held: () => heldOf(situation),
     differences: (cluster) =>
       heldRows()

@@ -7,6 +7,7 @@ export const addresses = [
   'overview',
   'overview?view=table',
   'services',
+  'service?name=orders',
   'instances',
   'clusters',
   'rules',

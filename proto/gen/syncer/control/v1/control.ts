@@ -52,6 +52,7 @@ import {
   SwitchToClusterResponse,
 } from "./replicas.ts";
 import { ApplyRulesRequest, KnownNames, PreviewRulesRequest, RuleEffects, RulesRequest, RulesState } from "./rules.ts";
+import { ServiceUse, ServiceUseRequest, TriedAddresses, TryAddressesRequest } from "./service.ts";
 import {
   DismissServicesRequest,
   DismissServicesResponse,
@@ -832,6 +833,8 @@ export interface ExplainStep {
 export interface WhyRequest {
   /** A service, an application, an id, an address, or a service at an address. */
   subject: string;
+  /** Only looks at the instances of the service with this id of a `MatrixRow`. */
+  service?: string | undefined;
 }
 
 export interface WhyAnswer {
@@ -8511,13 +8514,16 @@ export const ExplainStep: MessageFns<ExplainStep> = {
 };
 
 function createBaseWhyRequest(): WhyRequest {
-  return { subject: "" };
+  return { subject: "", service: undefined };
 }
 
 export const WhyRequest: MessageFns<WhyRequest> = {
   encode(message: WhyRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
+    }
+    if (message.service !== undefined) {
+      writer.uint32(18).string(message.service);
     }
     return writer;
   },
@@ -8543,6 +8549,14 @@ export const WhyRequest: MessageFns<WhyRequest> = {
             message.subject = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.service = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8561,6 +8575,7 @@ export const WhyRequest: MessageFns<WhyRequest> = {
   fromPartial(object: DeepPartial<WhyRequest>): WhyRequest {
     const message = createBaseWhyRequest();
     message.subject = object.subject ?? "";
+    message.service = object.service ?? undefined;
     return message;
   },
 };
@@ -16875,6 +16890,26 @@ export const ControlServiceService = {
     responseSerialize: (value: Impact): Buffer => Buffer.from(Impact.encode(value).finish()),
     responseDeserialize: (value: Buffer): Impact => Impact.decode(value),
   },
+  /** Who calls a service here, and its name at each site. */
+  getServiceUse: {
+    path: "/syncer.control.v1.ControlService/GetServiceUse" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ServiceUseRequest): Buffer => Buffer.from(ServiceUseRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ServiceUseRequest => ServiceUseRequest.decode(value),
+    responseSerialize: (value: ServiceUse): Buffer => Buffer.from(ServiceUse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ServiceUse => ServiceUse.decode(value),
+  },
+  /** Connects to the addresses that the registry or a peer lists for some services. */
+  tryAddresses: {
+    path: "/syncer.control.v1.ControlService/TryAddresses" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TryAddressesRequest): Buffer => Buffer.from(TryAddressesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TryAddressesRequest => TryAddressesRequest.decode(value),
+    responseSerialize: (value: TriedAddresses): Buffer => Buffer.from(TriedAddresses.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TriedAddresses => TriedAddresses.decode(value),
+  },
   /** What can be asked about, by the beginning of its name or address. */
   suggest: {
     path: "/syncer.control.v1.ControlService/Suggest" as const,
@@ -17455,6 +17490,10 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   why: handleUnaryCall<WhyRequest, WhyAnswer>;
   /** Which services would have no instance left here if a site failed. */
   getImpact: handleUnaryCall<ImpactRequest, Impact>;
+  /** Who calls a service here, and its name at each site. */
+  getServiceUse: handleUnaryCall<ServiceUseRequest, ServiceUse>;
+  /** Connects to the addresses that the registry or a peer lists for some services. */
+  tryAddresses: handleUnaryCall<TryAddressesRequest, TriedAddresses>;
   /** What can be asked about, by the beginning of its name or address. */
   suggest: handleUnaryCall<SuggestRequest, SuggestResponse>;
   plan: handleUnaryCall<PlanRequest, PlanResponse>;
@@ -17739,6 +17778,38 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: Impact) => void,
+  ): ClientUnaryCall;
+  /** Who calls a service here, and its name at each site. */
+  getServiceUse(
+    request: ServiceUseRequest,
+    callback: (error: ServiceError | null, response: ServiceUse) => void,
+  ): ClientUnaryCall;
+  getServiceUse(
+    request: ServiceUseRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ServiceUse) => void,
+  ): ClientUnaryCall;
+  getServiceUse(
+    request: ServiceUseRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ServiceUse) => void,
+  ): ClientUnaryCall;
+  /** Connects to the addresses that the registry or a peer lists for some services. */
+  tryAddresses(
+    request: TryAddressesRequest,
+    callback: (error: ServiceError | null, response: TriedAddresses) => void,
+  ): ClientUnaryCall;
+  tryAddresses(
+    request: TryAddressesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TriedAddresses) => void,
+  ): ClientUnaryCall;
+  tryAddresses(
+    request: TryAddressesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TriedAddresses) => void,
   ): ClientUnaryCall;
   /** What can be asked about, by the beginning of its name or address. */
   suggest(

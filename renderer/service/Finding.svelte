@@ -1,0 +1,89 @@
+<!-- What is wrong with a service, in the words of `syncer why`, and what to do. A service that is well shows nothing. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { healthTone } from '../../proto/control/service-health.ts';
+  import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import type { MessageKey } from '../../proto/text/translate.ts';
+  import { whyNotes } from '../../proto/text/why-notes.ts';
+  import Button from '../components/Button.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
+  import { formatTime } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
+  import ActionButton from '../overview/ActionButton.svelte';
+  import { methodOf, takeAction } from '../why/take-action.ts';
+  import { whyBox } from '../why/why-box.svelte.ts';
+
+  /** Without a `row`, the service is not known here. */
+  const { name, app, row }: { name: string; app: string; row: MatrixRow | undefined } = $props();
+  const { t } = language;
+  const { daemon } = getHost();
+  /** The cards of the page say these. */
+  const calmCodes = ['here', 'kept-home'];
+  /** The page has buttons for these anyway. */
+  const shownVerbs = ['show-instances', 'show-services', 'show-activity'];
+
+  const why = new Resource(() =>
+    daemon.why({ subject: app === '' ? name : `${app}/${name}`, service: row?.id }),
+  );
+  const registryReason = $derived(daemonState.state?.registry?.reason);
+  $effect(() => {
+    dependOn(registryReason);
+    // Without instances, every other site has to answer.
+    if (row !== undefined && row.instances + row.homes.length > 0) dependOn(daemonState.pulse);
+    untrack(() => void why.refresh());
+  });
+
+  const answer = $derived(why.error === undefined ? why.value : undefined);
+  /** The registry may have forgotten such a service, and `why` would then suggest other names. */
+  const isLost = $derived(row?.health === 'down' && row.instances + row.homes.length === 0);
+  const finding = $derived(isLost || calmCodes.includes(answer?.code ?? '') ? undefined : answer);
+  const action = $derived(
+    shownVerbs.includes(finding?.action?.verb ?? '') ? undefined : finding?.action,
+  );
+  const tone = $derived(healthTone(row?.health ?? 'unknown'));
+  const text = $derived.by(() => {
+    if (isLost) return t('ui.service.lost');
+    if (finding?.sentence !== undefined) return renderText(finding.sentence, t, clock.daemonMs);
+    return row === undefined || row.health === 'well'
+      ? ''
+      : t(`ui.services.about.${row.health}` as MessageKey);
+  });
+  const notes = $derived(finding === undefined ? [] : whyNotes({ ...finding, probe: undefined }));
+</script>
+
+{#if text !== ''}
+  <Notice tone={tone === 'good' ? 'warn' : tone} word={t('ui.service.finding')} {text}>
+    {#if row?.downSinceMs !== undefined}
+      <p class="second">
+        {t('ui.service.down-since', {
+          time: formatTime(row.downSinceMs, clock.todayMs, language.locale),
+        })}
+      </p>
+    {/if}
+    {#each notes as note, index (index)}
+      <p class="second">{renderText(note, t, clock.daemonMs)}</p>
+    {/each}
+    {#snippet actions()}
+      {#if row?.downSinceMs !== undefined}
+        <ActionButton
+          action={{ do: 'dismiss', site: '', query: { id: row.id, name } }}
+          subject={name}
+        />
+      {/if}
+      {#if action?.label !== undefined}
+        <Button
+          does={methodOf(action)}
+          onclick={() =>
+            action.verb === 'ask' ? whyBox.open(action.target) : takeAction(action, daemon)}
+        >
+          {renderText(action.label, t, 0)}
+        </Button>
+      {/if}
+    {/snippet}
+  </Notice>
+{/if}

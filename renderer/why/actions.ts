@@ -1,0 +1,96 @@
+// What the search can do, as far as the role of its user and the state of the site allow.
+
+import { pauseChoices } from '../../proto/control/pause-choices.ts';
+import type { ControlMethod } from '../../proto/control/requests.ts';
+import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { MessageKey } from '../../proto/text/translate.ts';
+import { englishCatalogue, translatorOf } from '../../proto/text/translator.ts';
+import { access } from '../lib/access.svelte.ts';
+import { canSend } from '../lib/can-send.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
+import type { Host } from '../lib/host.ts';
+import { language } from '../lib/language.svelte.ts';
+import { pause, resume } from '../lib/pause.ts';
+import { preferences, themes } from '../lib/preferences.svelte.ts';
+import { router, type Page, type Route } from '../lib/router.svelte.ts';
+import type { Result } from './ranking.ts';
+
+/** Commands and keys are English, so English words are found in every language. */
+export const english = translatorOf('en', englishCatalogue);
+
+/** Actions that begin on a page, each with the request that it needs. */
+const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Route['query']?])[] = [
+  ['invite', 'invite', 'clusters', { do: 'invite' }],
+  ['diagnose', 'runDiagnostics', 'diagnostics'],
+  ['bundle', undefined, 'diagnostics', { do: 'bundle' }],
+  ['rules', 'applyRules', 'rules'],
+  ['removals', 'approve', 'held'],
+  ['move', 'startMove', 'move'],
+  ['replicas', 'transferLeader', 'replicas'],
+  ['token', 'createToken', 'settings', { section: 'people' }],
+];
+
+export function actionsOf(host: Host, state: State | undefined): readonly Result[] {
+  const opening = onPages
+    .filter(([, method]) => method === undefined || isPossible(method))
+    .filter(([name]) => name !== 'invite' || state?.pool?.standing !== 'own')
+    .map(([name, , page, query]) =>
+      action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
+    );
+  return [...opening, ...appearance(), ...pauses(host, state)];
+}
+
+function appearance(): readonly Result[] {
+  const { t, locale } = language;
+  const other = locale === 'en' ? 'zh-CN' : 'en';
+  const ofThemes = themes.map((theme) =>
+    action(theme, t('ui.search.do.theme', { theme }), () => preferences.setTheme(theme)),
+  );
+  const label = t('ui.search.do.language', { language: t(`ui.language.${other}`) });
+  const ofLanguage = action(other, label, () => preferences.setLanguage(other));
+  return [
+    ...(preferences.locked.theme === undefined ? ofThemes : []),
+    ...(preferences.locked.language === undefined ? [ofLanguage] : []),
+  ];
+}
+
+function pauses({ daemon }: Host, state: State | undefined): readonly Result[] {
+  if (state === undefined || !isPossible('pause')) return [];
+  const { t } = language;
+  const all = { cluster: '', paused: state.figures?.pausedAll === true };
+  // A pause of all sites only ends for all.
+  const peers = all.paused
+    ? []
+    : (state.peers?.peers.filter(({ unheard }) => unheard !== true) ?? []);
+  return [all, ...peers]
+    .flatMap(({ cluster: site, paused }) => {
+      const values = { site, all: site === '' };
+      if (paused)
+        return action('resume', t('ui.search.do.resume', values), () => resume(daemon, site));
+      return pauseChoices.map(({ direction, end, untilMs }) => {
+        const choice = t('health.pause.choice', { direction, end });
+        const start = (): void => {
+          const endMs = untilMs();
+          pause(
+            daemon,
+            site,
+            endMs === undefined ? undefined : endMs + daemonState.offsetMs,
+            direction,
+          );
+        };
+        const hint = t('health.pause.hint', { direction });
+        return { ...action('pause', t('ui.search.do.pause', { ...values, choice }), start), hint };
+      });
+    })
+    .map((result) => Object.assign(result, { needsWholeWord: true }));
+}
+
+function isPossible(method: ControlMethod): boolean {
+  return access.may(method) && canSend(method);
+}
+
+function action(name: string, label: string, choose: () => void): Result {
+  const key = `ui.search.words.${name}` as MessageKey;
+  const names = [language.t(key), english(key)].flatMap((words) => words.split(/, |、/));
+  return { kind: 'action', label, names, choose };
+}

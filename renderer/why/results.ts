@@ -1,0 +1,70 @@
+// Everything that the search offers for a text: sites, pages, services, actions, settings, and the question about it.
+
+import type { State, Subject } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Host } from '../lib/host.ts';
+import { language } from '../lib/language.svelte.ts';
+import { pages, router } from '../lib/router.svelte.ts';
+import { findSettings } from '../settings/search.ts';
+import { actionsOf, english } from './actions.ts';
+import { bestFirst, ranks, type Result } from './ranking.ts';
+
+interface Known {
+  readonly host: Host;
+  readonly state: State | undefined;
+  readonly subjects: readonly Subject[];
+  readonly ask: (subject: string) => void;
+}
+
+/** Without a text, that is all pages. */
+export function resultsOf(text: string, { host, state, subjects, ask }: Known): readonly Result[] {
+  const { t } = language;
+  const ofPages = pages.map((page): Result => ({
+    kind: 'page',
+    label: t(`ui.page.${page}`),
+    names: [english(`ui.page.${page}`)],
+    choose: () => router.go(page),
+  }));
+  if (text === '') return ofPages;
+
+  const sites = [state?.identity, ...(state?.peers?.peers ?? [])]
+    .flatMap((site) => site?.cluster ?? [])
+    .map((name): Result => ({
+      kind: 'site',
+      label: name,
+      choose: () => router.go('site', { name }),
+    }));
+  const suggested = subjects.map(({ kind, text: name, about }): Result => ({
+    kind: kind === 'service' || kind === 'application' ? kind : 'address',
+    label: name,
+    hint: about,
+    // 10.0.0.1 is no misspelt 10.0.0.12:80.
+    ...(kind === 'address' && { names: [name], needsWholeWord: true }),
+    choose: () => (kind === 'service' ? router.go('service', { name }) : ask(name)),
+  }));
+  const settings = findSettings(text, t, { isDesktop: host.desktop !== undefined }).map(
+    ({ label, section, route: { page, query } }): Result => ({
+      kind: 'setting',
+      label,
+      hint: section,
+      names: [query.key ?? '', section],
+      fallback: ranks.mention,
+      choose: () => router.go(page, query),
+    }),
+  );
+  const question: Result = {
+    kind: 'question',
+    label: t('ui.search.ask', { text }),
+    choose: () => ask(text),
+  };
+  const found = bestFirst(text, [
+    ...sites,
+    ...ofPages,
+    ...suggested,
+    ...actionsOf(host, state),
+    ...settings,
+    question,
+  ]);
+  if (subjects.every(({ kind }) => kind === 'address')) return found;
+  const label = t('ui.search.services', { text });
+  return [...found, { kind: 'page', label, choose: () => router.go('services', { text }) }];
+}
