@@ -32,7 +32,7 @@ for (const [site, service] of [...changes, ...changes, ...changes]) {
   await sleep(2_000);
 }
 await sleep(15_000);
-await page.getByRole('heading', { name: /^In sync with all/ }).waitFor({ timeout });
+await page.getByRole('heading', { name: /^In sync with (all|both)/ }).waitFor({ timeout });
 await compose(await page.screenshot({ timeout }), await tray.menu());
 
 await page.getByRole('link', { name: 'Services', exact: true }).click();

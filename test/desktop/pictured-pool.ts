@@ -122,6 +122,6 @@ rules:
     await syncer(daemon.dataDir, 'join', (JSON.parse(invitation) as { code: string }).code);
     await tray.waitFor(new RegExp(`^${cluster}`));
   }
-  await page.getByRole('heading', { name: /^In sync with all/ }).waitFor({ timeout });
+  await page.getByRole('heading', { name: /^In sync with (all|both)/ }).waitFor({ timeout });
   return { page, tray, registries, daemons, register };
 }

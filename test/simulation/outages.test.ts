@@ -156,7 +156,7 @@ it('passes an outage and its dismissal to a replica that never saw the service',
 });
 
 type Pool = Awaited<ReturnType<typeof startPool>>;
-const rule = { name: 'rule', match: { name: 'orders' }, action: 'exclude' } as const;
+const rule = { name: 'rule', match: { service: 'orders' }, action: 'exclude' } as const;
 
 it.each<[string, (pool: Pool) => unknown]>([
   ['an export rule', ({ home }) => home.setRules({ export: [rule] })],

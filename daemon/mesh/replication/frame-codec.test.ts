@@ -40,8 +40,12 @@ const record: fc.Arbitrary<ExportRecord> = fc
     ...offer,
   }));
 const removal: fc.Arbitrary<RemovalRecord> = fc
-  .tuple(head, fc.constantFrom('tombstone' as const, 'absence' as const))
-  .map(([rest, proof]) => ({ ...rest, proof }));
+  .tuple(
+    head,
+    fc.constantFrom('tombstone' as const, 'absence' as const),
+    fc.constantFrom({}, { deregistered: true }),
+  )
+  .map(([rest, proof, cause]) => ({ ...rest, proof, ...cause }));
 const position = fc.record({ epoch: name, revision: count });
 const links = fc.constantFrom(
   {},

@@ -5,7 +5,13 @@ import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { oneWayCodes, stopsWriting, textOf, type Overall } from '../../../proto/status/health.ts';
+import {
+  oneWayCodes,
+  stopsWriting,
+  strictCodes,
+  textOf,
+  type Overall,
+} from '../../../proto/status/health.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isStale } from './peer-conditions.ts';
 
@@ -93,7 +99,9 @@ export function sentence(
   conditions: readonly Condition[],
   nowMs: number,
 ): readonly Text[] {
-  const overall = overallOf(sync, conditions, nowMs);
+  // These warnings have clauses, but do not change how far the running sites are in sync.
+  const ofSync = conditions.filter(({ code }) => !strictCodes.includes(code));
+  const overall = overallOf(sync, ofSync, nowMs);
   const spoken = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
   const rest = conditions.filter(
     ({ severity, clause }) => severity === 'error' && clause === undefined,

@@ -55,6 +55,13 @@ describe('AlertTracker', () => {
     ]);
   });
 
+  it('do not call a service recovered while the registry does not answer', () => {
+    const down = { ...silent('orders'), code: 'service-down' } as const;
+    const away = { ...silent('registry'), code: 'registry-unreachable' } as const;
+    const told = run(new AlertTracker(60_000, [down]), 300, () => [away]);
+    expect(told).toEqual(['60: registry /  / orders+registry']);
+  });
+
   it('are few, even if a condition flaps', () => {
     const told = run(new AlertTracker(0), 3600, (second) =>
       second % 10 === 0 ? [silent('beijing')] : [],
