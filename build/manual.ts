@@ -1,66 +1,66 @@
-// Renders the manual as HTML for the desktop program's Help, which must work offline. Paths stay as in the
+// Builds the manual for the desktop program's Help, which must work offline. Paths stay as in the
 // repository, so that the links between pages do.
 
 import { cp, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { Marked } from 'marked';
+import { build } from 'esbuild';
+import { locales, type Locale } from '../proto/text/translate.ts';
+import { frame, localeOf, renderPage, type ContentsEntry } from './manual-page.ts';
 
-const stylesheet = `
-:root { color-scheme: light dark; font: 15px/1.6 system-ui, sans-serif; }
-body { max-width: 52rem; margin: 0 auto; padding: 1rem 2rem 3rem; }
-img { max-width: 100%; }
-code { font: 0.9em ui-monospace, monospace; overflow-wrap: anywhere; }
-pre { padding: 0.75rem; overflow-x: auto; background: #8882; }
-table { border-collapse: collapse; }
-th, td { padding: 0.3rem 0.7rem; border: 1px solid #8885; text-align: start; }
-`;
-
-/** Writes every page of `docs`, and the pictures, below `folder`. */
+/** Writes every page of `docs`, the pictures, and the search below `folder`. */
 export async function writeManual(root: string, folder: string): Promise<void> {
-  const pages = new Set<string>();
-  for await (const page of glob('docs/**/*.md', { cwd: root }))
-    pages.add(page.replaceAll('\\', '/'));
-  for (const page of pages) {
-    const file = path.join(folder, page.replace(/\.md$/, '.html'));
+  for (const [name, text] of await renderManual(root)) {
+    const file = path.join(folder, name);
     await mkdir(path.dirname(file), { recursive: true });
-    await writeFile(file, renderPage(page, await readFile(path.join(root, page), 'utf8'), pages));
+    await writeFile(file, text);
   }
-  await writeFile(path.join(folder, 'manual.css'), stylesheet);
+  await build({
+    absWorkingDir: root,
+    entryPoints: { manual: 'renderer/manual/main.ts' },
+    outdir: folder,
+    bundle: true,
+    format: 'esm',
+    loader: { '.woff2': 'file' },
+    logLevel: 'warning',
+  });
   await cp(path.join(root, 'build/pictures'), path.join(folder, 'build/pictures'), {
     recursive: true,
     filter: (file) => !file.endsWith('.ts'),
   });
 }
 
-function renderPage(page: string, markdown: string, pages: ReadonlySet<string>): string {
-  const marked = new Marked({
-    renderer: {
-      heading({ tokens, depth, text }) {
-        return `<h${depth} id="${anchorOf(text)}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
-      },
-      link({ href, tokens }) {
-        const text = this.parser.parseInline(tokens);
-        const [file = ''] = href.split('#');
-        if (href.startsWith('https://') || file === '') return `<a href="${href}">${text}</a>`;
-        // Source files are not part of the program.
-        if (!pages.has(path.posix.join(path.posix.dirname(page), file))) return text;
-        return `<a href="${href.replace('.md', '.html')}">${text}</a>`;
-      },
-    },
-  });
-  return `<!doctype html>
-<html lang="${page.includes('/zh-CN/') ? 'zh-CN' : 'en'}">
-<meta charset="utf-8">
-<title>${/^# (.*)$/m.exec(markdown)?.[1] ?? page}</title>
-<link rel="stylesheet" href="/manual/manual.css">
-<main>${marked.parse(markdown, { async: false })}</main>
-`;
+/** Returns the pages and the index of the search, by their paths. */
+export async function renderManual(root: string): Promise<ReadonlyMap<string, string>> {
+  const pages = new Set<string>();
+  for await (const page of glob('docs/**/*.md', { cwd: root }))
+    pages.add(page.replaceAll('\\', '/'));
+  const files = new Map<string, string>();
+  const sections = [];
+  for (const locale of locales) {
+    const contents = await readContents(root, locale);
+    for (const page of [...pages].filter((name) => localeOf(name) === locale).sort()) {
+      const rendered = renderPage(page, await readFile(path.join(root, page), 'utf8'), pages);
+      files.set(page.replace(/\.md$/, '.html'), frame(rendered, contents));
+      // The other pages are for developers.
+      if (contents.some((entry) => entry.page === page)) sections.push(...rendered.sections);
+    }
+  }
+  // A script, because the content security policy lets a page fetch nothing else.
+  return files.set('sections.js', `export default ${JSON.stringify(sections)};\n`);
 }
 
-/** The same anchors as on GitHub. */
-function anchorOf(heading: string): string {
-  return heading
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-    .replaceAll(' ', '-');
+/** The contents are the first column of the README's table of pages. */
+async function readContents(root: string, locale: Locale): Promise<readonly ContentsEntry[]> {
+  const readme = await readFile(
+    path.join(root, locale === 'en' ? 'README.md' : `README.${locale}.md`),
+    'utf8',
+  );
+  const cells = readme.match(/^\| \[[^|]*/gm)?.join() ?? '';
+  return Array.from(
+    cells.matchAll(/\[([^\]]+)\]\((docs\/[^)#]+)\)/g),
+    ([, title = '', page = '']) => ({
+      title: title.charAt(0).toUpperCase() + title.slice(1),
+      page,
+    }),
+  );
 }

@@ -17,14 +17,15 @@ import { ownLauncher } from './daemon/own-program.ts';
 import { daemonPaths, ensureConfigFile } from './daemon/paths.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
-import { desktopHandlers } from './desktop/desktop-handlers.ts';
+import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
 import { localeFor, translatorFor } from './desktop/language.ts';
 import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
 import { layoutOf } from './layout.ts';
-import { createLoginItem } from './login/start-at-login.ts';
+import { createLoginItem, restoreLoginItem } from './login/start-at-login.ts';
 import { createNotifier } from './notifications/notifier.ts';
 import { policyFile, readPolicy } from './settings/policy-file.ts';
+import { openSavedState } from './settings/saved-state.ts';
 import { openSettings } from './settings/settings-store.ts';
 import { createTray } from './tray/tray.ts';
 import { hasTrayHost } from './tray/tray-host.ts';
@@ -37,6 +38,7 @@ import {
 } from './tray/tray-view.ts';
 import { appImageOf } from './update/installation.ts';
 import { startUpdates } from './update/start-updates.ts';
+import { manualPageOf } from './window/manual-pages.ts';
 import { closeManual, showManual } from './window/manual-window.ts';
 import { servePage } from './window/page-scheme.ts';
 import { isOwnFrame, restrictSession } from './window/restrictions.ts';
@@ -65,6 +67,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     policy,
     nowMs: Date.now(),
   });
+  const saved = openSavedState(path.join(profile, 'state.json'));
   const request = () => settings.state.settings;
   let t = translatorFor(request().language, app.getLocale());
 
@@ -88,12 +91,15 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     supervisor,
   });
 
-  restrictSession(session.defaultSession, devTools);
+  restrictSession(session.defaultSession, devTools, (name) =>
+    saveDialog(t('desktop.export.list'), name, 'downloads'),
+  );
   servePage(session.defaultSession, layout.page, layout.manual);
   const window = createWindow({
     preload: layout.preload,
     icon: layout.windowIcon,
     devTools,
+    saved,
     onClose: () => request().onClose,
     hasTray: hasTrayHost,
     quit: () => void leave(),
@@ -117,9 +123,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const login = app.isPackaged
     ? createLoginItem({ app, platform, environment, command: [programFile, '--hidden'] })
     : undefined;
-  const setLogin = (wanted: boolean): void => {
+  const setLogin = (wanted: boolean, by: 'user' | 'start' = 'user'): void => {
+    if (login === undefined) return;
+    const isLocked = 'startAtLogin' in settings.state.locked;
     try {
-      login?.set(wanted);
+      if (by === 'user') login.set(wanted);
+      else restoreLoginItem(login, { wanted, applied: saved.values.appliedLogin, isLocked });
+      saved.save({ appliedLogin: wanted });
     } catch (error) {
       // The program works without it.
       const reason = errorMessage(error);
@@ -157,6 +167,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       setLogin,
       bundle,
       openLogs,
+      openHelp: () => act({ do: 'help' }),
       configFile: paths.configFile,
       window: () => window.window,
       t: () => t,
@@ -222,7 +233,10 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         clipboard.writeText(summaryOf(bundle, wholeSentence(known(), t, Date.now())));
         return;
       case 'help':
-        showManual(localeFor(request().language, app.getLocale()), layout.windowIcon);
+        showManual(
+          manualPageOf(window.page, localeFor(request().language, app.getLocale())),
+          layout.windowIcon,
+        );
         return;
       case 'about': {
         const daemonVersion = link.state?.identity?.version;
@@ -317,7 +331,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
 
   applySettings();
   showUpdate();
-  setLogin(request().startAtLogin);
+  setLogin(request().startAtLogin, 'start');
   for (const problem of policy.problems) {
     const { text, remedy } = describeError(problem, t);
     notifier.t(text, remedy, desktopPage);

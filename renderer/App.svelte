@@ -73,7 +73,8 @@
     if (shown !== undefined && shown !== page) {
       void tick().then(() => {
         main?.scrollTo(0, 0);
-        main?.focus();
+        // The wizard gives the focus to its first field.
+        if (!isAlone) main?.focus();
       });
     }
     shown = page;

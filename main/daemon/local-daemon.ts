@@ -9,11 +9,14 @@ import { hasChange, isLevel } from '../../proto/compatibility.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import { hasOwnLog } from '../../proto/ipc/own-log.ts';
+import { streamLogs } from '../../proto/log/log-stream.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { SystemService } from '../../proto/service/service.ts';
 import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
 import { createDaemonLink, probeDaemon, type DaemonLink } from './daemon-link.ts';
 import type { Launcher } from './launcher.ts';
+import { openLogFile } from './log-file.ts';
 import type { DaemonPaths } from './paths.ts';
 import { answerOf, parametersSchema, withPrivateFile } from './run-command.ts';
 import { superviseService, type ServiceSupervisor } from './service-supervisor.ts';
@@ -92,8 +95,9 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
     return system !== undefined;
   };
 
+  const log = openLogFile(path.join(places.dataDirectory, 'desktop.log'), () => Date.now());
   const own = createSupervisor({
-    launcher,
+    launcher: log.record(launcher),
     nowMs: () => Date.now(),
     awakeMs: () => performance.now(),
     after(delayMs, run) {
@@ -116,7 +120,13 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
       return current();
     },
     link,
-    handlers: configWithOrWithoutDaemon(link.handlers, file, current),
+    handlers: {
+      ...configWithOrWithoutDaemon(link.handlers, file, current),
+      logs: (request, signal) =>
+        hasOwnLog(current())
+          ? streamLogs(log, { ...request, follow: true }, signal)
+          : link.handlers.logs(request, signal),
+    },
     supervisor: own,
     command: async (verb) => (system?.supervisor ?? own)[verb](),
     async allowUser() {

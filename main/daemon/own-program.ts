@@ -9,6 +9,7 @@ import { openSealingKey } from '../secrets/sealing-key.ts';
 import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
 import { proxyUrlsOf } from './messages.ts';
 import type { DaemonPaths } from './paths.ts';
+import { withTerminalPath } from './terminal-path.ts';
 
 export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string): Launcher {
   /** Requested again until there is one, because the keychain may be unlocked later. */
@@ -26,7 +27,17 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
         Date.now(),
       )),
   };
-  return app.isPackaged
-    ? utilityLauncher(program, layout.utilityHost)
-    : nodeLauncher(program, pathToFileURL(layout.followParent).href);
+  const launcherWith = (environment: DaemonProgram['environment']): Launcher =>
+    app.isPackaged
+      ? utilityLauncher({ ...program, environment }, layout.utilityHost)
+      : nodeLauncher({ ...program, environment }, pathToFileURL(layout.followParent).href);
+  let ofDaemon: Promise<Launcher> | undefined;
+  return {
+    async launch(hooks) {
+      ofDaemon ??= withTerminalPath(program.environment, process.platform).then(launcherWith);
+      return (await ofDaemon).launch(hooks);
+    },
+    // Commands log in to no registry, so they need not wait for the user's shell.
+    run: (args) => launcherWith(program.environment).run(args),
+  };
 }

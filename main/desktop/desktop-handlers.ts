@@ -30,6 +30,7 @@ export interface DesktopOptions {
   readonly setLogin: (wanted: boolean) => void;
   readonly bundle: BundleSources;
   readonly openLogs: () => Promise<void>;
+  readonly openHelp: () => void;
   /** The daemon's. */
   readonly configFile: string;
   readonly window: () => BrowserWindow | undefined;
@@ -90,6 +91,7 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
 
     async choosePath({ kind, current }) {
       const path = await askWhatToOpen(parts, {
+        title: parts.t()(`desktop.choose.${kind}`),
         ...(current === '' ? {} : { defaultPath: current }),
         properties:
           kind === 'file'
@@ -127,6 +129,10 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
       return state;
     },
     openLogs: () => done(parts.openLogs()),
+    openHelp: async () => {
+      parts.openHelp();
+      return null;
+    },
   };
 }
 
@@ -144,14 +150,21 @@ async function isServiceSetUp({ process, handlers }: LocalDaemon): Promise<boole
   return config?.entries.some(isAnswered) ?? true;
 }
 
+/** Without a folder, the dialog would open the working directory, on Windows that of the program. */
+export function saveDialog(
+  title: string,
+  name: string,
+  folder: 'documents' | 'downloads',
+): Electron.SaveDialogOptions {
+  return { title, defaultPath: join(app.getPath(folder), name) };
+}
+
 async function askWhereToSave(
   { window, t }: DesktopOptions,
   title: 'desktop.bundle.title' | 'desktop.export.title',
   name: string,
 ): Promise<string> {
-  // Without a folder, the dialog would open the working directory, on Windows that of the program.
-  const defaultPath = join(app.getPath('documents'), name);
-  const options = { title: t()(title), defaultPath };
+  const options = saveDialog(t()(title), name, 'documents');
   const parent = window();
   const { canceled, filePath } = await (parent === undefined
     ? dialog.showSaveDialog(options)

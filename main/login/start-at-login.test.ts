@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createLoginItem, xdgAutostart } from './start-at-login.ts';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { createLoginItem, restoreLoginItem, xdgAutostart } from './start-at-login.ts';
 
 let folder: string;
 
@@ -54,4 +54,51 @@ it.each([
   const item = createLoginItem({ app, platform, environment: {}, command: ['syncer-desktop'] });
   item.set(true);
   expect(item.isOn()).toBe(isOn);
+});
+
+it.each(['Hidden=true', 'X-GNOME-Autostart-enabled=false', 'X-MATE-Autostart-enabled = false'])(
+  'keeps %s at a start, also when the program has moved',
+  (line) => {
+    const file = path.join(folder, 'servicecenter-syncer.desktop');
+    writeFileSync(file, `[Desktop Entry]\nExec=old\n${line}\n`);
+    const item = xdgAutostart(folder, ['new']);
+    for (const applied of [undefined, true])
+      restoreLoginItem(item, { wanted: true, applied, isLocked: false });
+    expect(readFileSync(file, 'utf8')).toBe(`[Desktop Entry]\nExec=new\n${line}\n`);
+    expect(item.isOn()).toBe(false);
+    item.set(true);
+    expect(item.isOn()).toBe(true);
+  },
+);
+
+it.each([
+  ['the user has removed the entry', true, true, false, false],
+  ['the user has added the entry', false, false, false, true],
+  ['the settings are new here', true, undefined, false, true],
+  ['the settings were edited', true, false, false, true],
+  ['the settings were edited', false, true, false, false],
+  ['a policy demands it', true, true, true, true],
+  ['a policy forbids it', false, false, true, false],
+])('decides between system and setting if %s', (_, wanted, applied, isLocked, isOn) => {
+  const item = xdgAutostart(folder, ['syncer-desktop']);
+  item.set(!wanted);
+  restoreLoginItem(item, { wanted, applied, isLocked });
+  expect(item.isOn()).toBe(isOn);
+});
+
+it.each([
+  ['win32', { openAtLogin: true, launchItems: [{ enabled: false }] }, undefined, 0],
+  ['win32', { openAtLogin: false, launchItems: [] }, true, 1],
+  ['darwin', { openAtLogin: false, status: 'requires-approval' }, undefined, 0],
+  ['darwin', { openAtLogin: false, status: 'not-registered' }, true, 0],
+  ['darwin', { openAtLogin: false, status: 'not-registered' }, undefined, 1],
+] as const)('leaves the switch of %s alone (%j)', (platform, answer, applied, calls) => {
+  const app = {
+    getPath: () => folder,
+    setLoginItemSettings: vi.fn(),
+    getLoginItemSettings: () => answer as unknown as Electron.LoginItemSettings,
+  };
+  const item = createLoginItem({ app, platform, environment: {}, command: ['syncer-desktop'] });
+  restoreLoginItem(item, { wanted: true, applied, isLocked: false });
+  expect(app.setLoginItemSettings).toHaveBeenCalledTimes(calls);
 });

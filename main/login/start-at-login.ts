@@ -9,6 +9,8 @@ export interface LoginItem {
   set(wanted: boolean): void;
   /** Asks the system, which may ignore `set`, and lets the user switch the entry off. */
   isOn(): boolean;
+  /** Makes the entry start the program where it is now, unless the user has switched it off in the system. */
+  renew(wasRegistered: boolean): void;
 }
 
 export interface LoginItemSettings {
@@ -23,17 +25,42 @@ export function createLoginItem(settings: LoginItemSettings): LoginItem {
   const { app, platform, environment, command } = settings;
   if (platform === 'win32' || platform === 'darwin') {
     const [file = '', ...args] = command;
+    const set = (openAtLogin: boolean): void =>
+      app.setLoginItemSettings({ openAtLogin, path: file, args });
+    const read = () => app.getLoginItemSettings({ path: file, args });
+    const isDisabled = (): boolean =>
+      platform === 'darwin'
+        ? read().status === 'requires-approval'
+        : read().launchItems.some(({ enabled }) => !enabled);
     return {
-      set: (openAtLogin) => app.setLoginItemSettings({ openAtLogin, path: file, args }),
-      isOn() {
-        const item = app.getLoginItemSettings({ path: file, args });
-        if (platform === 'darwin') return item.openAtLogin && item.status !== 'requires-approval';
-        // The Task Manager disables an entry without removing it.
-        return item.openAtLogin && !item.launchItems.some(({ enabled }) => !enabled);
+      set,
+      isOn: () => read().openAtLogin && !isDisabled(),
+      renew(wasRegistered) {
+        // On macOS people remove an entry. The Task Manager only disables it, so there a missing one was lost.
+        const isRemoved = platform === 'darwin' && wasRegistered;
+        if (!read().openAtLogin && !isDisabled() && !isRemoved) set(true);
       },
     };
   }
   return xdgAutostart(path.join(configHome(app, environment), 'autostart'), command);
+}
+
+interface LoginSetting {
+  readonly wanted: boolean;
+  /** What the system was last told; `undefined` if that is not known. */
+  readonly applied: boolean | undefined;
+  /** By an administrator's policy. */
+  readonly isLocked: boolean;
+}
+
+/** At a start of the program. Only a changed or locked setting overrides the user's switch in the system. */
+export function restoreLoginItem(
+  item: LoginItem,
+  { wanted, applied, isLocked }: LoginSetting,
+): void {
+  if (isLocked || applied === !wanted) item.set(wanted);
+  else if (wanted) item.renew(applied === true);
+  else if (applied === undefined) item.set(false);
 }
 
 const fileName = 'servicecenter-syncer.desktop';
@@ -41,30 +68,38 @@ const fileName = 'servicecenter-syncer.desktop';
 /** An entry in a folder of `.desktop` files. */
 export function xdgAutostart(folder: string, command: readonly string[]): LoginItem {
   const file = path.join(folder, fileName);
+  const exec = `Exec=${command.map(quoted).join(' ')}`;
+  const write = (text: string): void => {
+    if (textOf(file) === text) return;
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(file, text);
+  };
   return {
     set(wanted) {
-      if (!wanted) {
-        rmSync(file, { force: true });
-        return;
-      }
-      const text = desktopEntry(command);
-      if (textOf(file) === text) return;
-      mkdirSync(folder, { recursive: true });
-      writeFileSync(file, text);
+      if (wanted) write(desktopEntry(exec));
+      else rmSync(file, { force: true });
+    },
+    renew(wasRegistered) {
+      // Some desktops add a line to switch an entry off, and others delete the file.
+      const text = textOf(file);
+      if (text !== '') write(text.replace(/^Exec *=.*$/m, () => exec));
+      else if (!wasRegistered) write(desktopEntry(exec));
     },
     isOn() {
       const text = textOf(file);
-      return text !== '' && !/^(?:Hidden=true|X-GNOME-Autostart-enabled=false)$/m.test(text);
+      return (
+        text !== '' && !/^(?:Hidden *= *true|X-\w+-Autostart-enabled *= *false) *$/m.test(text)
+      );
     },
   };
 }
 
-function desktopEntry(command: readonly string[]): string {
+function desktopEntry(exec: string): string {
   return [
     '[Desktop Entry]',
     'Type=Application',
     'Name=ServiceCenter Syncer',
-    `Exec=${command.map(quoted).join(' ')}`,
+    exec,
     'Terminal=false',
     'X-GNOME-Autostart-enabled=true',
     '',

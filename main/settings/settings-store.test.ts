@@ -159,3 +159,14 @@ describe('the settings', () => {
     );
   });
 });
+
+it('proposes starting at login only at a first start at which nobody has decided', () => {
+  const store = open();
+  expect(store.state).toMatchObject({ proposesLogin: true, settings: { startAtLogin: false } });
+  expect(open({ startAtLogin: false }).state.proposesLogin).toBe(false);
+  expect(store.change({ startAtLogin: false }).proposesLogin).toBe(false);
+  for (const text of ['wizardDone: true', 'startAtLogin: false', '{']) {
+    writeFileSync(file, text);
+    expect(open().state).toMatchObject({ proposesLogin: false, settings: { startAtLogin: false } });
+  }
+});

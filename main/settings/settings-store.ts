@@ -42,7 +42,15 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPaths):
   let own = read.settings;
   const changes = new Emitter<[settings: Settings]>();
   const inForce = (): Settings => ({ ...own, ...policy.values });
-  const state = (): SettingsState => ({ settings: inForce(), locked, policyProblems, setAside });
+  // Settings that could not be read may have held a decision.
+  let isLoginDecided = document.has('startAtLogin') || 'startAtLogin' in locked || setAside !== '';
+  const state = (): SettingsState => ({
+    settings: inForce(),
+    locked,
+    policyProblems,
+    setAside,
+    proposesLogin: !inForce().wizardDone && !isLoginDecided,
+  });
 
   const take = (next: Settings): SettingsState => {
     try {
@@ -70,6 +78,7 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPaths):
     change(patch) {
       const changed = Object.entries(patch).filter(([, value]) => value !== undefined);
       refuseLocked(changed.map(([key]) => key));
+      isLoginDecided ||= patch.startAtLogin !== undefined;
       return take(merge(own, patch));
     },
     exportText: () => document.toString(),

@@ -1,17 +1,20 @@
 // Shows the manual that is built into the program (build/manual.ts), so that Help works offline.
 
 import { BrowserWindow, shell } from 'electron';
-import type { Locale } from '../../proto/text/translate.ts';
 import { pageOrigin } from './page-scheme.ts';
+import { windowColor } from './window.ts';
 
 let window: BrowserWindow | undefined;
 
-/** Opens the page about the desktop program. */
-export function showManual(locale: Locale, icon: string): void {
+/** Opens a page, given as its path in the manual. */
+export function showManual(page: string, icon: string): void {
   if (window === undefined) {
     window = new BrowserWindow({
-      width: 900,
+      width: 1100,
       height: 800,
+      minWidth: 640,
+      minHeight: 480,
+      backgroundColor: windowColor(),
       icon,
       autoHideMenuBar: true,
       webPreferences: { sandbox: true, spellcheck: false, devTools: false },
@@ -22,8 +25,8 @@ export function showManual(locale: Locale, icon: string): void {
       if (url.startsWith('https://')) void shell.openExternal(url);
     });
   }
-  const folder = locale === 'en' ? '' : `${locale}/`;
-  void window.loadURL(`${pageOrigin}/manual/docs/${folder}desktop.html`);
+  void window.loadURL(`${pageOrigin}/manual/${page}`);
+  if (window.isMinimized()) window.restore();
   window.show();
 }
 

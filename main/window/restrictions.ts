@@ -1,6 +1,6 @@
 // Prevents pages from navigating away, opening windows, requesting permissions, and loading anything from elsewhere.
 
-import type { App, Session, WebContents } from 'electron';
+import type { App, SaveDialogOptions, Session, WebContents } from 'electron';
 import { pageOrigin } from './page-scheme.ts';
 
 /** Permissions that the page has: writing text into the clipboard (copying ids and commands). */
@@ -22,7 +22,11 @@ export function restrictContents(app: App): void {
 }
 
 /** Restricts a session: permissions, the network, downloads. */
-export function restrictSession(session: Session, devTools: boolean): void {
+export function restrictSession(
+  session: Session,
+  devTools: boolean,
+  saveDialog: (name: string) => SaveDialogOptions,
+): void {
   session.setPermissionRequestHandler((_, permission, answer) =>
     answer(allowedPermissions.includes(permission)),
   );
@@ -36,7 +40,8 @@ export function restrictSession(session: Session, devTools: boolean): void {
   session.on('will-download', (event, item) => {
     const isExport =
       item.getURL().startsWith(`blob:${pageOrigin}/`) && /\.(?:csv|json)$/.test(item.getFilename());
-    if (!isExport) event.preventDefault();
+    if (isExport) item.setSaveDialogOptions(saveDialog(item.getFilename()));
+    else event.preventDefault();
   });
   // No dictionary is fetched: spell checking is off, and this address leads nowhere.
   session.setSpellCheckerDictionaryDownloadURL('app://none/');

@@ -1,11 +1,15 @@
 // The window: created when first needed, and hidden or closed according to the settings. The first start has a small
 // window of its own, which the main one replaces when the page leaves the wizard.
 
-import { BrowserWindow, nativeTheme } from 'electron';
+import { BrowserWindow, nativeTheme, screen } from 'electron';
+import type { SavedState } from '../settings/saved-state.ts';
 import { pageOrigin } from './page-scheme.ts';
+import { fitToScreens } from './placement.ts';
 
 /** Pause before a page that has died is loaded again. With a lower value, one that dies at once costs more. */
 const retryIntervalMs = 5_000;
+/** Dragging the window and typing in a filter cause one write. */
+const saveAfterMs = 500;
 
 const sizes = {
   main: { width: 1280, height: 800, minWidth: 640, minHeight: 480 },
@@ -24,6 +28,8 @@ export interface WindowSettings {
   readonly preload: string;
   readonly icon: string;
   readonly devTools: boolean;
+  /** Keeps size, place and page of the main window. */
+  readonly saved: SavedState;
   /** What the close button does now. */
   readonly onClose: () => 'hide' | 'quit';
   /** Whether there is a tray to bring a hidden window back from. */
@@ -36,7 +42,9 @@ export interface WindowSettings {
 export interface WindowControl {
   /** `undefined` until it was first shown. */
   readonly window: BrowserWindow | undefined;
-  /** Shows it, at a page of the fragment where one is named. */
+  /** The route that it shows, with its query; empty while it is hidden. */
+  readonly page: string;
+  /** Shows it, at a page of the fragment where one is named, or else where it was. */
   show(page: string): void;
   isLookedAt(): boolean;
   /** From now on, lets the window close. */
@@ -47,15 +55,37 @@ export function createWindow(settings: WindowSettings): WindowControl {
   let window: BrowserWindow | undefined;
   let isSetup = false;
   let released = false;
+  let present = '';
+  let saving: NodeJS.Timeout | undefined;
+
+  const save = (): void => {
+    clearTimeout(saving);
+    if (window === undefined || window.isDestroyed() || isSetup) return;
+    // In any other state, systems disagree about its size.
+    const isPlaced = window.isVisible() && !window.isMinimized() && !window.isFullScreen();
+    const isMaximized = window.isMaximized();
+    settings.saved.save({
+      page: isWizard(present) ? '' : present,
+      ...(isPlaced && { isMaximized }),
+      ...(isPlaced && !isMaximized && { bounds: window.getBounds() }),
+    });
+  };
+  const saveSoon = (): void => {
+    clearTimeout(saving);
+    saving = setTimeout(save, saveAfterMs);
+  };
 
   const make = (page: string): BrowserWindow => {
     isSetup = isWizard(page) && settings.isFirstStart();
+    present = page;
+    const { bounds, isMaximized } = settings.saved.values;
+    const screens = screen.getAllDisplays().map(({ workArea }) => workArea);
     const made = new BrowserWindow({
-      ...(isSetup ? sizes.setup : sizes.main),
+      ...(isSetup ? sizes.setup : { ...sizes.main, ...(bounds && fitToScreens(bounds, screens)) }),
       show: false,
       title: 'ServiceCenter Syncer',
       icon: settings.icon,
-      backgroundColor: nativeTheme.shouldUseDarkColors ? '#0b0c0f' : '#f4f5f7',
+      backgroundColor: windowColor(),
       webPreferences: {
         preload: settings.preload,
         sandbox: true,
@@ -68,8 +98,13 @@ export function createWindow(settings: WindowSettings): WindowControl {
         devTools: settings.devTools,
       },
     });
-    made.once('ready-to-show', () => made.show());
+    made.once('ready-to-show', () => {
+      if (!isSetup && isMaximized === true) made.maximize();
+      made.show();
+    });
+    made.on('resize', saveSoon).on('move', saveSoon);
     made.on('close', (event) => {
+      save();
       if (released) return;
       event.preventDefault();
       if (settings.onClose() === 'hide') void putAside(made);
@@ -80,9 +115,12 @@ export function createWindow(settings: WindowSettings): WindowControl {
     });
     made.webContents.on('did-navigate-in-page', (_, url) => {
       const next = new URL(url).hash.replace(/^#\/?/, '');
+      if (window !== made) return;
+      present = next;
+      saveSoon();
       // The wizard keeps its window after Start, until it is left.
       const needsSetup = isWizard(next) && (isSetup || settings.isFirstStart());
-      if (window !== made || needsSetup === isSetup) return;
+      if (needsSetup === isSetup) return;
       window = make(next);
       // Electron still uses the page while it reports this event.
       setImmediate(() => made.destroy());
@@ -109,9 +147,12 @@ export function createWindow(settings: WindowSettings): WindowControl {
     get window() {
       return window;
     },
+    get page() {
+      return window?.isVisible() === true ? present : '';
+    },
     show(page) {
       if (window === undefined) {
-        window = make(page);
+        window = make(page || (settings.saved.values.page ?? ''));
         return;
       }
       // Any other page would lead back to the wizard, without its answers.
@@ -124,8 +165,16 @@ export function createWindow(settings: WindowSettings): WindowControl {
       window.focus();
     },
     isLookedAt: () => window?.isVisible() === true && window.isFocused(),
-    release: () => void (released = true),
+    release() {
+      save();
+      released = true;
+    },
   };
+}
+
+/** Shown until the page is drawn: `--window` of renderer/styles/tokens.css. */
+export function windowColor(): string {
+  return nativeTheme.shouldUseDarkColors ? '#0b0c0f' : '#f4f5f7';
 }
 
 function isWizard(page: string): boolean {

@@ -121,6 +121,8 @@ export const desktopContract = {
   exportSettings: call<{ readonly path: string }>()(nothing),
   importSettings: call<SettingsState>()(nothing),
   openLogs: call<null>()(nothing),
+  /** Opens the manual at the page that fits the present route. */
+  openHelp: call<null>()(nothing),
 } as const;
 
 export interface BundleFile {

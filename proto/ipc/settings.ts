@@ -59,6 +59,8 @@ export interface SettingsState {
   readonly policyProblems: readonly RemoteFailure[];
   /** The path of a file that could not be read and was set aside; empty: none. */
   readonly setAside: string;
+  /** This is a first start, and nobody has decided on `startAtLogin`: the wizard switches it on. */
+  readonly proposesLogin: boolean;
 }
 
 /** What the operating system makes of the settings. It may overrule them without telling us. */

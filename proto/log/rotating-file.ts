@@ -19,7 +19,7 @@ export class RotatingFile {
 
   constructor(settings: RotatingFileSettings) {
     this.#settings = settings;
-    this.#bytes = statSync(settings.file, { throwIfNoEntry: false })?.size ?? 0;
+    this.#bytes = existsSync(settings.file) ? statSync(settings.file).size : 0;
   }
 
   /** Lines that the disk refused. */

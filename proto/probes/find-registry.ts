@@ -13,7 +13,8 @@ import type { ProbeResult } from './result.ts';
 
 /**
  * Tries the first server of an address. A success has `detail.address` if the registry's API is at another address. A
- * failure has `detail.instead` if there are addresses to suggest. Never rejects.
+ * failure has `detail.instead` if there are addresses to suggest. If the usual ports were tried, it has
+ * `detail.registries` if several answer, or `detail.ports` if the host refuses all. Never rejects.
  */
 export async function findRegistry(typed: string, given: ProbeHints = {}): Promise<ProbeResult> {
   const {
@@ -44,7 +45,15 @@ export async function findRegistry(typed: string, given: ProbeHints = {}): Promi
   const isSilent = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UNREACH|time/i.test(String(detail.reason));
   const others = only !== undefined || isSilent ? atPorts : await registriesAt(near(address), {});
   const instead = others.map((other) => other.detail.address).join(', ');
-  return instead === '' ? result : { ...result, detail: { ...detail, instead } };
+  const isRefused =
+    withPorts.some((other) => other !== address) && String(detail.reason).includes('ECONNREFUSED');
+  const more = {
+    ...(instead !== '' && { instead }),
+    ...(atPorts.length > 1 && { registries: atPorts.length }),
+    ...(instead === '' &&
+      isRefused && { ports: [80, ...ports.map(([, port]) => port)].join(', ') }),
+  };
+  return { ...result, detail: { ...detail, ...more } };
 }
 
 async function registriesAt(

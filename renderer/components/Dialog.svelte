@@ -85,7 +85,7 @@
     {/if}
     <footer>
       {#if verb === undefined}
-        <Button kind="main" onclick={oncancel}>{t('ui.do.close')}</Button>
+        <Button onclick={oncancel}>{t('ui.do.close')}</Button>
       {:else}
         <Button onclick={oncancel}>{t(running ? 'ui.do.close' : 'ui.do.cancel')}</Button>
         <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={() => onconfirm?.()}>

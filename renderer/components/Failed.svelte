@@ -4,6 +4,7 @@
   import { describeFailure, isOfConnection } from '../lib/failure.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { processState } from '../lib/process-state.svelte.ts';
   import Button from './Button.svelte';
   import Notice from './Notice.svelte';
 
@@ -21,7 +22,9 @@
   const { t } = language;
 
   const isSaid = $derived(
-    !inDialog && daemonState.connection.state === 'lost' && isOfConnection(error),
+    !inDialog &&
+      (daemonState.connection.state === 'lost' || processState.process?.state === 'stopping') &&
+      isOfConnection(error),
   );
   const failure = $derived(describeFailure(error, t));
   const text = $derived(

@@ -23,18 +23,38 @@ it('disarms a formula in what some spreadsheets take for the next cell', async (
 });
 
 it.each([
-  ...['1.10', '007', '1-2', '1.2.3', '1/2', '10:30', '12e45', '50%', '12345678901234567890'],
+  ...[
+    '1.10',
+    '007',
+    '1-2',
+    '10.100.200.101',
+    '1/2',
+    '10:30',
+    '12e45',
+    '50%',
+    '12345678901234567890',
+  ],
   ...['MARCH1', 'sept-2', '1 pm', '2026年1月', 'TRUE', '#N/A'],
 ])('keeps %j as text', async (text) => {
   expect(await cellOf(text)).toBe(`"=""${text}"""`);
 });
 
-it.each(['orders', 'orders-2', 'rest://10.0.0.1:8080', 'may', 'UP'])(
-  'leaves %j alone',
-  async (text) => {
-    expect(await cellOf(text)).toBe(text);
-  },
-);
+it.each([
+  'orders',
+  'orders-2',
+  'rest://10.0.0.1:8080',
+  'may',
+  'UP',
+  '1.4.2',
+  '1.0.0.12',
+  '2.0.0-1',
+])('leaves %j alone', async (text) => {
+  expect(await cellOf(text)).toBe(text);
+});
+
+it('writes several versions as they are', async () => {
+  expect(await cellOf('1.10, 1.4.2')).toBe('"1.10, 1.4.2"');
+});
 
 it('writes numbers, times, lists and unknown values, and JSON unchanged', async () => {
   const values = { text: '=1.10', count: -3, at: new Date(0), list: ['a', 'b'], none: undefined };

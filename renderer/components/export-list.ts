@@ -1,6 +1,12 @@
 // Turns a list into a CSV or JSON file.
 
-import { byteOrderMark, csvCell, csvOptions, type ExportColumn } from '../../proto/text/csv.ts';
+import {
+  byteOrderMark,
+  csvCell,
+  csvOptions,
+  type CsvValue,
+  type ExportColumn,
+} from '../../proto/text/csv.ts';
 import { loadPart } from '../lib/load-part.ts';
 import type { RowPage } from './data-table.ts';
 
@@ -42,10 +48,21 @@ async function csvWriter<Row>(columns: readonly ExportColumn<Row>[]) {
   return {
     head: byteOrderMark + lines([columns.map(({ title }) => csvCell(title))]),
     body: (rows: readonly Row[]) =>
-      lines(rows.map((row) => columns.map(({ value }) => csvCell(value(row))))),
+      lines(rows.map((row) => columns.map(({ value }) => cellOf(value(row))))),
     between: '',
     tail: '',
   };
+}
+
+/** One or more versions, of which one has three parts. Unlike `1.10`, that is no number. */
+const versions = /^(?=.*\d\.\d+\.\d)\d[\w.+-]*(?:, \d[\w.+-]*)*$/;
+/** Except where dots separate thousands. */
+const thousands = /^\d{1,3}(?:\.\d{3})+$/;
+
+function cellOf(value: CsvValue): string {
+  const text = Array.isArray(value) ? value.join(', ') : value;
+  const isVersion = typeof text === 'string' && versions.test(text) && !thousands.test(text);
+  return isVersion ? text : csvCell(value);
 }
 
 function jsonWriter<Row>(columns: readonly ExportColumn<Row>[]) {

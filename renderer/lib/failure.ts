@@ -40,6 +40,9 @@ export function describeFailure(error: unknown, translate: Translate): Failure {
       remedy: translate('ui.failure.session-remedy'),
     };
   }
+  // The text of this error is for the command line: it names a socket, and flags.
+  if (code === 'control.not-running')
+    return { text: translate('ui.failure.unreachable'), remedy: '' };
   if (isErrorCode(code)) return describeError({ code, parameters }, translate);
   if (code === 'unreachable') {
     return {

@@ -5,6 +5,7 @@
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
   import { untrack } from 'svelte';
+  import { hasOwnLog } from '../../proto/ipc/own-log.ts';
   import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
   import type { ExportColumn } from '../components/export-list.ts';
@@ -17,11 +18,14 @@
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { carryOut } from '../lib/order.ts';
+  import { processState } from '../lib/process-state.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateLabel } from '../lib/labels.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { overallState } from '../shell/overall-state.ts';
   import { fieldsText } from './fields.ts';
   import { levels, LogTail, type KeptLine } from './log-tail.svelte.ts';
   import LogRow from './LogRow.svelte';
@@ -45,7 +49,10 @@
   });
   const newer = $derived((tail.lines.at(-1)?.id ?? 0) - (pause?.lines.at(-1)?.id ?? 0));
   const isAway = $derived(daemonState.connection.state === 'lost');
-  const isBroken = $derived(tail.error !== undefined || isAway);
+  const isFromFile = $derived(
+    processState.process !== undefined && hasOwnLog(processState.process),
+  );
+  const isBroken = $derived(tail.error !== undefined || (isAway && !isFromFile));
   const parts = $derived([...new Set([...tail.parts, part])].filter((name) => name !== '').sort());
   const columns = (): readonly ExportColumn<KeptLine>[] => [
     { id: 'time', title: t('ui.logs.time'), value: ({ line }) => new Date(line.timeMs) },
@@ -56,17 +63,22 @@
   ];
 
   $effect(() => {
+    dependOn(isFromFile);
     // Paused lines belong to the filter before.
     untrack(resume);
     return tail.follow(level, part);
   });
 
-  // The log stops with the connection, and a daemon that restarts begins another one.
+  // Unless it comes from the file, the log stops with the connection, and a daemon that restarts begins another one.
   let wasAway = false;
   $effect(() => {
-    if (wasAway && !isAway) untrack(() => tail.retry());
+    if (wasAway && !isAway) untrack(reconnect);
     wasAway = isAway;
   });
+
+  function reconnect(): void {
+    if (!isFromFile || tail.error !== undefined) tail.retry();
+  }
 
   function resume(): void {
     pause = undefined;
@@ -97,6 +109,8 @@
       <StateBadge chip tone="unknown" word={stateLabel('unknown')} />
     {:else if pause !== undefined}
       <StateBadge chip tone="paused" word={stateLabel('paused')} />
+    {:else if isAway}
+      <StateBadge chip tone={toneOf(overallState())} word={stateLabel(overallState())} />
     {:else}
       <StateBadge chip tone="busy" word={t('ui.logs.is-live')} />
     {/if}

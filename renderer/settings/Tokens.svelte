@@ -138,7 +138,7 @@
     <p>{t('ui.tokens.once')}</p>
     <div class="tools">
       <code class="secret">{secret}</code>
-      <Button onclick={() => void copyText(secret, t)}>{t('ui.do.copy')}</Button>
+      <Button kind="main" onclick={() => void copyText(secret, t)}>{t('ui.do.copy')}</Button>
     </div>
   </Dialog>
 {:else if leaving !== undefined}

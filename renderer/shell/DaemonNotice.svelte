@@ -89,6 +89,13 @@
       </details>
     {/if}
   </Notice>
+{:else if process?.state === 'stopping'}
+  <Notice
+    tone="busy"
+    word={stateLabel('stopping')}
+    text={t('ui.process.stopping')}
+    remedy={t('ui.process.down-remedy')}
+  />
 {:else if connection.state === 'lost' && process?.state === 'starting'}
   <!-- Nothing is wrong yet, and the program that starts it is this one. -->
   <Notice tone="busy" word={stateLabel('starting')} text={t('ui.process.started')} />

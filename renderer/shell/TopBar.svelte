@@ -1,8 +1,11 @@
 <!-- Where the reader is, how old the figures are, and the search. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import CircleQuestionMark from '@lucide/svelte/icons/circle-question-mark';
   import Search from '@lucide/svelte/icons/search';
   import type { MessageKey } from '../../proto/text/translate.ts';
+  import Button from '../components/Button.svelte';
+  import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -11,6 +14,7 @@
   import { breadcrumb } from './breadcrumb.svelte.ts';
 
   const { t } = language;
+  const { desktop } = getHost();
   const { title, parent } = $derived(breadcrumb);
   const { state: known, heardMs } = $derived(daemonState);
 
@@ -42,6 +46,14 @@
     <span class="truncate">{t('ui.why.ask')}</span>
     <kbd class="end wide" aria-hidden="true">{t('ui.why.key')}</kbd>
   </button>
+  {#if desktop !== undefined}
+    <Button
+      kind="quiet"
+      icon={CircleQuestionMark}
+      label={t('desktop.menu.help')}
+      onclick={() => void desktop.openHelp({})}
+    />
+  {/if}
 </header>
 
 <style>

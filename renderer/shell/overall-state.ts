@@ -66,6 +66,7 @@ export function silenceNow(t: Translate): Failure | undefined {
   if (whole === 'stopped' || whole === 'failed') {
     return { text: t('ui.process.stopped'), remedy: t('ui.process.down-remedy') };
   }
+  if (whole === 'stopping') return { text: t('ui.process.stopping'), remedy: '' };
   if (whole === 'starting') return { text: t('ui.process.started'), remedy: '' };
   if (connection.state === 'connecting') return undefined;
   const failure = describeFailure(connection.error, t);

@@ -68,9 +68,11 @@
     {:else if text === ''}
       <p class="quiet">{t('ui.invite.making')}</p>
     {:else}
-      <div class="row code">
+      <div class="row code" {@attach (row: HTMLElement) => row.querySelector('button')?.focus()}>
         <code>{text}</code>
-        <Button icon={Copy} onclick={() => void copyText(text, t)}>{t('ui.do.copy')}</Button>
+        <Button kind="main" icon={Copy} onclick={() => void copyText(text, t)}>
+          {t('ui.do.copy')}
+        </Button>
       </div>
       {#if invitation !== undefined}
         <p class="small quiet">

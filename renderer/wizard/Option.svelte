@@ -1,6 +1,6 @@
 <!-- One of several answers, as a box. The chosen one shows what else it needs. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { tick, type Snippet } from 'svelte';
 
   interface Props {
     group: string;
@@ -27,6 +27,15 @@
     children,
   }: Props = $props();
   const id = $props.id();
+  let more = $state<HTMLElement>();
+
+  /** A click goes on to the field of the answer. The arrow keys must stay among the answers. */
+  async function choose(radio: HTMLElement): Promise<void> {
+    const isByKey = radio.matches(':focus-visible');
+    onchoose();
+    await tick();
+    if (!isByKey) more?.querySelector('input')?.focus();
+  }
 </script>
 
 <div class="box" class:checked class:tall={picture !== undefined}>
@@ -39,12 +48,12 @@
       {checked}
       {disabled}
       aria-describedby="{id}-about"
-      onchange={onchoose}
+      onchange={({ currentTarget }) => void choose(currentTarget)}
     />
     <label for={id}>{title}</label>
     <p id="{id}-about" class="small second">{about}</p>
     {#if flag !== undefined}<code class="quiet">{flag}</code>{/if}
-    {#if children && checked}<div class="more">{@render children()}</div>{/if}
+    {#if children && checked}<div class="more" bind:this={more}>{@render children()}</div>{/if}
   </div>
 </div>
 

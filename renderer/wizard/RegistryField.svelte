@@ -27,6 +27,9 @@
     password: string;
     /** The registry of this syncer, whose flags may fix the fields. */
     isOwn?: boolean;
+    /** The address is a default. Until somebody types, it is no error if no registry is there. */
+    isProposed?: boolean;
+    onasking?: (isAsking: boolean) => void;
     /** Receives the kind of the registry that has answered, or that the address names. */
     onkind: (kind: string | undefined) => void;
     /** Receives where registries have answered, by the addresses that were typed without a port. */
@@ -39,6 +42,8 @@
     account = $bindable(),
     password = $bindable(),
     isOwn = false,
+    isProposed = false,
+    onasking,
     onkind,
     onports,
   }: Props = $props();
@@ -46,6 +51,8 @@
   const { daemon, desktop } = getHost();
   /** Each is tried at every pause in typing. */
   const maxProbed = 16;
+  const hasPort = (address: string): boolean => /:\d+(?:\/|$)/.test(address);
+  let isEdited = $state(false);
   const parsed = $derived(parseRegistryAddress(typed));
   const probe = new Probe((address) =>
     (desktop ?? daemon).probeRegistry({
@@ -61,12 +68,14 @@
   $effect(() => onkind(kind));
   $effect(() => {
     const found = results.flatMap(({ address, result: { ok, detail } }) =>
-      ok && detail.address !== undefined && !/:\d+(?:\/|$)/.test(address)
+      ok && detail.address !== undefined && !hasPort(address)
         ? [[address, String(detail.address)] as const]
         : [],
     );
     if (results.length > 0) onports?.(Object.fromEntries(found));
   });
+  $effect(() => onasking?.(probe.now.state === 'asking'));
+  const isQuiet = $derived(isProposed && !isEdited && first === undefined && !isLocked);
   const meant = $derived(parseRegistryAddress(typed, kind));
   const taken = $derived(
     Object.entries(meant.settings).map(([key, value]) =>
@@ -80,22 +89,38 @@
     if (typedPassword !== undefined) password = typedPassword;
   });
   const unused = $derived(unusedParameters(meant));
+
+  function edit(text: string): void {
+    typed = text;
+    isEdited = true;
+  }
 </script>
 
-<Field key={isOwn ? 'registry.addresses' : undefined} {label} {placeholder} bind:value={typed}>
-  {#if probe.now.state === 'asking'}
+<Field
+  key={isOwn ? 'registry.addresses' : undefined}
+  {label}
+  {placeholder}
+  bind:value={() => typed, edit}
+>
+  {#if isQuiet}
+    <p class="small quiet">{t('ui.wizard.registry.type-address')}</p>
+  {:else if probe.now.state === 'asking'}
     <Checked tone="busy" text={t('ui.wizard.asking')} />
   {:else if probe.now.state === 'failed'}
     <Checked tone="bad" {...describeFailure(probe.now.error, t)} />
   {/if}
   {#if first !== undefined}<RegistryCard result={first} {isOwn} bind:account bind:password />{/if}
-  {#each results as { address: asked, result: { ok, found, detail } } (asked)}
+  {#each isQuiet ? [] : results as { address: asked, result: { ok, found, detail } } (asked)}
     {@const address = redact(asked)}
     {#if ok}
       <!-- Dubbo's URLs have no path, and the driver finds it. -->
       {#if detail.address !== undefined && parsed.kind === undefined}
-        <Checked tone="warn" text={t('ui.wizard.registry.elsewhere', { address: detail.address })}>
-          {@render offer(asked, detail.address)}
+        {@const isTaken = onports !== undefined && !hasPort(asked)}
+        <Checked
+          tone={isTaken ? 'good' : 'warn'}
+          text={t('ui.wizard.registry.elsewhere', { address: detail.address })}
+        >
+          {#if !isTaken}{@render offer(asked, detail.address)}{/if}
         </Checked>
       {/if}
     {:else if detail.login !== undefined}
@@ -105,6 +130,16 @@
           address: detail.address ?? address,
           login: detail.login,
         })}
+      />
+    {:else if detail.registries !== undefined}
+      <Checked tone="warn" text={t('ui.wizard.registry.several', { address })}>
+        {@render offer(asked, detail.instead)}
+      </Checked>
+    {:else if detail.ports !== undefined}
+      <Checked
+        tone="bad"
+        text={t('ui.wizard.registry.no-port', { address, ports: detail.ports })}
+        remedy={t('ui.wizard.registry.no-port-remedy')}
       />
     {:else if found === 'http'}
       <Checked

@@ -1,5 +1,6 @@
 <!-- The registry, whose address is tried while it is typed, and the name of the site. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import Button from '../components/Button.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
@@ -15,7 +16,14 @@
       draft.registryKind = kind;
   }
 
-  const next = (): void => router.go('wizard', { step: 'pool' });
+  let isAsking = $state(false);
+  /** The address with which somebody has chosen to continue. Its check still has to find kind and port. */
+  let submitted = $state<string>();
+  const next = (): void => void (submitted = draft.registryAddress);
+  $effect(() => {
+    if (submitted !== draft.registryAddress) submitted = undefined;
+    else if (!isAsking) untrack(() => router.go('wizard', { step: 'pool' }));
+  });
 
   const replicaRoute = formatRoute({
     page: 'wizard',
@@ -31,6 +39,8 @@
 >
   <RegistryField
     isOwn
+    isProposed={draft.isAddressProposed}
+    onasking={(is: boolean) => (isAsking = is)}
     label={t('ui.wizard.registry.address')}
     placeholder="http://127.0.0.1:30100"
     bind:typed={draft.registryAddress}
@@ -59,7 +69,11 @@
   {#snippet footer()}
     <span class="small quiet">{t('ui.wizard.registry.kinds')}</span>
     <span class="end">
-      <Button kind="main" disabled={!draft.isAnswered('registry')} onclick={next}>
+      <Button
+        kind="main"
+        disabled={!draft.isAnswered('registry') || submitted !== undefined}
+        onclick={next}
+      >
         {t('ui.wizard.continue')}
       </Button>
     </span>

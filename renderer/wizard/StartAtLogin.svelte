@@ -23,7 +23,7 @@
   <label class="row">
     <input
       type="checkbox"
-      checked={known.value.settings.startAtLogin}
+      checked={known.value.settings.startAtLogin || known.value.proposesLogin}
       disabled={known.value.locked.startAtLogin !== undefined}
       onchange={({ currentTarget }) => void change(currentTarget)}
     />

@@ -26,17 +26,33 @@
 
   const { t } = language;
   const host = getHost();
+  const restartWithinMs = 30_000;
   let isInviting = $state(false);
 
   const isIdle = $derived(start.phase === 'idle');
   /** The state of the daemon that runs with these answers. */
-  const current = $derived.by(() => {
+  const reported = $derived.by(() => {
     const { state, connection } = daemonState;
     const isOutdated = start.outdated.includes(state?.identity?.startedMs ?? 0);
     const isStarted = start.phase === 'joining' || start.phase === 'done';
     return isStarted && !isOutdated && connection.state === 'connected' ? state : undefined;
   });
   const crash = $derived(!isIdle && start.hasProcessFailed ? processState.process : undefined);
+  /** The first invitation restarts the daemon with TLS. What was ticked off stays so, unless it does not come back. */
+  let beforeInvite = $state.raw<typeof reported>();
+  const isUp = $derived(reported !== undefined && reported.summary?.overall !== 'starting');
+  const current = $derived(isUp || crash !== undefined ? reported : (beforeInvite ?? reported));
+  $effect(() => {
+    if (beforeInvite === undefined) return undefined;
+    const timer = setTimeout(() => (beforeInvite = undefined), restartWithinMs);
+    return () => clearTimeout(timer);
+  });
+
+  function invite(): void {
+    beforeInvite = current;
+    isInviting = true;
+  }
+
   const crashFailure = $derived(
     crash && {
       text: exitErrorOf(crash) ?? t(`desktop.reason.${crash.reason}` as MessageKey),
@@ -127,14 +143,15 @@
   {#if failure !== undefined}<div role="alert"><Checked tone="bad" {...failure} /></div>{/if}
   <Card>
     {#if current !== undefined && peer !== undefined}<SitePair state={current} {peer} />{/if}
-    <TickList {ticks} oninvite={verdict === 'alone' ? () => (isInviting = true) : undefined} />
+    <TickList {ticks} oninvite={verdict === 'alone' ? invite : undefined} />
   </Card>
   {#if crash !== undefined && crash.lastLines.length > 0}
     <details>
       <summary class="small quiet">{t('ui.process.last-lines')}</summary>
       <pre class="mono">{crash.lastLines.join('\n')}</pre>
     </details>
-  {:else if host.desktop !== undefined && processState.process?.service === undefined}
+  {/if}
+  {#if host.desktop !== undefined && processState.process?.service === undefined}
     <StartAtLogin desktop={host.desktop} />
   {/if}
   {#snippet footer()}

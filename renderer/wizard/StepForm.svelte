@@ -21,9 +21,25 @@
   const { t } = language;
   const { daemon } = getHost();
   const problems = $derived(draft.problemsOf(step).filter((problem) => !isNoAddress(problem)));
+  const id = $props.id();
+
+  /** A choice that is made already may still lack its text. The last step asks nothing, and is read from its heading. */
+  function focusFirst(form: HTMLElement): void {
+    const fields = [...form.querySelectorAll<HTMLInputElement>('.content input:enabled')];
+    const [first, next] = fields.filter(
+      ({ type, checked }) => type === 'text' || (type === 'radio' && checked),
+    );
+    const isLacking = next?.value === '' && first?.parentElement?.contains(next) === true;
+    const field = first?.type === 'radio' && isLacking ? next : first;
+    (field ?? form.querySelector('h1'))?.focus();
+    // Typing replaces what is proposed.
+    field?.select();
+  }
 </script>
 
 <form
+  aria-labelledby={id}
+  {@attach focusFirst}
   onsubmit={(event) => {
     event.preventDefault();
     if (draft.isAnswered(step)) onsubmit?.();
@@ -31,7 +47,7 @@
 >
   <div class="content">
     <header>
-      <h1 tabindex="-1">{title}</h1>
+      <h1 {id} tabindex="-1">{title}</h1>
       <p class="second">{sentence}</p>
     </header>
     {@render children()}

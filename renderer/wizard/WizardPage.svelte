@@ -21,7 +21,6 @@
   };
   const step = $derived(steps.find((name) => name === router.get('step')) ?? steps[0]);
   const View = $derived(views[step]);
-  let wizard = $state<HTMLElement>();
 
   onMount(() => {
     // Without a daemon, the defaults stay.
@@ -36,17 +35,14 @@
     if (access.person !== undefined && !access.may('applyConfig')) router.go('overview');
   });
 
-  // A new step is read from its heading. The result of a start is not about answers that change afterwards.
-  let shown: Step | undefined;
+  // The result of a start is not about answers that change afterwards.
   $effect(() => {
-    if (shown !== undefined && shown !== step) wizard?.querySelector('h1')?.focus();
-    shown = step;
     if (step !== 'start' && !untrack(() => start.isBusy)) start.phase = 'idle';
   });
 </script>
 
 <div class="ground">
-  <div class="wizard" bind:this={wizard}>
+  <div class="wizard">
     <View />
     <StepList {step} />
   </div>

@@ -109,6 +109,12 @@ class Draft {
     return entry?.locked === true && !isPreset(entry) ? entry.source : undefined;
   }
 
+  /** Whether the address of the registry is only the default, which nobody has chosen. */
+  get isAddressProposed(): boolean {
+    const entry = this.#entries.get('registry.addresses');
+    return this.registryAddress === fallback.registry && (entry === undefined || isPreset(entry));
+  }
+
   get joinAddresses(): readonly string[] {
     return this.pool === 'address' ? readAddresses(this.typedAddresses) : [];
   }

@@ -70,7 +70,13 @@ class Start {
       draft.problems = (await daemon.applyConfig({ expectedVersion: version, changes })).problems;
       if (draft.problems.length > 0) return false;
     }
-    await desktop?.changeSettings({ changes: { wizardDone: true } });
+    // Now, because people may close the window once they see the ticked box. A service needs no login.
+    const atLogin =
+      (await desktop?.settings({}))?.proposesLogin === true &&
+      processState.process?.service === undefined;
+    await desktop?.changeSettings({
+      changes: { wizardDone: true, ...(atLogin && { startAtLogin: true }) },
+    });
     if (changes.length === 0 && before !== undefined) return true;
     if (before !== undefined) this.outdated = [before.startedMs];
     // A daemon restarts itself for another level.

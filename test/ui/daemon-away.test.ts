@@ -50,21 +50,27 @@ it('says in place of a list since when the daemon is away, and what to do', asyn
   expect(await page.getByRole('button', { name: '邀请站点' }).isDisabled()).toBe(true);
 });
 
-it('does not call a starting daemon one that cannot be reached', async ({ open }) => {
-  const process: DaemonProcess = {
-    state: 'starting',
-    pid: undefined,
-    sinceMs: 0,
-    restarts: 0,
-    reason: '',
-    lastLines: [],
-  };
-  const { page, visit } = await open('calm', undefined, { process });
-  await page.route('**/api/*', (route) => route.abort());
-  await visit('overview');
-  await page.locator('.notice', { hasText: 'The syncer is starting.' }).waitFor();
-  expect(await page.getByRole('alert').count()).toBe(0);
-});
+it.for([
+  ['starting', 'The syncer is starting.'],
+  ['stopping', 'Stopping …'],
+] as const)(
+  'does not call a %s daemon one that cannot be reached',
+  async ([state, hasText], { open }) => {
+    const process: DaemonProcess = {
+      state,
+      pid: undefined,
+      sinceMs: 0,
+      restarts: 0,
+      reason: '',
+      lastLines: [],
+    };
+    const { page, visit } = await open('calm', undefined, { process });
+    await page.route('**/api/*', (route) => route.abort());
+    await visit('overview');
+    await page.locator('.notice', { hasText }).waitFor();
+    expect(await page.getByRole('alert').count()).toBe(0);
+  },
+);
 
 it('shows no rows of an earlier filter while the daemon is away', async ({ open }) => {
   const { page, cut } = await open('calm', 'services');

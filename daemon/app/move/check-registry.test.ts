@@ -1,6 +1,7 @@
 // The network is simulated, because these addresses have the usual ports.
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { findRegistry } from '../../../proto/probes/find-registry.ts';
 import * as zookeeper from '../../../proto/probes/zookeeper-probe.ts';
 import { identifyRegistry } from './check-registry.ts';
 
@@ -80,4 +81,10 @@ it.each([
   ['redis://down:6379', 'move.no-address', {}],
 ])('says what is wrong with %s', async (address, code, parameters) => {
   await expect(settingsOf(address)).rejects.toMatchObject({ code, parameters });
+});
+
+it('says which ports of a host were tried, or that several registries answer', async () => {
+  expect((await findRegistry('down')).detail.ports).toBe('80, 30100, 8761, 8848, 8500, 2181');
+  expect((await findRegistry('down:1')).detail.ports).toBeUndefined();
+  expect((await findRegistry('both')).detail.registries).toBe(2);
 });

@@ -66,6 +66,7 @@ const table = {
   'holder.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   control: { owner: 'machine', backup: 'optional' },
   'syncer.log': { owner: 'machine', backup: 'optional' },
+  'desktop.log': { owner: 'machine', backup: 'optional' },
   'start-errors.log': { owner: 'machine', backup: 'optional' },
 
   // Only the Windows service has these.

@@ -40,6 +40,7 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     locked: options.locked ?? { startHidden: '/etc/syncer/desktop.yaml' },
     policyProblems: [],
     setAside: '',
+    proposesLogin: !settings.wizardDone,
   });
   async function* follow<T>(read: () => T, signal: AbortSignal): AsyncGenerator<T> {
     let wake: (() => void) | undefined;
@@ -104,6 +105,7 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     saveBundle: async () => ({ path: '~/Downloads/syncer-support.zip' }),
     exportSettings: async () => ({ path: '~/Downloads/syncer-settings.yaml' }),
     importSettings: async () => state(),
+    openHelp: async () => null,
     openLogs: async () => null,
     ...options.answers,
   };

@@ -4,9 +4,9 @@ import { spawn } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { accessSync, constants, statSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { delimiter, isAbsolute, resolve } from 'node:path';
 import * as z from 'zod';
-import { errorMessage } from '../../../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../../../proto/error-message.ts';
 import { isSecretName, redact } from '../../../../proto/text/redact.ts';
 import { valuesIn } from './kubeconfig-file.ts';
 import type { ExecHelper, KubeContext } from './kubeconfig.ts';
@@ -94,6 +94,7 @@ async function outputOf(helper: ExecHelper, info: string, signal: AbortSignal): 
     // A browser that the helper has started may keep stderr open, so its end is not awaited.
     await Promise.all([once(child, 'exit'), once(child.stdout, 'end', { signal: ended })]);
   } catch (error) {
+    if (errorCode(error) === 'ENOENT') throw new Error(notFound(program), { cause: error });
     if (!late.aborted) throw error;
     throw new Error(`it did not end within ${timeoutMs / 1_000} s: ${printed.stderr.trim()}`, {
       cause: error,
@@ -118,6 +119,15 @@ function programOf({ command, folder }: ExecHelper): string {
   const endings = process.platform === 'win32' ? ['.exe', '.com', '.cmd', '.bat', ''] : [''];
   const paths = folders.flatMap((each) => endings.map((end) => resolve(each, command + end)));
   return paths.find(isProgram) ?? (isPath ? resolve(folder, command) : command);
+}
+
+function notFound(program: string): string {
+  const remedy = 'install it, or write its absolute path as exec.command in the kubeconfig';
+  if (!isAbsolute(program))
+    return `it is not on the syncer's PATH; ${remedy}. PATH is ${process.env.PATH ?? 'not set'}`;
+  return isProgram(program)
+    ? `the interpreter in the first line of ${program} does not exist`
+    : `${program} does not exist; ${remedy}`;
 }
 
 function isProgram(path: string): boolean {
