@@ -212,6 +212,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Reports whether a pool member answers at an address.',
     'zh-CN': '检测某个地址上是否有集群池成员。',
   },
+  testWebhooks: {
+    en: 'Sends a test message to every webhook. `changes` are used for it, and not written.',
+    'zh-CN': '向每个 webhook 发送测试消息。`changes` 仅用于本次测试，不会写入。',
+  },
   probeInvitation: {
     en: 'Reports whom an invitation would join, without using it. `address` is its code.',
     'zh-CN': '查看邀请码将加入哪个站点，但不使用它。`address` 为邀请码。',

@@ -17,8 +17,8 @@ export const writeConnections = {
   default: 64,
   minimum: 1,
   about: {
-    en: 'Connections for writes, per address. With fewer, writing is slower',
-    'zh-CN': '每个地址的写连接数；调小后写入变慢',
+    en: 'Counted per address. With fewer, writing is slower',
+    'zh-CN': '按每个地址计；调小后写入变慢',
   },
 } as const satisfies DriverOption;
 
@@ -28,7 +28,7 @@ export const ownersWaitMs = {
   minimum: 1,
   about: {
     en: 'How long applications have to register again after the registry was empty',
-    'zh-CN': '注册中心曾为空时，等待应用重新注册的时间',
+    'zh-CN': '注册中心被清空后，留给应用恢复注册的时间',
   },
 } as const satisfies DriverOption;
 

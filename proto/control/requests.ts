@@ -414,6 +414,7 @@ export const requests = {
     role: 'administrator',
     routes: { validateConfig: body({ changes }) },
   },
+  testWebhooks: { role: 'administrator', routes: { testWebhooks: body({ changes }) } },
   applyConfig: {
     role: 'administrator',
     routes: { applyConfig: body({ expectedVersion: name, changes }) },

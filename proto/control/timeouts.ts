@@ -35,6 +35,7 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   switchToCluster: slow,
   cancelReplicas: slow,
   validateConfig: slow,
+  testWebhooks: slow,
   applyConfig: slow,
   rollBackConfig: slow,
   restart: slow,

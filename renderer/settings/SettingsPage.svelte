@@ -34,6 +34,7 @@
   import { findSettings, rankOfKey } from './search.ts';
   import SectionList from './SectionList.svelte';
   import Tokens from './Tokens.svelte';
+  import WebhookTest from './WebhookTest.svelte';
 
   const { t } = language;
   const { daemon, desktop } = getHost();
@@ -189,6 +190,7 @@
           title={t(`ui.settings.group.${group.group}`)}
           {...section !== group.section && { hint: t(`ui.section.${group.section}`) }}
         >
+          {#if group.group === 'webhooks' && access.may('testWebhooks')}<WebhookTest />{/if}
           {#each group.entries as entry (entry.key)}
             <ConfigField {entry} problems={problemsAt(entry.key)} />
           {/each}

@@ -32,7 +32,6 @@ const layout = {
     rules: under('rules', 'export', 'import'),
     copies: ['rules.absence', 'rules.unreachable', 'reach.try'],
     guard: under('guard', 'share', 'count', 'windowSeconds'),
-    move: under('move', 'from', 'to', 'since', 'retired', 'succeeds'),
     delay: ['objectives', 'canary.everySeconds'],
   },
   cluster: {
@@ -67,6 +66,9 @@ const layout = {
   desktop: {},
 } as const;
 
+/** The program keeps the state of a move in these keys. They get no field, and the page Move shows what they mean. */
+export const isSetByProgram = (key: string): boolean => key.startsWith('move.');
+
 export type Section = keyof typeof layout;
 type Group = { [Name in Section]: keyof (typeof layout)[Name] }[Section];
 
@@ -100,7 +102,8 @@ export function fieldsOf(
   config: ConfigState | undefined,
   drafted: readonly string[],
 ): readonly ConfigEntry[] {
-  const { entries = [], driverOptions = [] } = config ?? {};
+  const { entries: all = [], driverOptions = [] } = config ?? {};
+  const entries = all.filter(({ key }) => !isSetByProgram(key));
   const isWhole = drafted.includes('registry.kind') || drafted.includes(optionsKey);
   if (driverOptions.length === 0) return entries;
   const options = driverOptions.filter(({ key }) => !isWhole || drafted.includes(key));
@@ -145,7 +148,7 @@ export function labelOf(key: string, translate: Translate): string {
   return optionalText(`config.option.${name}`, translate) ?? name;
 }
 
-/** The description from the manual, unless that describes a spelling that the field hides. */
+/** The description from the manual, unless that describes a spelling that the field hides, or repeats the label. */
 export function helpOf(key: string, translate: Translate): string {
   return (
     optionalText(`config.help.${key}`, translate) ??

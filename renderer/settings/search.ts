@@ -13,6 +13,7 @@ export interface FoundSetting {
 /** Settings that are no keys of the daemon's configuration. */
 const others: readonly (readonly [Section, MessageKey])[] = [
   ['people', 'ui.tokens.title'],
+  ['alerts', 'ui.settings.test.send'],
   ['appearance', 'ui.settings.language'],
   ['appearance', 'ui.settings.theme'],
   ['desktop', 'desktop.update.title'],

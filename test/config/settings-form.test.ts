@@ -12,14 +12,21 @@ import { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/status/health.ts';
 import { createTranslator, locales } from '../../proto/text/translate.ts';
 import { protections } from '../../renderer/settings/in-force.ts';
-import { fieldKeyOf, fieldsOf, labelOf, places } from '../../renderer/settings/layout.ts';
+import {
+  fieldKeyOf,
+  fieldsOf,
+  helpOf,
+  isSetByProgram,
+  labelOf,
+  places,
+} from '../../renderer/settings/layout.ts';
 import { problemKeyOf } from '../../renderer/settings/problem.ts';
 import { findSettings } from '../../renderer/settings/search.ts';
 import { choiceLabel, valueWords } from '../../renderer/settings/value-words.ts';
 import { openConfiguration } from '../ui/fake-host/configuration.ts';
 
 const en = createTranslator('en');
-const keys = configKeys.map(({ path }) => path);
+const keys = configKeys.map(({ path }) => path).filter((key) => !isSetByProgram(key));
 
 function accessWith(values: Readonly<Record<string, unknown>> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'syncer-settings-'));
@@ -34,6 +41,12 @@ it('has one place for every key', () => {
   expect(places.map(({ key }) => key).sort()).toEqual(keys.toSorted());
 });
 
+it('neither shows nor finds what the program sets', () => {
+  const shown = fieldsOf(configWith(), []).map(({ key }) => key);
+  expect(shown.filter((key) => key.startsWith('move.'))).toEqual([]);
+  expect(findSettings('move.from', en, { isDesktop: true })).toEqual([]);
+});
+
 describe.each(locales)('in %s', (locale) => {
   const t = createTranslator(locale);
 
@@ -46,6 +59,24 @@ describe.each(locales)('in %s', (locale) => {
       },
     );
     expect(lacking).toEqual([]);
+  });
+
+  it('no description repeats its label', () => {
+    const options = driverNames.flatMap(
+      (kind) => configWith({ 'registry.kind': kind }).driverOptions,
+    );
+    expect(options.length).toBeGreaterThan(40);
+    const described = [
+      ...keys.map((key) => [labelOf(key, t), helpOf(key, t)] as const),
+      ...options.map(({ key, about }) => [labelOf(key, t), about[locale] ?? ''] as const),
+    ];
+    const wordsOf = (text: string): readonly string[] =>
+      text.toLowerCase().match(/\p{sc=Han}|\w{3,}/gu) ?? [];
+    const repeating = described.filter(([label, help]) => {
+      const added = wordsOf(help).filter((word) => !wordsOf(label).includes(word));
+      return help.toLowerCase().includes(label.toLowerCase()) || added.length < 4;
+    });
+    expect(repeating).toEqual([]);
   });
 
   it('no two keys have the same label', () => {

@@ -184,3 +184,39 @@ it('lets a site that reaches no member leave its pool for another one', async ({
   await button(page, 'Join').click();
   expect((await request).postDataJSON()).toMatchObject({ leavePool: true });
 });
+
+it('begins quietly, needs no click to enter a field, and proposes starting at login', async ({
+  open,
+}) => {
+  const address = 'http://registry:8500';
+  const { page, visit } = await open('calm', undefined, {
+    wizardDone: false,
+    answers: {
+      probeRegistry: async (asked) =>
+        asked.address === 'registry'
+          ? { ok: true, found: 'consul', detail: { address, tookMs: 1 } }
+          : { ok: false, found: 'nothing', detail: { reason: 'connect ECONNREFUSED' } },
+    },
+  });
+  await page.route('**/api/config', (route) => route.abort());
+  await visit('wizard');
+  await page.getByText('A host name is enough').waitFor();
+  await page.unroute('**/api/config');
+  await recordStart(page, 1);
+  // Enter comes before the check has found kind and port.
+  await page.keyboard.type('registry\n');
+  await page.locator('[name=pool]:focus').waitFor();
+  await page.getByRole('radio', { name: 'Join by address' }).click();
+  await page.getByLabel('Address of a syncer').and(page.locator(':focus')).waitFor();
+  await page.keyboard.type('10.0.0.2:30190\n');
+  await page.locator('[name=syncers]:focus').waitFor();
+  const applied = page.waitForRequest('**/api/applyConfig');
+  await page.keyboard.press('Enter');
+  expect((await applied).postData()).toContain(address);
+  await page.getByRole('checkbox', { checked: true }).waitFor();
+  await eventually(() => page.evaluate("syncerHost.call('desktop', 'settings', {})")).toMatchObject(
+    {
+      value: { settings: { startAtLogin: true } },
+    },
+  );
+});

@@ -1,6 +1,9 @@
 // Settings, Diagnostics and Logs in a real Chromium, against the fake host.
 
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
@@ -157,4 +160,23 @@ it('shows the plan for another compatibility level, and changes to it', async ({
   await eventually(() => level.textContent()).toBe('0.1.0');
   await page.getByRole('button', { name: 'Undo', exact: true }).click();
   await eventually(() => level.textContent()).toBe('0.2.0');
+});
+
+it('tests webhooks before they are applied, and shows each result without its secret', async ({
+  open,
+}) => {
+  await using server = createServer(({ url = '' }, response) => {
+    response.writeHead(url === '/good' ? 200 : 404, { connection: 'close' }).end(url);
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { page } = await open('calm', 'settings?section=alerts');
+  const field = page.getByLabel('Webhook URLs');
+  await field.fill(`${origin}/good,${origin}/secret-token`);
+  await page.getByRole('button', { name: 'Send a test' }).click();
+  await page.getByText('#1 accepted the message').waitFor();
+  const refusal = page.getByText('#2 did not accept the message');
+  expect(await refusal.innerText()).toMatch(/404(?!.*secret-token)/);
+  await field.fill('');
+  await refusal.waitFor({ state: 'detached' });
 });

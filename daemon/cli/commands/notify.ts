@@ -1,6 +1,7 @@
 // `syncer notify`: sends a test message to every webhook. Needs no daemon.
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { describeWebhookTest } from '../../../proto/text/webhook-test.ts';
 import { receiversOf } from '../../monitor/notify/receivers.ts';
 import type { CommandSpec } from '../command.ts';
 import { configOptions, loadFrom, orOfService } from '../config-options.ts';
@@ -44,18 +45,9 @@ export const notifyCommand: CommandSpec = {
     for (const { receiver, result } of session.json ? [] : results) {
       const { name: host, form, key } = receiver;
       const { mark, tone } = markOf(result.ok ? 'ok' : 'fail');
-      const text = result.ok
-        ? session.t('cli.say.notified', { host, form })
-        : session.t('cli.say.not-notified', {
-            host,
-            form,
-            // The translator has words for the system's code.
-            why: result.why === 'timeout' ? 'ETIMEDOUT' : result.why,
-          });
+      const { text, remedy } = describeWebhookTest({ host, form, key, ...result }, session.t);
       session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
-      if (result.ok) continue;
-      const refused = result.retry ? 'no' : 'yes';
-      session.paragraph(session.t('cli.say.notify-remedy', { key, refused }), '  ', '  ');
+      if (!result.ok) session.paragraph(remedy, '  ', '  ');
     }
     return results.every(({ result }) => result.ok) ? exitCodes.ok : exitCodes.unavailable;
   },

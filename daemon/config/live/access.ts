@@ -227,6 +227,11 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     return { ...verdict, version: versionWith(candidate) };
   };
 
+  const textAfter = (edits: readonly ConfigEdit[]): string | undefined => {
+    const text = file.read();
+    return text === undefined ? undefined : file.edited(text, edits);
+  };
+
   const view = (): ConfigView => {
     const text = file.read();
     if (viewed === undefined || viewed.text !== text) {
@@ -298,9 +303,9 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
       return status();
     },
+    withEdits: (edits) => file.load(textAfter(edits)).config,
     validate(edits) {
-      const text = file.read();
-      const candidate = text === undefined ? undefined : file.edited(text, edits);
+      const candidate = textAfter(edits);
       return verdictOf(file.load(candidate), candidate, edits);
     },
     async apply(expectedVersion, edits, how = {}) {

@@ -124,6 +124,8 @@ export interface ConfigAccess {
   rulesText(): string;
   /** The configuration as it would be after a change to this level; `undefined` if the file has problems. */
   atLevel(level: Level): Config | undefined;
+  /** What a start would load after these edits, secrets included; `undefined` if it has problems. */
+  withEdits(edits: readonly ConfigEdit[]): Config | undefined;
   validate(edits: readonly ConfigEdit[]): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(

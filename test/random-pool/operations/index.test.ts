@@ -3,7 +3,7 @@ import { requests } from '../../../proto/control/requests.ts';
 import { groups, operations } from './index.ts';
 
 /** They need more than a viewer because of what they read. */
-const readOnly = ['validateConfig', 'listTokens', 'probeAddress'];
+const readOnly = ['validateConfig', 'testWebhooks', 'listTokens', 'probeAddress'];
 
 it('has an operation for every request of the control API that changes something', () => {
   const sent: readonly string[] = Object.values(operations).flatMap((one) => one.requests ?? []);

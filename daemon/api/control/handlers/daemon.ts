@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { because } from '../../../model/reason.ts';
 import { probeInvitation } from '../../../mesh/trust/invitation-probe.ts';
+import { sendTest } from '../../../monitor/notify/notifier.ts';
 import { textArguments } from '../../../../proto/status/health.ts';
 import type { ProbeResult } from '../../../../proto/probes/result.ts';
 import { probeJoin } from '../../../../proto/probes/join-probe.ts';
@@ -52,6 +53,28 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     probeAddress: serve.unary(async ({ kind, address }) => {
       const { detail, ...found } = await probeOf(kind)(address);
       return { ...found, detail: textArguments(detail) };
+    }),
+    testWebhooks: serve.unary(async ({ changes }) => {
+      const edits = editsOf(changes);
+      const notify = backend.config.withEdits(edits)?.notify;
+      // A daemon without a file refuses every change, but can test what its flags name.
+      const isChecked = edits.length > 0 || notify === undefined;
+      const [problem] = isChecked ? backend.config.validate(edits).problems : [];
+      if (problem !== undefined) throw errorOf(problem);
+      const results = notify
+        ? await sendTest(notify, { ...backend.identity, clock: backend.clock })
+        : [];
+      if (results.length === 0) throw new SyncerError('notify.no-receiver');
+      return {
+        receivers: results.map(({ receiver: { name: host, form, key }, result }) => ({
+          host,
+          form,
+          key,
+          ok: result.ok,
+          why: result.ok ? '' : result.why,
+          retry: !result.ok && result.retry,
+        })),
+      };
     }),
     restart: serve.unary(async (_request, _signal, by) => {
       // Refuse a configuration that cannot start now, while the person can still read the reason.

@@ -21,17 +21,17 @@ export const consul = {
     datacenter: {
       type: 'text',
       about: {
-        en: 'Datacenter, if it is not that of the agent',
-        'zh-CN': '数据中心（与 agent 所在的不同时）',
+        en: 'Only needed if it is not that of the agent',
+        'zh-CN': '仅当与 agent 所在的不同时需要',
       },
     },
     namespace: {
       type: 'text',
-      about: { en: 'Namespace (Consul Enterprise)', 'zh-CN': '命名空间（Consul 企业版）' },
+      about: { en: 'Only for Consul Enterprise', 'zh-CN': '仅用于 Consul 企业版' },
     },
     partition: {
       type: 'text',
-      about: { en: 'Partition (Consul Enterprise)', 'zh-CN': '分区（Consul 企业版）' },
+      about: { en: 'Only for Consul Enterprise', 'zh-CN': '仅用于 Consul 企业版' },
     },
     requestTimeoutMs,
     waitMs: {

@@ -18,22 +18,22 @@ export const kubernetes = {
       type: 'text',
       file: true,
       about: {
-        en: 'Kubeconfig file. Without one: the service account of the pod, else what kubectl uses',
-        'zh-CN': 'kubeconfig 文件；未给出时使用 Pod 的服务账号，否则使用 kubectl 所用的配置',
+        en: 'Without this file: the service account of the pod, else what kubectl uses',
+        'zh-CN': '未给出此文件时使用 Pod 的服务账号，否则使用 kubectl 所用的配置',
       },
     },
     context: {
       type: 'text',
       about: {
-        en: 'Context of the kubeconfig; its current one unless given',
-        'zh-CN': 'kubeconfig 中的上下文；未给出时使用当前上下文',
+        en: 'The current one of the kubeconfig unless given',
+        'zh-CN': '未给出时使用 kubeconfig 的 current-context',
       },
     },
     namespace: {
       type: 'text',
       about: {
-        en: 'Namespace for services from other sites; {app} stands for their application. That of the syncer unless given',
-        'zh-CN': '其他站点的服务所在的命名空间；{app} 代表其应用名。未给出时为同步器自己的命名空间',
+        en: 'Where services from other sites are created; {app} stands for their application. That of the syncer unless given',
+        'zh-CN': '其他站点的服务创建在此处；{app} 代表其应用。未给出时与同步器相同',
       },
     },
     isolate: {
@@ -78,14 +78,14 @@ export const kubernetes = {
       about: {
         en: 'Where other sites call a Service. auto: at its load balancer, or else at its node port. pod: only if they have a route to the pod network. auto-or-pod: as auto, but at the pods if the type is ClusterIP',
         'zh-CN':
-          '其他站点调用 Service 的地址。auto：负载均衡器，否则为节点端口；pod：仅当其他站点有到 Pod 网络的路由；auto-or-pod：同 auto，但 ClusterIP 类型使用 Pod 地址',
+          '其他站点从何处调用。auto：负载均衡器，否则为节点端口；pod：仅当其他站点有到 Pod 网络的路由；auto-or-pod：同 auto，但 ClusterIP 类型使用 Pod 地址',
       },
     },
     consulAnnotations: {
       type: 'boolean',
       default: false,
       about: {
-        en: 'Also read the annotations of consul-k8s on Services (consul.hashicorp.com/service-sync, -name, -port, -tags, -weight, -meta-KEY)',
+        en: 'Also read consul.hashicorp.com/service-sync, -name, -port, -tags, -weight and -meta-KEY on Services',
         'zh-CN':
           '同时读取 Service 上 consul-k8s 的注解（consul.hashicorp.com/service-sync、-name、-port、-tags、-weight、-meta-KEY）',
       },
@@ -95,7 +95,7 @@ export const kubernetes = {
       words: ['external', 'internal'],
       default: 'external',
       about: {
-        en: 'Which address of a node other sites call. If it has no external one, they call the internal one',
+        en: 'What other sites call at a node port. If a node has no external address, they call the internal one',
         'zh-CN': '其他站点调用节点的哪个地址；没有外部地址的节点使用内部地址',
       },
     },
@@ -119,8 +119,8 @@ export const kubernetes = {
       type: 'boolean',
       default: true,
       about: {
-        en: 'Also write Endpoints objects, which Spring Cloud Kubernetes needs',
-        'zh-CN': '同时写入 Endpoints 对象（Spring Cloud Kubernetes 需要）',
+        en: 'Spring Cloud Kubernetes needs these objects besides EndpointSlices',
+        'zh-CN': '除 EndpointSlice 外，Spring Cloud Kubernetes 还需要这些对象',
       },
     },
     addLabels: {

@@ -21,16 +21,16 @@ export const nacos = {
       type: 'text',
       default: 'public',
       about: {
-        en: 'Id of the namespace that stands for the project `default`',
-        'zh-CN': '项目 `default` 对应的命名空间 ID',
+        en: 'Its id, not its name. Stands for the project `default`',
+        'zh-CN': '填写 ID 而非名称；对应项目 `default`',
       },
     },
     group: {
       type: 'text',
       default: defaultGroup,
       about: {
-        en: 'Group that stands for the app `default`',
-        'zh-CN': '应用 `default` 对应的分组',
+        en: 'Stands for the app `default`',
+        'zh-CN': '对应名为 `default` 的应用',
       },
     },
     requestTimeoutMs,

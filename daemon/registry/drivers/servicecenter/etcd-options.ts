@@ -19,14 +19,14 @@ export const etcdOptions = {
   etcdUser: {
     type: 'text',
     about: {
-      en: 'User of that etcd; reading below /cse-sr/inst/files/ and /cse-sr/ms/files/ is enough',
-      'zh-CN': '该 etcd 的用户；只需 /cse-sr/inst/files/ 和 /cse-sr/ms/files/ 下的读权限',
+      en: 'Permission to read below /cse-sr/inst/files/ and /cse-sr/ms/files/ is enough',
+      'zh-CN': '只需 /cse-sr/inst/files/ 和 /cse-sr/ms/files/ 下的读权限',
     },
   },
   etcdPassword: {
     type: 'text',
     secret: true,
-    about: { en: 'Password of that user', 'zh-CN': '该用户的密码' },
+    about: { en: 'Only if that etcd requires a login', 'zh-CN': '仅当该 etcd 要求登录时需要' },
   },
   etcdCa: {
     type: 'text',
@@ -40,14 +40,14 @@ export const etcdOptions = {
     type: 'text',
     file: true,
     about: {
-      en: 'PEM file of our certificate for that etcd',
-      'zh-CN': '访问该 etcd 的证书文件（PEM）',
+      en: 'PEM file, needed if that etcd demands mutual TLS',
+      'zh-CN': 'PEM 文件；该 etcd 要求双向 TLS 时需要',
     },
   },
   etcdKey: {
     type: 'text',
     file: true,
-    about: { en: 'PEM file of the key of that certificate', 'zh-CN': '该证书的私钥文件（PEM）' },
+    about: { en: 'PEM file that belongs to that certificate', 'zh-CN': '与该证书配对的 PEM 文件' },
   },
 } as const satisfies Readonly<Record<string, DriverOption>>;
 

@@ -29,8 +29,8 @@ export const zookeeper = {
       type: 'text',
       default: '/dubbo',
       about: {
-        en: 'Folder of Dubbo: its registry `group`, for both levels',
-        'zh-CN': 'Dubbo 的目录：其注册中心 `group`，适用于接口级和应用级',
+        en: 'The `group` of Dubbo’s registry settings, for both levels',
+        'zh-CN': '即 Dubbo 注册中心配置的 `group`，适用于接口级和应用级',
       },
     },
     dubboDefaults: {
@@ -46,21 +46,24 @@ export const zookeeper = {
       type: 'text',
       default: '/services',
       about: {
-        en: 'Folder of Spring Cloud, and of Dubbo 3 at application level without a `group`',
+        en: 'Where Spring Cloud registers, and Dubbo 3 at application level without a `group`',
         'zh-CN': 'Spring Cloud 以及未设置 `group` 的 Dubbo 3 应用级注册的目录',
       },
     },
     chassisRoot: {
       type: 'text',
       default: '/servicecomb/registry',
-      about: { en: 'Folder of java-chassis 3', 'zh-CN': 'java-chassis 3 的目录' },
+      about: {
+        en: 'Where applications with java-chassis 3 register',
+        'zh-CN': '使用 java-chassis 3 的应用注册在此处',
+      },
     },
     ownRoot: {
       type: 'text',
       default: '/servicecenter-syncer',
       about: {
-        en: 'Folder of the syncer’s own notes; the same for all syncers of this ZooKeeper',
-        'zh-CN': '同步器自身记录的目录；同一 ZooKeeper 的所有同步器相同',
+        en: 'Holds the syncer’s own notes; the same for all syncers of this ZooKeeper',
+        'zh-CN': '存放同步器自身的记录；同一 ZooKeeper 的所有同步器相同',
       },
     },
     authScheme: {
@@ -70,7 +73,7 @@ export const zookeeper = {
       about: {
         en: 'How the account logs in. auto: by digest, and also by SASL (DIGEST-MD5) if the server demands it. sasl: only by SASL, for sasl: ACLs. both: for digest: and sasl: ACLs',
         'zh-CN':
-          '账号的登录方式。auto：使用 digest，服务器要求时同时使用 SASL（DIGEST-MD5）；sasl：仅使用 SASL，适用于 sasl: ACL；both：适用于同时有 digest: 和 sasl: ACL 的情况',
+          'auto：使用 digest，服务器要求时同时使用 SASL（DIGEST-MD5）；sasl：仅使用 SASL，适用于 sasl: ACL；both：适用于同时有 digest: 和 sasl: ACL 的情况',
       },
     },
     requestTimeoutMs,

@@ -26,6 +26,20 @@ export interface ConfigField {
   defaultJson?: string | undefined;
 }
 
+/** What became of a test message. */
+export interface WebhookTest {
+  /** With a number if several receivers share it. The rest of the address is secret. */
+  host: string;
+  form: string;
+  /** Such as `notify.urls[0]`. */
+  key: string;
+  ok: boolean;
+  /** Why it was not accepted. */
+  why: string;
+  /** The receiver is busy or unreachable, and has not refused it. */
+  retry: boolean;
+}
+
 function createBaseConfigField(): ConfigField {
   return { type: "", secret: false, choices: [], open: false, unit: "", defaultJson: undefined };
 }
@@ -137,6 +151,121 @@ export const ConfigField: MessageFns<ConfigField> = {
     message.open = object.open ?? false;
     message.unit = object.unit ?? "";
     message.defaultJson = object.defaultJson ?? undefined;
+    return message;
+  },
+};
+
+function createBaseWebhookTest(): WebhookTest {
+  return { host: "", form: "", key: "", ok: false, why: "", retry: false };
+}
+
+export const WebhookTest: MessageFns<WebhookTest> = {
+  encode(message: WebhookTest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.host !== "") {
+      writer.uint32(10).string(message.host);
+    }
+    if (message.form !== "") {
+      writer.uint32(18).string(message.form);
+    }
+    if (message.key !== "") {
+      writer.uint32(26).string(message.key);
+    }
+    if (message.ok !== false) {
+      writer.uint32(32).bool(message.ok);
+    }
+    if (message.why !== "") {
+      writer.uint32(42).string(message.why);
+    }
+    if (message.retry !== false) {
+      writer.uint32(48).bool(message.retry);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WebhookTest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWebhookTest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.host = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.form = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.ok = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.why = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.retry = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<WebhookTest>): WebhookTest {
+    return WebhookTest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WebhookTest>): WebhookTest {
+    const message = createBaseWebhookTest();
+    message.host = object.host ?? "";
+    message.form = object.form ?? "";
+    message.key = object.key ?? "";
+    message.ok = object.ok ?? false;
+    message.why = object.why ?? "";
+    message.retry = object.retry ?? false;
     return message;
   },
 };
