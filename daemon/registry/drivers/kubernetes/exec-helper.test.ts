@@ -3,7 +3,7 @@ import { runHelper } from './exec-helper.ts';
 import type { ExecHelper, KubeContext } from './kubeconfig.ts';
 
 it.each([
-  ['no-such-login', /not on the syncer's PATH; .* absolute path as exec.command .* PATH is ./],
+  ['no-such-login', /not on the syncer's PATH \(.+\); .* absolute path as exec.command/],
   ['./no-such-login', /no-such-login does not exist; install it/],
 ])('says where it has looked for %s, and what to do', async (command, message) => {
   const helper = {

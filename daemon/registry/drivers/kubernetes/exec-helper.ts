@@ -94,7 +94,8 @@ async function outputOf(helper: ExecHelper, info: string, signal: AbortSignal): 
     // A browser that the helper has started may keep stderr open, so its end is not awaited.
     await Promise.all([once(child, 'exit'), once(child.stdout, 'end', { signal: ended })]);
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') throw new Error(notFound(program), { cause: error });
+    if (errorCode(error) === 'ENOENT')
+      throw new Error(`${notFound(program)}: ENOENT`, { cause: error });
     if (!late.aborted) throw error;
     throw new Error(`it did not end within ${timeoutMs / 1_000} s: ${printed.stderr.trim()}`, {
       cause: error,
@@ -123,8 +124,8 @@ function programOf({ command, folder }: ExecHelper): string {
 
 function notFound(program: string): string {
   const remedy = 'install it, or write its absolute path as exec.command in the kubeconfig';
-  if (!isAbsolute(program))
-    return `it is not on the syncer's PATH; ${remedy}. PATH is ${process.env.PATH ?? 'not set'}`;
+  const shown = (process.env.PATH ?? '').replace(/(?<=^.{250}).+/, '…');
+  if (!isAbsolute(program)) return `it is not on the syncer's PATH (${shown}); ${remedy}`;
   return isProgram(program)
     ? `the interpreter in the first line of ${program} does not exist`
     : `${program} does not exist; ${remedy}`;

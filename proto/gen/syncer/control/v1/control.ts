@@ -59,7 +59,7 @@ import {
   ServiceMatrix,
   ServiceMatrixRequest,
 } from "./service_matrix.ts";
-import { ConfigField } from "./settings.ts";
+import { ConfigField, WebhookTest } from "./settings.ts";
 import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
 
 export const protobufPackage = "syncer.control.v1";
@@ -1412,6 +1412,15 @@ export interface ConfigProblem {
   key: string;
   /** What the key may be. The argument `expected` says it in English. */
   expects: Text | undefined;
+}
+
+export interface TestWebhooksRequest {
+  /** Used on top of the configuration file, and not written. */
+  changes: ConfigChange[];
+}
+
+export interface TestWebhooksResponse {
+  receivers: WebhookTest[];
 }
 
 export interface ValidateConfigRequest {
@@ -14314,6 +14323,116 @@ export const ConfigProblem: MessageFns<ConfigProblem> = {
   },
 };
 
+function createBaseTestWebhooksRequest(): TestWebhooksRequest {
+  return { changes: [] };
+}
+
+export const TestWebhooksRequest: MessageFns<TestWebhooksRequest> = {
+  encode(message: TestWebhooksRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.changes) {
+      ConfigChange.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TestWebhooksRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTestWebhooksRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.changes.push(ConfigChange.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<TestWebhooksRequest>): TestWebhooksRequest {
+    return TestWebhooksRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TestWebhooksRequest>): TestWebhooksRequest {
+    const message = createBaseTestWebhooksRequest();
+    message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseTestWebhooksResponse(): TestWebhooksResponse {
+  return { receivers: [] };
+}
+
+export const TestWebhooksResponse: MessageFns<TestWebhooksResponse> = {
+  encode(message: TestWebhooksResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.receivers) {
+      WebhookTest.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TestWebhooksResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTestWebhooksResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.receivers.push(WebhookTest.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<TestWebhooksResponse>): TestWebhooksResponse {
+    return TestWebhooksResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TestWebhooksResponse>): TestWebhooksResponse {
+    const message = createBaseTestWebhooksResponse();
+    message.receivers = object.receivers?.map((e) => WebhookTest.fromPartial(e)) || [];
+    return message;
+  },
+};
+
 function createBaseValidateConfigRequest(): ValidateConfigRequest {
   return { changes: [] };
 }
@@ -17467,6 +17586,17 @@ export const ControlServiceService = {
       Buffer.from(ProbeAddressResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ProbeAddressResponse => ProbeAddressResponse.decode(value),
   },
+  /** Sends a test message to every webhook, as `syncer notify` does. */
+  testWebhooks: {
+    path: "/syncer.control.v1.ControlService/TestWebhooks" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TestWebhooksRequest): Buffer => Buffer.from(TestWebhooksRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TestWebhooksRequest => TestWebhooksRequest.decode(value),
+    responseSerialize: (value: TestWebhooksResponse): Buffer =>
+      Buffer.from(TestWebhooksResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TestWebhooksResponse => TestWebhooksResponse.decode(value),
+  },
 } as const;
 
 export interface ControlServiceServer extends UntypedServiceImplementation {
@@ -17592,6 +17722,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   accept: handleUnaryCall<AcceptRequest, AcceptResponse>;
   /** Tries an address as a person has typed it, before it is written anywhere. */
   probeAddress: handleUnaryCall<ProbeAddressRequest, ProbeAddressResponse>;
+  /** Sends a test message to every webhook, as `syncer notify` does. */
+  testWebhooks: handleUnaryCall<TestWebhooksRequest, TestWebhooksResponse>;
 }
 
 export interface ControlServiceClient extends Client {
@@ -18645,6 +18777,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ProbeAddressResponse) => void,
+  ): ClientUnaryCall;
+  /** Sends a test message to every webhook, as `syncer notify` does. */
+  testWebhooks(
+    request: TestWebhooksRequest,
+    callback: (error: ServiceError | null, response: TestWebhooksResponse) => void,
+  ): ClientUnaryCall;
+  testWebhooks(
+    request: TestWebhooksRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TestWebhooksResponse) => void,
+  ): ClientUnaryCall;
+  testWebhooks(
+    request: TestWebhooksRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TestWebhooksResponse) => void,
   ): ClientUnaryCall;
 }
 
