@@ -102,6 +102,13 @@ export const changes = {
         '有多个私有地址的机器会通告与加入地址同一子网的地址，否则通告默认路由所用的地址，且不再通告虚拟网卡的地址。',
     },
   },
+  'capital-names': {
+    since: '0.3.0',
+    about: {
+      en: 'A Eureka application that is named in capitals also gets copies under that spelling, if this registry tells upper from lower case.',
+      'zh-CN': '如果本注册中心区分大小写，名称全为大写的 Eureka 应用还会以该写法获得同步实例。',
+    },
+  },
   'desktop-uses-service': {
     since: '0.2.0',
     about: {

@@ -34,6 +34,29 @@ export interface ConsumerView {
   readonly defects?: readonly Defect[] | undefined;
 }
 
+/** Where a service is in its registry, which is also where it looks for the services that it calls. */
+export interface LookupScope {
+  readonly tenant: string;
+  readonly environment: string;
+  readonly app: string;
+  /** Whether consumers of other apps find it. `by-name`: only those that name its app, which most frameworks cannot. */
+  readonly otherApps: 'allowed' | 'denied' | 'by-name';
+}
+
+/** The services of one site whose copies no application here finds. */
+export interface InvisibleServices {
+  readonly cluster: string;
+  /** Sorted. */
+  readonly names: readonly string[];
+  readonly sinceMs: number;
+  /** That of the first service. */
+  readonly reason: Reason;
+  /** Import rules in YAML, separated by commas, for the services that have the same rule as the first one now. */
+  readonly rule: string;
+  /** Where to insert them, from 1. */
+  readonly position: number;
+}
+
 /** A service that consumers find at its own registry, and that cannot be exported. */
 export interface UnexportedService {
   /** What consumers there ask for, with its namespace or group in front if it has one: `shop/legacy`. */
@@ -50,9 +73,10 @@ export interface UnexportedService {
 export interface ViewDifference {
   /**
    * `merged`: consumers get it together with another service. `renamed`: calls arrive as at the origin, under another
-   * name.
+   * name. `incomplete`: it lacks fields that calls do not need. `invisible`: it is as at the origin, but no application
+   * here looks where it is.
    */
-  readonly kind: Defect['effect'] | 'merged' | 'renamed';
+  readonly kind: Defect['effect'] | 'merged' | 'invisible' | 'renamed' | 'incomplete';
   readonly reason: Reason;
 }
 
@@ -63,8 +87,22 @@ export interface ComparedView {
   readonly differences: readonly ViewDifference[];
 }
 
+const worstFirst: readonly ViewDifference['kind'][] = [
+  'unusable',
+  'changed',
+  'merged',
+  'invisible',
+  'renamed',
+  'incomplete',
+];
+
+export function bySeverity(one: ViewDifference, other: ViewDifference): number {
+  return worstFirst.indexOf(one.kind) - worstFirst.indexOf(other.kind);
+}
+
+/** Whether the calls of a consumer that finds the copy differ from those at its origin. */
 export function affectsCalls({ kind }: Pick<ViewDifference, 'kind'>): boolean {
-  return kind !== 'renamed';
+  return kind === 'unusable' || kind === 'changed' || kind === 'merged';
 }
 
 /** The services that a site cannot export, although no rule withholds them. */

@@ -53,6 +53,7 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly sink: Sink<Raw>;
   readonly traits?: Traits;
   readonly replication?: BuiltInFeatures['replication'];
+  readonly scopeOf?: BuiltInFeatures['scopeOf'];
   readonly otherContent?: BuiltInFeatures['otherContent'];
   /** Returns `undefined` if the registry does not tell who asks for this service. */
   consumersOf?(service: Service, signal: AbortSignal): Promise<readonly Consumer[] | undefined>;
@@ -149,6 +150,7 @@ export function assembleDriver<Raw, Data = undefined>(
       lastListedMs: (ref) => informer.lastListedMs(ref),
       toolCopies: tools.copies,
       replication: parts.replication,
+      scopeOf: parts.scopeOf,
       async otherContent(signal) {
         signal.throwIfAborted();
         const found = (await parts.otherContent?.(signal)) ?? [];

@@ -1,6 +1,6 @@
 // The port between the syncer and one kind of registry. README.md lists what the engine relies on.
 
-import type { ConsumerView, UnexportedService } from '../model/consumer-view.ts';
+import type { ConsumerView, LookupScope, UnexportedService } from '../model/consumer-view.ts';
 import type { Reason } from '../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RemovalProof } from '../model/records.ts';
@@ -331,6 +331,8 @@ export interface BuiltInFeatures {
   readonly lastListedMs: (ref: InstanceRef) => number | undefined;
   /** What other sync tools have written. It is in no `RegistryChange`. */
   readonly toolCopies: ToolCopies;
+  /** Set for kinds whose consumers only find services in their own scope. */
+  readonly scopeOf?: ((service: Service) => LookupScope) | undefined;
   /** Set for kinds that can replicate by themselves. Returns `undefined` while this registry does not. */
   readonly replication?: (() => SelfReplication | undefined) | undefined;
   /** Returns `undefined` if the registry does not tell who asks for this service. */

@@ -39,6 +39,7 @@ import { Merges } from './plan/merges.ts';
 import { isOrphanedCopy } from './plan/orphaned-copies.ts';
 import { Plans } from './plan/plans.ts';
 import { SyncState } from './plan/state.ts';
+import { Visibility } from './plan/visibility.ts';
 import { Reconciler } from './reconciler.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
 import type { HeldSources } from './removal/held-review.ts';
@@ -144,6 +145,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
   );
   const dirty = new DirtySet(state, plans, clock);
   const merges = new Merges(state, plans, driver);
+  const visibility = new Visibility(state, driver, clock);
   const mark = (keyText: string): void => dirty.mark(keyText);
   const consumerViews = new ConsumerViews({
     driver,
@@ -153,6 +155,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     mark,
     changed,
     mergeOf: (contribution) => merges.reasonOf(contribution),
+    visibilityOf: (contribution) => visibility.differenceOf(contribution),
   });
   const prober = new Prober(clock, options);
   const reachability = new Reachability({
@@ -174,6 +177,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     plans,
     dirty,
     merges,
+    visibility,
     prober,
     reachability,
     consumerViews,

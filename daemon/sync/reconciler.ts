@@ -16,6 +16,7 @@ import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/plans.ts';
 import { ReplicationWait } from './plan/replication-wait.ts';
 import type { SyncState } from './plan/state.ts';
+import type { Visibility } from './plan/visibility.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
@@ -25,6 +26,7 @@ export interface ReconcilerOptions {
   readonly plans: Plans;
   readonly dirty: DirtySet;
   readonly merges: Merges;
+  readonly visibility: Visibility;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
@@ -75,6 +77,7 @@ export class Reconciler {
     if (dirty.isEmpty) {
       this.#absences.judge(plans.missingCopies());
       for (const keyText of merges.settle()) dirty.mark(keyText);
+      this.#options.visibility.settle();
     }
     changed();
   }
@@ -119,6 +122,7 @@ export class Reconciler {
     this.#withdraw(keyText, before, wantedJobs);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
+    this.#options.visibility.planned(plan);
     this.#options.merges.planned(plan);
     this.#options.downWatch.check(keyText);
   }

@@ -23,7 +23,8 @@ export function statusTone(
 ): Tone {
   if (status !== 'UP') return tones[status] ?? 'unknown';
   const isCallable =
-    unreachable === undefined && view?.differences.some(({ kind }) => kind !== 'renamed') !== true;
+    unreachable === undefined &&
+    view?.differences.some(({ kind }) => kind !== 'renamed' && kind !== 'incomplete') !== true;
   return isRegistryRead && isSettled(state) && isCallable ? 'good' : 'unknown';
 }
 

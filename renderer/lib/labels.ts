@@ -30,6 +30,8 @@ const tones: Readonly<Record<string, Tone>> = {
   unusable: 'bad',
   changed: 'warn',
   merged: 'warn',
+  invisible: 'warn',
+  incomplete: 'off',
   unexported: 'warn',
   renamed: 'off',
   'inside-only': 'off',

@@ -28,14 +28,23 @@ import { compareStrings } from '../../support/compare-strings.ts';
 /** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
 const kinds = [
   ...(['paused', 'withdrawn', 'held', 'refused', 'unusable', 'merged', 'changed'] as const),
-  ...(['dead-copy', 'unreachable', 'waiting', 'unreadable', 'unexported', 'renamed'] as const),
-  ...(['conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo', 'inside-only'] as const),
+  ...(['invisible', 'dead-copy', 'unreachable', 'waiting', 'unreadable', 'unexported'] as const),
+  ...(['renamed', 'conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo'] as const),
+  ...(['inside-only', 'incomplete'] as const),
 ];
 type Kind = (typeof kinds)[number];
 const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
 
 /** These are listed, but calls arrive or, while the origin is silent, nobody can tell. */
-const uncounted: readonly DifferenceKind[] = ['renamed', 'other-tool', 'twin', 'echo', 'expired'];
+const uncounted: readonly DifferenceKind[] = [
+  'renamed',
+  'incomplete',
+  'invisible',
+  'other-tool',
+  'twin',
+  'echo',
+  'expired',
+];
 
 type Listed = Omit<Difference, 'kind' | 'row'> & {
   readonly kind: Kind;

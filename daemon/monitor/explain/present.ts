@@ -94,7 +94,7 @@ function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation 
   }
   if (instance.status !== 'UP') return 'down';
   const kind = found.view?.differences[0]?.kind;
-  if (kind !== undefined && kind !== 'renamed') return kind;
+  if (kind === 'unusable' || kind === 'changed' || kind === 'merged') return kind;
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
   const isUnconfirmed = trace?.mayBeLost === true || registryTrouble(site) !== undefined;

@@ -3,7 +3,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { affectsCalls, type ComparedView, type ViewDifference } from '../../model/consumer-view.ts';
+import {
+  affectsCalls,
+  bySeverity,
+  type ComparedView,
+  type ViewDifference,
+} from '../../model/consumer-view.ts';
 import { maxGaps } from '../../model/import-report.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import {
@@ -13,14 +18,17 @@ import {
   type ServiceKey,
 } from '../../model/service.ts';
 import { compareView } from '../../registry/codec/compare-view.ts';
+import { uncopiedDifferences } from '../../registry/codec/uncopied-fields.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import { copyOf } from '../plan/derived-copies.ts';
 import type { Contribution, DesiredInstance } from '../plan/desired.ts';
+import { lowersCase } from '../plan/lookup-names.ts';
 import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans, PlanSummary } from '../plan/plans.ts';
+import { lostSpelling } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { ViewExample } from '../types.ts';
 
@@ -56,12 +64,14 @@ const noViewCounts: Readonly<ViewCounts> = {
 };
 
 interface ConsumerViewsOptions {
-  readonly driver: Pick<RegistryDriver, 'consumerView'>;
+  readonly driver: Pick<RegistryDriver, 'consumerView' | 'kind' | 'ignoresCase'>;
   readonly state: Pick<SyncState, 'desired' | 'view'>;
   readonly plans: Pick<Plans, 'of' | 'counts' | 'index'>;
   readonly clock: Clock;
   /** Returns why consumers get this service together with another one, if they do. */
   readonly mergeOf: (contribution: Contribution) => Reason | undefined;
+  /** Returns how the applications here are kept from finding this service, if they are. */
+  readonly visibilityOf: (contribution: Contribution) => ViewDifference | undefined;
   /** Plans a service again. */
   readonly mark: (keyText: string) => void;
   /** Runs when the last portion is done. */
@@ -117,11 +127,12 @@ export class ConsumerViews {
     const { contribution } = wanted;
     const view = this.#cached(wanted) ?? this.#compare(wanted);
     const reason = this.#options.mergeOf(contribution);
-    if (reason === undefined) return view;
+    const hidden = this.#options.visibilityOf(contribution);
+    if (reason === undefined && hidden === undefined) return view;
     const { name = contribution.service.name, differences = [] } = view ?? {};
-    const merged: ViewDifference = { kind: 'merged', reason };
-    const others = differences.filter((each) => !affectsCalls(each));
-    return { name, differences: [...differences.filter(affectsCalls), merged, ...others] };
+    const merged: ViewDifference | undefined = reason && { kind: 'merged', reason };
+    const all = [...differences, merged, hidden].filter((each) => each !== undefined);
+    return { name, differences: all.sort(bySeverity) };
   }
 
   countsOf(cluster: string): Readonly<ViewCounts> {
@@ -191,7 +202,7 @@ export class ConsumerViews {
       }
       left -= 1;
       const differences = this.of(wanted)?.differences ?? [];
-      const [worst] = differences;
+      const worst = differences.find((each) => affectsCalls(each) || each.kind === 'renamed');
       if (worst === undefined) continue;
       const ofSite = entryOf(counts, peer.cluster);
       const example = (): ViewExample => ({ service: serviceTitle(service), reason: worst.reason });
@@ -222,8 +233,15 @@ export class ConsumerViews {
     if (consumerView === undefined) return undefined;
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
     const content = { quarantined: false, epoch: 0, localServiceId, copyId };
-    const copy = copyOf(contribution, originalOf(source), content);
-    const view = comparedView(consumerView, copy, contribution);
+    const original = originalOf(source);
+    const copy = copyOf(contribution, original, content);
+    const { name, differences } = comparedView(consumerView, copy, contribution);
+    const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
+    const lost = [
+      ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
+      ...(driver.ignoresCase === true || lowersCase(driver.kind) ? [] : lostSpelling(contribution)),
+    ];
+    const view = { name, differences: [...differences, ...lost].sort(bySeverity) };
     const generation = this.#generations.get(contribution) ?? { last: undefined };
     this.#generations.set(contribution, generation);
     if (generation.last === undefined || !isSame(generation.last.view, view)) {

@@ -1,13 +1,12 @@
 // Describes a merge of two services: where each comes from, and the import rule that separates them. Pure.
 
-import { stringify } from 'yaml';
 import type { Merge } from '../../model/merge.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
 import type { Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
 import { isDubbo } from '../rules/dubbo-names.ts';
 import { matchedName } from '../rules/rules.ts';
-import { asWritten, narrowed } from '../rules/sharing.ts';
+import { narrowed, ruleLine } from '../rules/sharing.ts';
 import type { Contribution } from './desired.ts';
 import { allScopes, partsApart, type ServiceAtHome } from './lookup-names.ts';
 
@@ -57,7 +56,7 @@ export function describeMerge(
     oneSite: stays.home.cluster,
     other: titleOf(moves.service),
     otherSite: moves.home.cluster,
-    rule: stringify(asWritten(rule), { collectionStyle: 'flow', lineWidth: 0 }).trim(),
+    rule: ruleLine(rule),
     // Directly before the rule that decides now, so that all earlier ones keep their effect.
     position: position + 1,
   };

@@ -1,6 +1,8 @@
 // Eureka and Consul ignore case, so their consumers get `OrderService` and `orderservice` together. At a registry that
 // tells the two apart, each gets an alias under the other spelling: a second copy of each of its instances.
 
+import type { ViewDifference } from '../../model/consumer-view.ts';
+import { because } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
@@ -150,6 +152,17 @@ export function ownSpelling({ record, instances }: PeerService): string | undefi
     if (error instanceof RecordError) return undefined;
     throw error;
   }
+}
+
+/** Returns the difference of a service that gets no alias in capitals at this level. */
+export function lostSpelling({
+  source,
+  spelling,
+  service: { name },
+}: Contribution): readonly ViewDifference[] {
+  const capitals = spelling === undefined ? ownSpelling(source) : undefined;
+  if (capitals?.toLowerCase() !== name) return [];
+  return [{ kind: 'renamed', reason: because('view-capitals', { name, capitals }) }];
 }
 
 function ignoresCase({ peer }: Contribution): boolean {

@@ -5,6 +5,7 @@ import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
 import { stampInstance, stampKeys, withoutStamp, type InstanceStamp } from '../../model/stamp.ts';
+import { withoutUncopied } from '../../registry/codec/uncopied-fields.ts';
 import { hash52 } from '../../support/hash.ts';
 import { ownText } from '../../support/compact-strings.ts';
 import { rewriteEndpoints } from './rewrites.ts';
@@ -65,7 +66,7 @@ export function buildCopy(original: Instance, options: CopyOptions): Instance {
       }),
     status: options.quarantined ? 'OUTOFSERVICE' : original.status,
     properties: stampInstance(
-      original.properties,
+      withoutUncopied(rewritten.properties),
       {
         originCluster: options.cluster,
         originService: original.serviceId,

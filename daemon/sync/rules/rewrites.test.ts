@@ -4,7 +4,7 @@ import type { Instance } from '../../model/service.ts';
 import { rewriteEndpoints } from './rewrites.ts';
 
 const rewritten = (endpoints: readonly string[], ...rewrites: readonly EndpointRewrite[]) =>
-  rewriteEndpoints({ endpoints } as unknown as Instance, rewrites).endpoints;
+  rewriteEndpoints({ endpoints, properties: {} } as unknown as Instance, rewrites).endpoints;
 
 describe('rewriteEndpoints', () => {
   it('rewrites the address by the first matching prefix, and nothing else', () => {
@@ -56,5 +56,49 @@ describe('rewriteEndpoints', () => {
   it('changes ports behind a prefix, too', () => {
     const rewrite = { from: '10.0.0.1', to: '192.0.2.1', ports: { 80: 8080 } };
     expect(rewritten(['http://10.0.0.1:80/x'], rewrite)).toEqual(['http://192.0.2.1:8080/x']);
+  });
+});
+
+describe('addresses in metadata', () => {
+  const gateway = { from: '10.0.0.0/8', to: 'gate', ports: { 8080: 18_080, 9090: 19_090 } };
+  const after = (properties: object, rewrite: EndpointRewrite = gateway) =>
+    rewriteEndpoints({ endpoints: ['rest://10.0.0.1:8080'], properties } as unknown as Instance, [
+      rewrite,
+    ]).properties;
+
+  it.for([
+    ['gRPC_port', '9090', '19090'],
+    ['management.port', '8081', '8081'],
+    ['management.port', '-1', '-1'],
+    [
+      'scb-endpoint',
+      'rest://10.0.0.1:8080?a=b,highway://10.0.0.1:7070',
+      'rest://gate:18080?a=b,highway://gate:7070',
+    ],
+    ['eureka-health-check', 'http://10.0.0.1:8080/health', 'http://gate:18080/health'],
+    [
+      'consul-addresses',
+      '{"grpc":{"Address":"grpc://10.0.0.1:9090","Port":9090},"lan_ipv6":{"Address":"fd00::1","Port":8080}}',
+      '{"grpc":{"Address":"grpc://gate:19090","Port":19090}}',
+    ],
+    ['consul-addresses', 'no JSON', 'no JSON'],
+  ] as const)('follow the rule: %s %s', ([key, before, expected]) => {
+    expect(after({ [key]: before })).toEqual({ [key]: expected });
+  });
+
+  it('do not get the port that a rule gives to the endpoint', () => {
+    const ports = { gRPC_port: '9090', 'management.port': '8080' };
+    expect(after(ports, { from: '10.0.0.0/8', to: 'gate:443' })).toEqual({
+      ...ports,
+      'management.port': '443',
+    });
+  });
+
+  it('of a Dubbo application stay, with a note of the changed ports', () => {
+    const own = {
+      'dubbo.metadata.revision': 'a1',
+      'dubbo.endpoints': '[{"port":20880},{"port":9090}]',
+    };
+    expect(after(own)).toEqual({ ...own, 'syncer-dubbo-ports': '9090' });
   });
 });

@@ -4,27 +4,47 @@ import { isIPv6 } from 'node:net';
 import { inNetworks, isNetworkText, readNetwork } from '../../model/network.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
+import { sameEndpoints } from '../../registry/codec/endpoints.ts';
+import { rewriteMetadata } from '../../registry/codec/metadata-addresses.ts';
 import { bracketed, readAddress, type AddressParts } from '../../support/address.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Returns the new `host[:port]…`, or `undefined` if the rewrite does not apply to this address. */
 type Rewrite = (address: AddressParts) => string | undefined;
 
-/** Returns the instance with its endpoints rewritten, each by the first rewrite that applies. */
+/** Returns the instance with its endpoints and the addresses in its metadata rewritten, each by the first rewrite that applies. */
 export function rewriteEndpoints(
   instance: Instance,
   rewrites: readonly EndpointRewrite[],
 ): Instance {
   if (rewrites.length === 0) return instance;
-  const endpoints = instance.endpoints.map((endpoint) => {
+  const apply = (endpoint: string): string => {
     const address = readAddress(endpoint);
     for (const rewrite of rewrites) {
       const rewritten = compiled(rewrite)(address);
       if (rewritten !== undefined) return address.scheme + rewritten;
     }
     return endpoint;
+  };
+  const endpoints = instance.endpoints.map(apply);
+  const properties = rewriteMetadata(instance.properties, {
+    host: readAddress(instance.endpoints[0] ?? '').host,
+    changesEndpoints: !sameEndpoints(endpoints, instance.endpoints),
+    rewrite(address) {
+      const rewritten = apply(address);
+      if (isAmong(address, instance.endpoints) || !isAmong(rewritten, endpoints)) return rewritten;
+      // A rule that gives every address one port was written for the endpoint. That port does not serve this address.
+      const { scheme, host, rest } = readAddress(rewritten);
+      const { port } = readAddress(address);
+      return `${scheme}${bracketed(host)}${port === '' ? '' : `:${port}`}${rest}`;
+    },
   });
-  return { ...instance, endpoints };
+  return { ...instance, endpoints, properties };
+}
+
+function isAmong(address: string, endpoints: readonly string[]): boolean {
+  const { authority } = readAddress(address);
+  return endpoints.some((endpoint) => readAddress(endpoint).authority === authority);
 }
 
 /** A cache: rules are immutable, and needed for every instance. */

@@ -3,6 +3,7 @@
 // directly before it. Pure.
 
 import { isDeepStrictEqual } from 'node:util';
+import { stringify } from 'yaml';
 import type { Sharing } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import type { RuleEdit } from '../../../proto/rules/rules-text.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
@@ -267,8 +268,13 @@ export function narrowed(
   };
 }
 
+/** Returns a rule as one line of YAML. */
+export function ruleLine(rule: Rule): string {
+  return stringify(asWritten(rule), { collectionStyle: 'flow', lineWidth: 0 }).trim();
+}
+
 /** Returns a rule as the configuration has it. */
-export function asWritten(rule: Rule): object {
+function asWritten(rule: Rule): object {
   return rule.absence === undefined ? rule : { ...rule, absence: policyText(rule.absence) };
 }
 

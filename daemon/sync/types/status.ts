@@ -1,6 +1,10 @@
 // The status of the engine and of its peers.
 
-import type { UnexportedList, UnexportedService } from '../../model/consumer-view.ts';
+import type {
+  InvisibleServices,
+  UnexportedList,
+  UnexportedService,
+} from '../../model/consumer-view.ts';
 import type { DifferenceFigures, LagFigures } from '../../model/import-report.ts';
 import type { Merge } from '../../model/merge.ts';
 import type { AwaitedGrant, Move } from '../../model/move.ts';
@@ -111,6 +115,7 @@ export interface SyncStatus {
   readonly ignoresCase?: boolean | undefined;
   /** The names under which consumers here get services that are apart at home. */
   readonly merges?: readonly Merge[];
+  readonly invisible?: readonly InvisibleServices[];
   readonly blindSpots?: BlindSpots | undefined;
   /** The blind spots that no export rule withholds anyway. */
   readonly unexported?: readonly UnexportedService[];

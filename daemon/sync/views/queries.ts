@@ -23,6 +23,7 @@ import type { Prober } from '../peers/prober.ts';
 import { differenceFigures } from '../plan/plan-counts.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
+import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Queries, SyncStatus } from '../types.ts';
 import type { Merges } from '../plan/merges.ts';
@@ -47,6 +48,7 @@ export interface QueryDependencies {
   readonly state: SyncState;
   readonly plans: Plans;
   readonly merges: Merges;
+  readonly visibility: Visibility;
   readonly driver: Pick<
     RegistryDriver,
     'facts' | 'losses' | 'ignoresCase' | 'blindSpots' | 'builtIn'

@@ -18,6 +18,7 @@ import type { PeerState } from '../peers/peer-state.ts';
 import type { Merges } from '../plan/merges.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
+import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { awaitsGrant } from '../rules/audience.ts';
@@ -32,6 +33,7 @@ export interface StatusSources {
   readonly log: OfferingLog;
   readonly consumerViews: ConsumerViews;
   readonly merges: Pick<Merges, 'list'>;
+  readonly visibility: Pick<Visibility, 'list'>;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly held: HeldRemovals;
@@ -96,6 +98,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       0,
     ),
     merges: sources.merges.list(),
+    invisible: sources.visibility.list(),
     awaitedGrants: awaitedGrants(state),
     move: state.moves.own,
     moves: state.moves.active,

@@ -17,7 +17,7 @@ type Texts = Readonly<Record<string, string>>;
 const ownKeys = new Set(
   [
     ...['model', 'endpoints', 'host', 'status', 'health', 'data-center', 'service-content', 'more'],
-    ...['app', 'service', 'version', 'environment', 'domain', 'project'],
+    ...['app', 'service', 'version', 'environment', 'domain', 'project', 'tagged'],
   ].map((key) => `syncer-${key}`),
 );
 

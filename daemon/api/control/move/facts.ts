@@ -84,7 +84,7 @@ export function createMoveFacts(
 /** Consumers find these, under the same address at least. */
 const harmless: readonly DifferenceKind[] = [
   ...(['conflict', 'other-tool', 'unreachable', 'held', 'dead-copy', 'twin', 'echo'] as const),
-  ...(['renamed', 'merged'] as const),
+  ...(['renamed', 'merged', 'incomplete', 'invisible'] as const),
 ];
 
 function missingCopies(

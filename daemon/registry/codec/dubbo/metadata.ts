@@ -17,6 +17,25 @@ export function isDubboApplication(properties: StringMap): boolean {
   return properties[revisionKey] !== undefined;
 }
 
+/** Property of an instance at application level: those of its `announcedPorts` that a rule has changed. */
+export const dubboRewrittenPortsKey = 'syncer-dubbo-ports';
+
+/** Returns the ports that an instance at application level tells consumers to call. */
+export function announcedPorts(properties: StringMap): readonly string[] {
+  if ((properties[revisionKey] ?? emptyRevision) === emptyRevision) return [];
+  const { 'dubbo.endpoints': own = '', 'dubbo.metadata-service.url-params': more = '' } =
+    properties;
+  return [...new Set((own + more).match(/(?<="port":\s*"?)\d+/g))];
+}
+
+/** Returns the announced ports that do not lead to a copy at `port`. Older syncers change ports without a note. */
+export function stalePorts(properties: StringMap, port: number): readonly string[] {
+  const noted = properties[dubboRewrittenPortsKey];
+  if (noted !== undefined) return noted.split(',');
+  const ports = 'dubbo.endpoints' in properties ? announcedPorts(properties) : [];
+  return ports.includes(String(port)) ? [] : ports;
+}
+
 /** The interface of a provider; `undefined`: these are not the properties of one. */
 export function interfaceIn({ side, interface: name }: StringMap): string | undefined {
   return side === 'provider' && name !== undefined && /^[\w$.]+$/.test(name) ? name : undefined;

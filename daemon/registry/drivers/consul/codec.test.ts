@@ -189,6 +189,7 @@ describe('an ordinary application', () => {
       properties: {
         'consul-tags': '["primary"]',
         'consul-weights': '10/1',
+        'syncer-not-copied': 'Checks.Status=warning',
         version: '2.1.0',
         secure: 'true',
       },

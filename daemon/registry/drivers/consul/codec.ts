@@ -21,6 +21,7 @@ import { endpointsOf, nativeEndpointsOf, noAddress, addressIn, addressOf } from 
 import { contentKeys, pairsOf, propertiesIn, valueIn, type Pairs } from './metadata.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
+import { mainAddressFrom, ownTags, taggedEndpoints, taggedFrom } from './tagged-addresses.ts';
 import type { ServiceEntry } from './transaction-wire.ts';
 import type { ConsulInstance } from './wire.ts';
 
@@ -102,7 +103,9 @@ export function decodeInstance(from: ConsulInstance): Instance {
     instanceId: instanceIdOf(from, serviceId),
     endpoints:
       listIn(valueIn(meta, contentKeys.endpoints)) ??
-      (modelled ? endpointsOf : nativeEndpointsOf)(addressIn(from)),
+      (modelled
+        ? endpointsOf(addressIn(from))
+        : (taggedEndpoints(from)?.endpoints ?? nativeEndpointsOf(addressIn(from)))),
     hostName: valueIn(meta, contentKeys.hostName) ?? from.node,
     status: statusOf(from),
     properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
@@ -118,7 +121,7 @@ export function decodeInstance(from: ConsulInstance): Instance {
 
 /** Returns the address, the weights and the status that consumers see. */
 function visibleFieldsOf({ endpoints, properties, status }: Instance) {
-  const dial = addressOf(endpoints);
+  const dial = mainAddressFrom(properties) ?? addressOf(endpoints);
   const { tags, weights } = nativeFieldsFrom(properties);
   return {
     ...(dial ?? noAddress),
@@ -139,6 +142,7 @@ function isUpToDate(from: ConsulInstance, instance: Instance): boolean {
     from.address === address &&
     from.port === port &&
     (from.meta[contentKeys.secure] === 'true') === secure &&
+    (contentKeys.tagged in from.meta || ownTags(instance.properties).length === 0) &&
     from.weights.passing === weights.passing &&
     from.weights.warning === weights.warning &&
     (hidingChecks(from).length === 0) === (status === 'UP') &&
@@ -167,6 +171,7 @@ export function encodeInstance(
     ...optional(contentKeys.secure, secure ? 'true' : undefined),
     ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(endpoints)),
     [contentKeys.hostName]: hostName,
+    ...optional(contentKeys.tagged, ownTags(properties).length > 0 ? 'true' : undefined),
     ...optional(contentKeys.status, status === 'UP' ? undefined : instance.status),
     [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
     ...optional(
@@ -182,6 +187,7 @@ export function encodeInstance(
     name: identity.name,
     address,
     port,
+    tagged: taggedFrom(properties, view),
     // Without these pairs, a property `version` would be read as the version of the service.
     meta: pairsOf(properties, { ...own, ...versionMetadata(identity, properties) }),
     status,

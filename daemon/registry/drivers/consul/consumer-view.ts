@@ -10,14 +10,28 @@ import { contentTextOf } from '../../codec/service-content.ts';
 import { encodeInstance } from './codec.ts';
 import { contentKeys, fitsEasily } from './metadata.ts';
 import { identityFor, parseServiceId } from './service-id.ts';
+import { ownTags } from './tagged-addresses.ts';
 
 /** One label. Consul warns of underscores, but answers for them. */
 const dnsName = /^[\w-]{1,63}$/;
 
-export function consumerView(copy: Instance, service: Service): ConsumerView {
+export function consumerView(copy: Instance, service: Service, dropsTagged = false): ConsumerView {
   const seen = { name: service.name.toLowerCase(), target: httpTargetAt(dialOf(copy.endpoints)) };
   const moved = movedMetadata(movedKeys(copy, service), contentKeys.more);
-  return viewOf(copy, seen, missingInDns(copy, service), moved);
+  return viewOf(
+    copy,
+    seen,
+    missingInDns(copy, service),
+    moved,
+    dropsTagged ? lostTags(copy) : undefined,
+  );
+}
+
+function lostTags({ properties }: Instance): Defect | undefined {
+  const tags = ownTags(properties).join(', ');
+  return tags === ''
+    ? undefined
+    : { effect: 'changed', reason: because('view-tagged-dropped', { tags }) };
 }
 
 function movedKeys(copy: Instance, service: Service): readonly string[] {

@@ -27,7 +27,7 @@ export const instanceRows: FieldRows['instanceRows'] = [
     field: 'properties',
     survival: 'exact',
     where:
-      '`Meta`; what no pair can hold, together in `syncer-more`; `consul-tags` and `consul-weights` also as `Tags` and `Weights`',
+      '`Meta`; what no pair can hold, together in `syncer-more`; `consul-tags`, `consul-weights` and `consul-addresses` also as `Tags`, `Weights` and `TaggedAddresses`',
   },
   {
     field: 'healthCheck',

@@ -13,6 +13,7 @@ import { createApi } from './api.ts';
 import { createClient } from './client.ts';
 import { normaliseInstance, type EntryData } from './codec.ts';
 import { consumerView } from './consumer-view.ts';
+import { DroppedAddresses } from './dropped-addresses.ts';
 import * as fieldRows from './field-table.ts';
 import { consul, consulSettings } from './options.ts';
 import { otherContent } from './other-content.ts';
@@ -37,7 +38,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const { fullReadMs } = settings;
   const assembly = { ...settings, kind: consul.kind };
 
-  return assembleDriver<ExistingEntry, EntryData>(environment, assembly, ({ informer, tools }) => {
+  return assembleDriver<ExistingEntry, EntryData>(environment, assembly, (context) => {
+    const { informer, tools, consumerViewChanged } = context;
+    const dropped = new DroppedAddresses(consumerViewChanged);
     const client = createClient(settings, () => clock.monotonicMs(), {
       interrupted(detail) {
         logger.debug({ detail }, 'a connection to the registry was interrupted');
@@ -55,6 +58,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       serverCheck,
       informer,
       tools,
+      dropped,
       fullReadMs,
       isCapped: environment.registry.maxReadShare !== undefined,
       clock,
@@ -70,7 +74,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         normalise: normaliseInstance,
         carried: (_copy, _service, content) => contentTextOf(content),
       }),
-      consumerView,
+      consumerView: (copy, service) => consumerView(copy, service, dropped.has(service.name)),
       otherContent: (signal) =>
         otherContent({
           apiIn: (namespace) =>

@@ -13,6 +13,8 @@ export const contentKeys = {
   ...sharedKeys,
   /** Properties that do not fit into their own pairs, as JSON. */
   more: 'syncer-more',
+  /** Marks a copy that was written with tagged addresses, even if the server has dropped them. */
+  tagged: 'syncer-tagged',
   /** Spring Cloud uses TLS if this is `true`. */
   secure: 'secure',
 } as const;

@@ -3,6 +3,8 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { consulTagsKey, consulTagsOf } from '../../codec/other-tools.ts';
+import { namedPortsKey, uncopiedProperty } from '../../codec/uncopied-fields.ts';
+import { taggedProperties } from './tagged-addresses.ts';
 import type { ConsulInstance } from './wire.ts';
 
 type NativeFields = Pick<ConsulInstance, 'tags' | 'weights'>;
@@ -12,12 +14,23 @@ const weightsKey = 'consul-weights';
 const defaultWeights = { passing: 1, warning: 1 } as const;
 
 /** Returns the properties for the fields of a native instance. Defaults are left out. */
-export function nativeProperties({ tags, weights }: NativeFields): StringMap {
+export function nativeProperties(native: ConsulInstance): StringMap {
+  const { tags, weights, checks, ports = [] } = native;
+  const further = ports.filter(({ port }) => port !== native.port);
   const { passing, warning } = weights;
   const isDefault = passing === defaultWeights.passing && warning === defaultWeights.warning;
   return {
     ...(tags.length === 0 ? {} : { [consulTagsKey]: JSON.stringify(tags) }),
     ...(isDefault ? {} : { [weightsKey]: `${passing}/${warning}` }),
+    ...taggedProperties(native),
+    ...(further.length > 0 && {
+      [namedPortsKey]: further.map(({ name, port }) => `${name}:${port}`).join(','),
+    }),
+    ...uncopiedProperty({
+      ...native.uncopied,
+      Ports: ports.length > 0 && further.length === 0,
+      'Checks.Status=warning': checks.some(({ status }) => status === 'warning'),
+    }),
   };
 }
 

@@ -26,6 +26,7 @@ import { ChangeFinder } from './change-finder.ts';
 import type { Client } from './client.ts';
 import { decodeEntries, type EntryData } from './codec.ts';
 import { ContinuityCheck } from './continuity-check.ts';
+import type { DroppedAddresses } from './dropped-addresses.ts';
 import { Listings } from './listings.ts';
 import type { ServerCheck } from './server-check.ts';
 import { parseServiceId, serversName } from './service-id.ts';
@@ -46,6 +47,7 @@ export interface ConsulSourceOptions extends DriverEnvironment {
   readonly serverCheck: ServerCheck;
   readonly informer: InformerContext<EntryData>;
   readonly tools: Tools;
+  readonly dropped: Pick<DroppedAddresses, 'read'>;
   readonly fullReadMs: number;
   /** Whether the operator limits the share of the server's time for reads. */
   readonly isCapped: boolean;
@@ -266,6 +268,7 @@ export class ConsulSource implements Source<EntryData> {
         lossless: this.#isSteady(),
       });
       this.#listings.record(name, index, instances);
+      this.#options.dropped.read(name, instances);
       return undefined;
     });
   }

@@ -1,6 +1,7 @@
 // The format of Consul's transactions (consul.md, "Transactions").
 
 import type { StringMap } from '../../../model/service.ts';
+import type { TaggedAddresses } from '../../codec/tagged-addresses.ts';
 import { AnswerError, listIn, objectOf } from '../../http/json.ts';
 import type { ConsulSettings } from './options.ts';
 
@@ -10,6 +11,7 @@ export interface ServiceEntry {
   readonly name: string;
   readonly address: string;
   readonly port: number;
+  readonly tagged?: TaggedAddresses | undefined;
   readonly tags: readonly string[];
   readonly weights: { readonly passing: number; readonly warning: number };
   readonly meta: StringMap;
@@ -95,6 +97,7 @@ function wireOf(
         Service: service.name,
         Address: service.address,
         Port: service.port,
+        TaggedAddresses: service.tagged,
         Tags: service.tags,
         Weights: { Passing: service.weights.passing, Warning: service.weights.warning },
         Meta: service.meta,

@@ -2,6 +2,8 @@
 // `AnswerError` that names the field.
 
 import type { StringMap } from '../../../model/service.ts';
+import { contentKeys } from '../../codec/metadata-keys.ts';
+import { isLanTag, type TaggedAddresses } from '../../codec/tagged-addresses.ts';
 import {
   AnswerError,
   listIn,
@@ -41,6 +43,12 @@ export interface ConsulInstance {
   readonly tags: readonly string[];
   readonly meta: StringMap;
   readonly weights: { readonly passing: number; readonly warning: number };
+  /** Without those that Consul adds by itself. `undefined` if that leaves none. */
+  readonly tagged?: TaggedAddresses | undefined;
+  /** From 1.22 on. `port` is the default one of these. */
+  readonly ports?: readonly { readonly name: string; readonly port: number }[];
+  /** Whether it uses each of the fields that a transaction cannot write, or that belong to its node or its mesh. */
+  readonly uncopied?: Readonly<Record<string, boolean>>;
   readonly checks: readonly ConsulCheck[];
   readonly modifyIndex: number;
   /** Differs between two registrations of the same instance. `undefined` if its node has no id. */
@@ -129,8 +137,11 @@ function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
   const service = objectOf(entry.Service, 'Service');
   const weights = service.Weights === undefined ? {} : objectOf(service.Weights, 'Weights');
   const locality = node.Locality ?? service.Locality;
+  const meta = stringMapIn(service.Meta, 'Meta');
+  // A copy must be read as it was written.
+  const isTranslated = translated && meta[contentKeys.model] === undefined;
   const wanOf = ({ TaggedAddresses }: Json): unknown =>
-    translated ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
+    isTranslated ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
   const place = objectOf(wanOf(service) ?? service, 'wan');
   const address = stringAt(place, 'Address');
   const instance: ConsulInstance = {
@@ -147,7 +158,18 @@ function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
     address: address === '' ? stringAt({ address: wanOf(node) }, 'address') : address,
     port: numberAt(place, 'Port') || numberAt(service, 'Port'),
     tags: stringsIn(service.Tags, 'Tags'),
-    meta: stringMapIn(service.Meta, 'Meta'),
+    meta,
+    tagged: decodeTagged(service, place !== service),
+    ports: listIn(service.Ports, 'Ports').map((each) => {
+      const port = objectOf(each, 'port');
+      return { name: stringAt(port, 'Name'), port: numberAt(port, 'Port') };
+    }),
+    uncopied: {
+      Locality: locality !== undefined && locality !== null,
+      SocketPath: stringAt(service, 'SocketPath') !== '',
+      Connect: objectOf(service.Connect ?? {}, 'Connect').Native === true,
+      'Node.Meta': Object.keys(node.Meta ?? {}).some((key) => !/^(consul|external)-/.test(key)),
+    },
     weights: { passing: weightOf(weights.Passing), warning: weightOf(weights.Warning) },
     checks: listIn(entry.Checks, 'Checks').map(decodeCheck),
     modifyIndex: numberAt(service, 'ModifyIndex'),
@@ -160,6 +182,20 @@ function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
     throw new AnswerError('entry without node, id or service');
   }
   return instance;
+}
+
+function decodeTagged(service: Json, isAtWan: boolean): TaggedAddresses | undefined {
+  const all = Object.entries(objectOf(service.TaggedAddresses ?? {}, 'TaggedAddresses'));
+  const own = all.flatMap(([tag, value]) => {
+    const tagged = objectOf(value, 'tagged address');
+    const [Address, Port] = [stringAt(tagged, 'Address'), numberAt(tagged, 'Port')];
+    const isMain = Address === service.Address && Port === numberAt(service, 'Port');
+    const isImplied = isMain && /^[lw]an_ipv[46]$/.test(tag);
+    // Virtual addresses only exist in the mesh of their datacenter.
+    const isLocal = /^(consul-)?virtual\b/.test(tag) || (isAtWan && isLanTag(tag));
+    return isImplied || isLocal ? [] : [[tag, { Address, Port }] as const];
+  });
+  return own.length === 0 ? undefined : Object.fromEntries(own);
 }
 
 function decodeCheck(value: unknown): ConsulCheck {

@@ -121,6 +121,7 @@ describe('an ordinary application', () => {
         version: '2.1.0',
         'eureka-address': '10.0.0.1 8080 8443',
         'eureka-secure-vip': 'orders-secure',
+        'syncer-not-copied': 'dataCenterInfo',
         'eureka-health-check': 'http://host:8080/health',
       },
       healthCheck: { mode: 'push', port: 0, interval: 30, times: 2, url: '' },

@@ -3,6 +3,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
+import { uncopiedProperty } from '../../codec/uncopied-fields.ts';
 import { virtualAddressKey } from '../../codec/virtual-addresses.ts';
 import { addressProperty } from './endpoints.ts';
 import { parseServiceId } from './service-id.ts';
@@ -14,6 +15,7 @@ type NativeField =
   | 'homePageUrl'
   | 'statusPageUrl'
   | 'healthCheckUrl'
+  | 'secureHealthCheckUrl'
   | 'countryId'
   | 'appGroup'
   | 'asg';
@@ -24,6 +26,7 @@ const nativeFields: readonly (readonly [property: string, field: NativeField])[]
   ['eureka-home-page', 'homePageUrl'],
   ['eureka-status-page', 'statusPageUrl'],
   ['eureka-health-check', 'healthCheckUrl'],
+  ['eureka-secure-health-check', 'secureHealthCheckUrl'],
   ['eureka-country', 'countryId'],
   ['eureka-app-group', 'appGroup'],
   ['eureka-asg', 'asg'],
@@ -41,6 +44,7 @@ export function nativeProperties(instance: EurekaInstance, serviceName: string):
   );
   return {
     ...addressProperty(instance),
+    ...uncopiedProperty({ dataCenterInfo: Object.keys(instance.dataCenter.metadata).length > 0 }),
     ...Object.fromEntries(entries.map(([property, field]) => [property, instance[field]])),
   };
 }

@@ -30,6 +30,7 @@ export interface EurekaInstance {
   readonly homePageUrl: string;
   readonly statusPageUrl: string;
   readonly healthCheckUrl: string;
+  readonly secureHealthCheckUrl: string;
   readonly countryId: string;
   readonly appGroup: string;
   readonly asg: string;
@@ -125,6 +126,7 @@ function decodeInstance(value: unknown): EurekaInstance {
     homePageUrl: text(json, 'homePageUrl'),
     statusPageUrl: text(json, 'statusPageUrl'),
     healthCheckUrl: text(json, 'healthCheckUrl'),
+    secureHealthCheckUrl: text(json, 'secureHealthCheckUrl'),
     countryId: text(json, 'countryId'),
     appGroup: text(json, 'appGroupName'),
     asg: text(json, 'asgName'),
@@ -164,6 +166,7 @@ export function encodeRegistration(instance: EurekaInstance): string {
       ...optional('homePageUrl', instance.homePageUrl),
       ...optional('statusPageUrl', instance.statusPageUrl),
       ...optional('healthCheckUrl', instance.healthCheckUrl),
+      ...optional('secureHealthCheckUrl', instance.secureHealthCheckUrl),
       ...optional('countryId', instance.countryId),
       ...optional('appGroupName', instance.appGroup),
       ...optional('asgName', instance.asg),

@@ -88,10 +88,22 @@ export function writerOf({ manager: name = '', operation, fieldsV1 = {} }: Manag
 
 /** The history is only kept for Services with our label. */
 const serviceMetadata = z.preprocess(
-  (raw: RawMetadata | null | undefined) =>
-    raw?.labels?.[manager] === owner ? { ...raw, history: historyOf(raw) } : raw,
-  metadata.extend({ history: z.custom<History>().optional() }),
+  (raw: RawMetadata | null | undefined) => {
+    if (raw?.labels?.[manager] === owner) return { ...raw, history: historyOf(raw) };
+    const isAnnotated = Object.keys(raw?.annotations ?? {}).some(isForConsumers);
+    return isAnnotated ? { ...raw, isAnnotated } : raw;
+  },
+  metadata.extend({ history: z.custom<History>().optional(), isAnnotated: z.boolean().optional() }),
 );
+
+/**
+ * Whether consumers may miss a label or an annotation. Spring Cloud Kubernetes offers both as metadata. Other keys with a
+ * slash belong to tools, and a Service of ours gets the two that choose the port.
+ */
+export function isForConsumers(key: string): boolean {
+  if (key.startsWith('service.kubernetes.io/topology-')) return true;
+  return !key.includes('/') && key !== 'secured' && key !== 'primary-port-name';
+}
 
 const servicePort = z.object({
   name: z.string().prefault(''),
@@ -110,6 +122,10 @@ export const serviceShape = z.object({
     /** `IPv4`, `IPv6` or both. The first one is that of its main address. */
     ipFamilies: list(z.string()),
     sessionAffinity: z.string().optional(),
+    sessionAffinityConfig: z
+      .object({ clientIP: z.object({ timeoutSeconds: z.number().optional() }).optional() })
+      .optional(),
+    trafficDistribution: z.string().optional(),
     internalTrafficPolicy: z.string().optional(),
     selector: stringMap,
     ports: list(servicePort),

@@ -1,10 +1,15 @@
 // What a consumer at a Nacos gets for a copy. Pure.
 
-import type { ConsumerView, Defect, Target } from '../../../model/consumer-view.ts';
+import type { ConsumerView, Defect, LookupScope, Target } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Instance, Service, StringMap } from '../../../model/service.ts';
 import { httpTargetAt, keyValues, missingKeys, viewOf } from '../../codec/consumer-view.ts';
-import { dubboGroupKey, dubboServiceKey, interfaceIn } from '../../codec/dubbo/metadata.ts';
+import {
+  dubboGroupKey,
+  dubboServiceKey,
+  interfaceIn,
+  stalePorts,
+} from '../../codec/dubbo/metadata.ts';
 import { mainEndpointOf } from '../../codec/endpoints.ts';
 import { encodeInstance, normaliseInstance, weightOf } from './codec.ts';
 import type { DubboLevels } from './dubbo-levels.ts';
@@ -49,11 +54,21 @@ export function consumerViewAt(
     problem === undefined ? undefined : unusable(because('view-nacos-name', { name: seen.name })),
     ...sizeDefects(copy, held, identity),
     otherProvider(held.properties, service),
+    otherPorts(copy, service),
     copy.status === 'UP' && weightOf(held) === 0
       ? unusable(because('view-nacos-weight'))
       : undefined,
     ...(observed === undefined ? [] : observedDefects(held, location, observed)),
   );
+}
+
+/** Spring Cloud Alibaba looks in the group in which it registers. Dubbo's copies are put where its consumers look. */
+export function scopeAt(
+  service: Service,
+  { projects, group }: Pick<NacosSettings, 'projects' | 'group'>,
+): LookupScope {
+  const { location } = identityFor(service, projects, group);
+  return { tenant: location.project, environment: '', app: location.group, otherApps: 'by-name' };
 }
 
 const unusable = (reason: Defect['reason']): Defect => ({ effect: 'unusable', reason });
@@ -112,6 +127,13 @@ function otherProvider(properties: StringMap, service: Service): Defect | undefi
   const isDefault = 'default.version' in properties || 'default.group' in properties;
   if (named === provided || !isDefault) return undefined;
   return unusable(because('view-nacos-other-provider', { named, provided }));
+}
+
+function otherPorts({ endpoints, properties }: Instance, { name }: Service): Defect | undefined {
+  const dial = dialOf(endpoints);
+  const ports = dial === undefined ? [] : stalePorts(properties, dial.port);
+  if (ports.length === 0) return undefined;
+  return changed(because('view-dubbo-ports', { ports: ports.join(', '), name }));
 }
 
 function observedDefects(

@@ -9,7 +9,7 @@ import {
   type OptionValues,
 } from '../../plugin/definition.ts';
 import { encodeInstance, idOf, normaliseInstance, refOf, stampIn } from './codec.ts';
-import { consumerViewAt } from './consumer-view.ts';
+import { consumerViewAt, scopeAt } from './consumer-view.ts';
 import { Converter } from './conversion.ts';
 import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
@@ -128,6 +128,7 @@ export function createDriver(
         normalise: normaliseInstance,
         losses: losses(settings),
         consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed),
+        scopeOf: (service) => scopeAt(service, settings),
         blindSpots: () => ({ unexported: levels.unexported() }),
         async consumersOf({ serviceId }, signal) {
           const location = ids.parseServiceId(serviceId)?.location;

@@ -1,6 +1,6 @@
 // What a consumer at a ServiceCenter gets for a copy: all its endpoints and properties, under the key that fits.
 
-import type { ConsumerView, Defect } from '../../../model/consumer-view.ts';
+import type { ConsumerView, Defect, LookupScope } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Instance, Service } from '../../../model/service.ts';
 import { qualifiedName, targetOf, viewOf } from '../../codec/consumer-view.ts';
@@ -30,4 +30,11 @@ export function consumerView(copy: Instance, service: Service): ConsumerView {
   const isUnchanged =
     seen.target === undefined && copy.endpoints[0]?.startsWith(portlessScheme) !== true;
   return isUnchanged ? { ...seen, defects } : viewOf(copy, seen, ...defects);
+}
+
+/** To a consumer that sends its id, as all SDKs do, the server hides other environments and apps. */
+export function scopeOf(service: Service): LookupScope {
+  const { domain, project, environment, app, properties } = fitKey(service);
+  const otherApps = properties.allowCrossApp?.toLowerCase() === 'true' ? 'allowed' : 'denied';
+  return { tenant: `${domain}/${project}`, environment, app, otherApps };
 }

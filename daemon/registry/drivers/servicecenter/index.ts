@@ -6,7 +6,7 @@ import type { FailoverEvents } from '../../http/failover.ts';
 import { defineDriver, type BuiltInDriver } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
-import { consumerView } from './consumer-view.ts';
+import { consumerView, scopeOf } from './consumer-view.ts';
 import { MongoDb } from './mongodb.ts';
 import {
   servicecenter,
@@ -75,6 +75,7 @@ export function createDriver(
       // Nothing is lost, because values that do not fit are kept in the properties.
       losses: () => [],
       consumerView,
+      scopeOf,
       async consumersOf(service, signal) {
         const read = await api.consumers(service, service.serviceId, signal);
         return read.ok ? read.value : undefined;

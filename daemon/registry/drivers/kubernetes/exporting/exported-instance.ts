@@ -1,8 +1,9 @@
 // Builds the instance that other sites get for one address of an application's Service.
 
-import type { DataCenterInfo, Instance } from '../../../../model/service.ts';
+import type { DataCenterInfo, Instance, StringMap } from '../../../../model/service.ts';
 import { bracketed } from '../../../../support/address.ts';
 import { portlessScheme, withFirstAsPrimary } from '../../../codec/endpoints.ts';
+import { uncopiedProperty } from '../../../codec/uncopied-fields.ts';
 import { withConsulPort } from './consul-annotations.ts';
 import {
   chosenPort,
@@ -20,7 +21,13 @@ import {
   type Declaration,
   type DeclaredPort,
 } from '../shape/service-property.ts';
-import type { ServiceObject, ServicePort, SliceEndpoint, SliceObject } from '../wire.ts';
+import {
+  isForConsumers,
+  type ServiceObject,
+  type ServicePort,
+  type SliceEndpoint,
+  type SliceObject,
+} from '../wire.ts';
 
 export type Found = Omit<Instance, 'serviceId' | 'version'>;
 
@@ -152,21 +159,42 @@ function declare(
 }
 
 function instanceWith(
-  { spec, consul }: ServiceObject,
+  service: ServiceObject,
   { id, status, pod }: Address,
   endpoints: readonly string[],
   declaration: Declaration,
 ): Found {
+  const { spec, consul } = service;
   const text = writeDeclaration({ ...declaration, isSticky: spec.sessionAffinity === 'ClientIP' });
   return {
     instanceId: id,
     endpoints,
     hostName: id,
     status,
-    properties: { ...consul?.properties, ...(text !== '' && { [serviceProperty]: text }) },
+    properties: {
+      ...consul?.properties,
+      ...uncopiedOf(service),
+      ...(text !== '' && { [serviceProperty]: text }),
+    },
     healthCheck: undefined,
     dataCenterInfo: pod?.zone == null ? undefined : dataCenterAt(pod.zone),
   };
+}
+
+const defaultAffinitySeconds = 10_800;
+
+function uncopiedOf({ metadata, spec }: ServiceObject): StringMap {
+  const { timeoutSeconds = defaultAffinitySeconds } = spec.sessionAffinityConfig?.clientIP ?? {};
+  return uncopiedProperty({
+    // Most Services repeat their selector as a label.
+    labels: Object.keys(metadata.labels).some(
+      (key) => isForConsumers(key) && !(key in spec.selector),
+    ),
+    annotations: metadata.isAnnotated === true,
+    sessionAffinityConfig: timeoutSeconds !== defaultAffinitySeconds,
+    internalTrafficPolicy: spec.internalTrafficPolicy === 'Local',
+    trafficDistribution: spec.trafficDistribution !== undefined,
+  });
 }
 
 /** A ServiceCenter requires all three fields. */

@@ -13,6 +13,11 @@ const shape = z.object({
   sslPort: port,
   payload: z.looseObject({ '@class': z.string() }).nullish(),
   registrationTimeUTC: z.number().nullish(),
+  enabled: z.unknown().optional(),
+  uriSpec: z
+    .object({ parts: z.array(z.object({ value: z.string() })) })
+    .nullish()
+    .catch(undefined),
 });
 
 export type CuratorInstance = z.output<typeof shape>;

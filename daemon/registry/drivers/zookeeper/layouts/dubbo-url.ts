@@ -9,6 +9,7 @@ import { bracketed } from '../../../../support/address.ts';
 import { endpointPartsOf } from '../../../codec/endpoints.ts';
 import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo/metadata.ts';
 import { markForNacosSync } from '../../../codec/other-tools.ts';
+import { uncopiedProperty } from '../../../codec/uncopied-fields.ts';
 import { nodeName } from '../records.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { nativeFrom, type Native, type DubboUrl } from './native.ts';
@@ -117,6 +118,7 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
       status: isEnabled(parameters) ? 'UP' : 'OUTOFSERVICE',
       properties: {
         ...rest,
+        ...uncopiedProperty({ username: url.user !== undefined }),
         interface: interfaceName,
         side: 'provider',
         category,

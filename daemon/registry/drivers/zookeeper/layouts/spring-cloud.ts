@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { Instance, InstanceStatus } from '../../../../model/service.ts';
 import { dialOf, endpointAt } from '../../../codec/endpoints.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
+import { uncopiedProperty } from '../../../codec/uncopied-fields.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { nativeFrom, type Native } from './native.ts';
 
@@ -21,6 +22,13 @@ export function readSpring(from: CuratorInstance): Native | undefined {
   const secure = typeof from.sslPort === 'number';
   // With `spring.cloud.zookeeper.prefix`, the name begins with a slash, which consumers can omit.
   const name = from.name.replace(/^\/+/, '');
+  const uri = from.uriSpec?.parts.map(({ value }) => value).join('');
+  // Clients that use Curator directly read these.
+  const uncopied = uncopiedProperty({
+    port: (from.port ?? port) !== port,
+    uriSpec: uri !== undefined && uri !== 'scheme://address:port',
+    enabled: from.enabled === false,
+  });
   return nativeFrom({
     key: { ...defaultKey, name, version: versionFrom(properties.version) },
     sinceMs: from.registrationTimeUTC ?? 0,
@@ -30,7 +38,7 @@ export function readSpring(from: CuratorInstance): Native | undefined {
       endpoints: [endpointAt({ host: from.address, port, secure })],
       hostName: from.address,
       status: statusFrom(status),
-      properties,
+      properties: { ...properties, ...uncopied },
       healthCheck: undefined,
       dataCenterInfo: undefined,
     },

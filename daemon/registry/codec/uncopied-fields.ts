@@ -1,0 +1,39 @@
+// Fields that consumers at home read, and that no copy gets. Only the origin knows them, so it names them in a property. Pure.
+
+import type { ViewDifference } from '../../model/consumer-view.ts';
+import { because } from '../../model/reason.ts';
+import type { StringMap } from '../../model/service.ts';
+
+const fieldsKey = 'syncer-not-copied';
+/** The named ports of a Consul instance besides its default one: `grpc:9090,admin:9901`. */
+export const namedPortsKey = 'consul-ports';
+
+/** Returns the property that names the fields in use, by their names in the registry; nothing if none is. */
+export function uncopiedProperty(inUse: Readonly<Record<string, boolean>>): StringMap {
+  const fields = Object.keys(inUse).filter((field) => inUse[field]);
+  return fields.length === 0 ? {} : { [fieldsKey]: fields.join(',') };
+}
+
+/** The property is for the syncer, and its change is no reason to write a copy again. */
+export function withoutUncopied(properties: StringMap): StringMap {
+  if (properties[fieldsKey] === undefined) return properties;
+  const { [fieldsKey]: _fields, ...rest } = properties;
+  return rest;
+}
+
+/** Consumers of another kind of registry read none of these fields, but they lack the ports, too. */
+export function uncopiedDifferences(
+  { [fieldsKey]: fields, [namedPortsKey]: ports }: StringMap,
+  isSameKind: boolean,
+): readonly ViewDifference[] {
+  const found: ViewDifference[] = [];
+  if (ports !== undefined) {
+    const reason = because('view-named-ports', { ports: ports.replaceAll(',', ', ') });
+    found.push({ kind: isSameKind ? 'changed' : 'incomplete', reason });
+  }
+  if (fields !== undefined && isSameKind) {
+    const reason = because('view-fields-missing', { fields: fields.replaceAll(',', ', ') });
+    found.push({ kind: 'incomplete', reason });
+  }
+  return found;
+}
