@@ -101,6 +101,7 @@ export const healthTable = {
   'private-copies': 'info',
   'impaired-copies': 'warning',
   'impaired-there': 'warning',
+  'invisible-copies': 'warning',
   'renamed-copies': 'info',
   'unexported-services': 'warning',
   'unexported-there': 'warning',
@@ -137,7 +138,7 @@ export const outageCodes: readonly string[] = ['service-down', 'more-services-do
  * Warnings of situations that earlier versions called healthy. People always see them. Scripts, metrics and webhooks get
  * them only with `notify.strict`, or if they ask.
  */
-export const strictCodes: readonly string[] = [...outageCodes, 'peer-stopped'];
+export const strictCodes: readonly string[] = [...outageCodes, 'peer-stopped', 'invisible-copies'];
 
 /** Whether nothing new is written to the registry here while the condition lasts. No site is in sync then. */
 export function stopsWriting({ code }: { readonly code: string }): boolean {

@@ -21,6 +21,7 @@
   import { rulesDraft } from './draft.svelte.ts';
   import { LivePreview } from './live-preview.svelte.ts';
   import { notesOf } from './notes.ts';
+  import { draftOfferedRules } from './offered-rules.svelte.ts';
   import PlanCard from './PlanCard.svelte';
   import RuleList from './RuleList.svelte';
   import YamlEditor from './YamlEditor.svelte';
@@ -54,6 +55,12 @@
   const tab = $derived(router.get('tab') === 'yaml' ? 'yaml' : 'sentences');
   const lockedBy = $derived(rulesDraft.present?.lockedBy ?? '');
   const mayEdit = $derived(access.may('applyRules') && lockedBy === '');
+  draftOfferedRules(
+    () =>
+      mayEdit &&
+      inForce.value !== undefined &&
+      inForce.value.version === rulesDraft.present?.version,
+  );
   const answer = $derived(preview.answer.value);
   const notes = $derived(answer === undefined ? [] : notesOf(answer.text, answer, t));
   /** Counts and notes belong to positions, which mean something else in another text. */

@@ -13,6 +13,7 @@ const places: Readonly<
   Record<string, (target: string) => readonly [Page, Readonly<Record<string, string>>]>
 > = {
   'edit-rule': (rule) => ['rules', { rule }],
+  'add-rule': (offer) => ['rules', { offer }],
   decide: (cluster) => ['held', { cluster }],
   'show-instances': (text) => ['instances', { text }],
   'show-services': (text) => ['services', { text }],

@@ -19,6 +19,8 @@ import { receiversOf } from '../../monitor/notify/receivers.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { Steps } from '../../support/steps.ts';
+import { lowersCase, namingOf } from '../../sync/plan/lookup-names.ts';
+import { capitalsOf } from '../../sync/plan/spellings.ts';
 import { choiceFor, compileRules, verdictOn } from '../../sync/rules/rules.ts';
 import type { RuleVerdict } from '../../sync/rules/verdict.ts';
 import { reviewRules } from '../../sync/views/rule-review.ts';
@@ -78,6 +80,14 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
     differs(site, 'dubboDefaults', true)
       ? servicesWhere(site, ({ subject }) => subject.cluster === '' && hasDubboDefaults(subject))
       : [],
+  'capital-names': (site) =>
+    namingOf(site.before.registry.kind).ignoresCase || lowersCase(site.before.registry.kind)
+      ? []
+      : servicesWhere(site, ({ subject, after }) => {
+          if (subject.cluster === '' || !after.included) return false;
+          const [first] = subject.instances();
+          return first !== undefined && capitalsOf(subject.service, () => first) !== undefined;
+        }),
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

@@ -39,7 +39,6 @@ const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
 const uncounted: readonly DifferenceKind[] = [
   'renamed',
   'incomplete',
-  'invisible',
   'other-tool',
   'twin',
   'echo',
@@ -63,7 +62,9 @@ export function compareSites(
     sites,
     clock,
     poolView,
-  }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> & Partial<Pick<ControlBackend, 'poolView'>>,
+    isStrict = false,
+  }: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> &
+    Partial<Pick<ControlBackend, 'poolView' | 'isStrict'>>,
   { cluster, except, limit }: DifferencesRequest,
 ): DifferencesResponse {
   const wrong = except.find((kind) => !ranks.has(kind));
@@ -102,7 +103,7 @@ export function compareSites(
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (!isWanted(found)) continue;
       const { originCluster } = found.row;
-      if (!uncounted.includes(found.kind)) {
+      if (found.kind === 'invisible' ? isStrict : !uncounted.includes(found.kind)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       }
       if (found.kind === 'unreachable') {

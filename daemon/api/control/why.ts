@@ -30,6 +30,7 @@ export interface WhySources {
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
+  readonly isStrict?: boolean;
   readonly lookup: ControlBackend['lookup'];
   readonly exportStatuses: ControlBackend['exportStatuses'];
 }
@@ -70,6 +71,7 @@ export async function why(
     ...(await withDecisions(present, audit, filters)),
     ...sitesNotTaking(sources.exportStatuses()),
     question,
+    isStrict: sources.isStrict,
     toolCopies: [...(engine.toolCopies?.() ?? [])],
     traces: tracesOf(engine, rows),
     rewritten: rewrittenTo(engine, question, rows),

@@ -57,6 +57,7 @@ const commands: Readonly<
   resume: (site) => ['resume', site],
   'resume-there': (_site, _asked, own) => ['resume', own],
   'edit-rule': () => ['config', 'show'],
+  'add-rule': () => ['status', '--strict'],
   decide: (site) => ['held', 'list', '--cluster', site],
   ask: (subject) => ['why', subject],
   'ask-there': (_site, asked) => ['why', asked],

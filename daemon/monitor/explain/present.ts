@@ -10,6 +10,7 @@ import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
+import { invisibleCopies } from './invisible.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
 const situations = [
@@ -149,6 +150,7 @@ function answerFor(
     case 'here':
       return (
         notShared(facts, service, instances) ??
+        invisibleCopies(service, instances, facts.isStrict) ??
         underOtherName(service, instances) ??
         answer('here', { service, count, address }, 'show-instances', name)
       );

@@ -30,6 +30,7 @@ import {
   unreadableConditions,
 } from './sync-conditions.ts';
 import { viewConditions } from './view-conditions.ts';
+import { visibilityConditions } from './visibility-conditions.ts';
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
@@ -53,6 +54,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       ),
     ),
     ...outageConditions(input.outages ?? []),
+    ...visibilityConditions(input.sync.invisible ?? []),
     ...linksBetween(peers),
     ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),

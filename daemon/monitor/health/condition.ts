@@ -130,6 +130,7 @@ const clauseCodes = [
   'writes-refused',
   'services-merged',
   'unreachable-copies',
+  'invisible-copies',
   'impaired-copies',
   'impaired-there',
   'renamed-copies',

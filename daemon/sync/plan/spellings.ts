@@ -4,7 +4,12 @@
 import type { ViewDifference } from '../../model/consumer-view.ts';
 import { because } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  withoutVersion,
+  type Instance,
+  type Service,
+} from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
 import { virtualAddressKey } from '../../registry/codec/virtual-addresses.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -141,17 +146,24 @@ export function inAllSpellings(keyText: string): string {
 export function ownSpelling({ record, instances }: PeerService): string | undefined {
   const [first] = instances.values();
   if (record === undefined || first === undefined) return undefined;
-  const { name, serviceId } = record.service;
-  const capitals = name.toUpperCase();
-  if (name === capitals || !serviceId.startsWith(encodeURIComponent(capitals))) return undefined;
   try {
-    return originalOf(first).properties[virtualAddressKey]?.split(',', 1)[0] === capitals
-      ? capitals
-      : undefined;
+    return capitalsOf(record.service, () => originalOf(first));
   } catch (error) {
     if (error instanceof RecordError) return undefined;
     throw error;
   }
+}
+
+/** `instance` is only called if the service may be from a Eureka, because decoding is slow. */
+export function capitalsOf(
+  { name, serviceId }: Service,
+  instance: () => Pick<Instance, 'properties'>,
+): string | undefined {
+  const capitals = name.toUpperCase();
+  if (name === capitals || !serviceId.startsWith(encodeURIComponent(capitals))) return undefined;
+  return instance().properties[virtualAddressKey]?.split(',', 1)[0] === capitals
+    ? capitals
+    : undefined;
 }
 
 /** Returns the difference of a service that gets no alias in capitals at this level. */

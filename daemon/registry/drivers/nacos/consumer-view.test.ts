@@ -230,3 +230,16 @@ describe('a copy', () => {
     expect([beside(true), beside(false)]).toEqual([ifPersistent, ifEphemeral]);
   });
 });
+
+it.for([
+  [20_880, {}, []],
+  [21_001, {}, ['changed dubbo-ports']],
+  [20_880, { 'syncer-dubbo-ports': '50051' }, ['changed dubbo-ports']],
+] as const)('a Dubbo application that announces 20880, at %i with %j', ([port, more, defects]) => {
+  const own = {
+    'dubbo.metadata.revision': 'a1',
+    'dubbo.endpoints': '[{"port":20880,"protocol":"dubbo"}]',
+  };
+  const copy = { ...provider(more, own), endpoints: [`rest://10.0.0.1:${port}`] };
+  expect(defectsOf(consumerViewAt(copy, plain, settings))).toEqual(defects);
+});

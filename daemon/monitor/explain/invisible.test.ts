@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { because } from '../../model/reason.ts';
+import { factsOf, found } from './facts.fixture.ts';
+import { answerTo } from './situation.fixture.ts';
+import { answerWhy } from './why.ts';
+
+const reason = because('view-other-app', { own: 'shop', used: 'bank' });
+const view = { name: 'payments', differences: [{ kind: 'invisible', reason }] } as const;
+const instances = [{ ...found('shanghai', 'in-sync'), view }];
+
+it('says that no application finds the copy, and not to check the network', () => {
+  expect(answerTo('payments', { instances })).toEqual({
+    sentence:
+      'shop/payments 1.0.0 of shanghai is here and UP, but no application registered here finds it. The copies are in the app shop, and ServiceCenter hides them from other apps, such as bank.',
+    command: 'syncer status --strict',
+  });
+});
+
+it('keeps its code for scripts, unless the site is strict', () => {
+  const codeIf = (isStrict: boolean) =>
+    answerWhy(factsOf('payments', { instances, isStrict })).code;
+  expect([codeIf(false), codeIf(true)]).toEqual(['here', 'invisible']);
+});

@@ -1,0 +1,42 @@
+// `#/rules?offer=SUBJECT` puts the import rules that a condition offers into the draft, where they get their plan.
+
+import { untrack } from 'svelte';
+import { readRules } from '../../proto/rules/rules-text.ts';
+import { textArgument } from '../../proto/status/health.ts';
+import { actionOf } from '../../proto/status/verdict.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
+import { router } from '../lib/router.svelte.ts';
+import { rulesDraft } from './draft.svelte.ts';
+
+/** `isReady`: the rules in force have been read since the page was opened, and may be edited. */
+export function draftOfferedRules(isReady: () => boolean): void {
+  $effect(() => {
+    const subject = router.get('offer');
+    const conditions = daemonState.state?.summary?.conditions;
+    if (subject === '' || conditions === undefined || !isReady()) return;
+    if (rulesDraft.rules === undefined) return;
+    const { remedy } =
+      conditions.find((one) => one.subject === subject && actionOf(one)?.do === 'add-rule') ?? {};
+    untrack(() => {
+      router.refine({ offer: '' });
+      insert(textArgument(remedy, 'rule') ?? '', Number(textArgument(remedy, 'position')));
+    });
+  });
+}
+
+function insert(text: string, position: number): void {
+  const drafted = rulesDraft.rules?.import.map((rule) => JSON.stringify(rule)) ?? [];
+  // The position counts the rules in force, and the draft may have moved that rule.
+  const deciding = readRules(rulesDraft.present?.rules ?? '')?.import[position - 1];
+  const at = deciding === undefined ? drafted.length : drafted.indexOf(JSON.stringify(deciding));
+  const index = at < 0 ? Math.min(position - 1, drafted.length) : at;
+  const offered = readRules(`import: [${text}]`)?.import ?? [];
+  rulesDraft.edit(
+    ...offered
+      .filter((rule) => !drafted.includes(JSON.stringify(rule)))
+      .map(
+        (rule, offset) =>
+          ({ direction: 'import', kind: 'insert', index: index + offset, rule }) as const,
+      ),
+  );
+}
