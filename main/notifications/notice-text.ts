@@ -10,6 +10,7 @@ import {
   actionOf,
   faultHeadline,
   heldVerdict,
+  invisibleHeadline,
   routeOfAction,
   siteHeadline,
   stoppedHeadline,
@@ -78,7 +79,10 @@ export function wordsOf(
   if (outages !== undefined) {
     return { title: say(outages.headline), body: outages.named.map(say).join(' ') };
   }
-  const headline = known.state && siteHeadline(first, siteStates(known.state));
+  const headline =
+    key === 'invisible-copies'
+      ? invisibleHeadline(first)
+      : known.state && siteHeadline(first, siteStates(known.state));
   const text = say(first.text);
   const [sentence = ''] = text.split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
   const isTitle = headline === undefined && sentence.length <= maxTitle;

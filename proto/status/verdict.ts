@@ -30,6 +30,7 @@ export interface Action {
     | 'reopen'
     | 'confirm-rules'
     | 'rules'
+    | 'add-rule'
     | 'move'
     | 'syncers'
     | 'settings';
@@ -110,6 +111,9 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
     case 'pool-expelled':
     case 'pool-waiting':
       return { do: 'sites', site: '' };
+    case 'invisible-copies':
+    case 'services-merged':
+      return { do: 'add-rule', site: '', query: { offer: subject } };
     case 'successor-not-granted':
       return { do: 'rules', site: '' };
     case 'second-daemon-down':
@@ -199,6 +203,10 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
+export function invisibleHeadline({ text }: Condition): Text {
+  return { ...textOf('health.verdict.invisible'), arguments: text?.arguments ?? [] };
+}
+
 export function heldVerdict(peers: readonly Peer[]): StatusVerdict {
   const holding = peers.filter(({ held }) => held > 0);
   const count = holding.reduce((sum, { held }) => sum + held, 0);
@@ -221,6 +229,8 @@ function sitesVerdict(
   const troubled = worstFirst(expected.filter(isInTrouble));
   const [worst] = troubled;
   if (worst !== undefined) return troubleVerdict(worst, troubled, counts, conditions);
+  const invisible = conditions.find(({ code }) => code === 'invisible-copies');
+  if (invisible !== undefined) return about(invisible, 'warn', invisibleHeadline(invisible));
   const warning = conditions.find(({ severity }) => severity !== 'info');
   if (good.length < expected.length) {
     const detail = [warning?.text ?? textOf('health.verdict.partly-detail', counts)];
@@ -355,6 +365,8 @@ export function routeOfAction(action: Action): string {
       return 'services?view=attention';
     case 'syncers':
       return 'replicas';
+    case 'add-rule':
+      return routeOfAction({ ...action, do: 'rules' });
     case 'sites':
       return 'clusters';
     case 'service':
