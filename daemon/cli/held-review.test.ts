@@ -33,7 +33,9 @@ it('shows the facts, decides by service, and names the sites that still wait', a
   };
 
   const { out } = await held();
-  expect(out).toContain('The cause is unknown. It now lists 2 of 3. 1 service would lose its last');
+  expect(out).toContain(
+    'The cause is unknown. It now lists 2 instances. 1 service would lose its last',
+  );
   expect(out).toContain('The address still answers. Removals from shanghai wait at wuhan (1).');
   expect(out).toContain('orders 1.0.0 shanghai 1 0 0 1 of 1');
   expect(JSON.parse((await held('--json')).out)).toMatchObject({

@@ -6,6 +6,7 @@ import {
   countsOf,
   elsewhereTexts,
   lossText,
+  missingText,
   waitingOnlyElsewhere,
 } from '../../proto/control/held-facts.ts';
 import { SyncerError } from '../../proto/errors.ts';
@@ -58,6 +59,7 @@ export function printReview(session: Session, review: ReviewHeldResponse): void 
     }
     session.line();
   }
+  printMissing(session, review);
   printOnlyElsewhere(session, review);
   if (review.services.length === 0) return;
   session.table(review.services, [
@@ -71,6 +73,13 @@ export function printReview(session: Session, review: ReviewHeldResponse): void 
   ]);
   session.line();
   session.paragraph(t('cli.say.held-next', { more: review.total - review.services.length }));
+}
+
+export function printMissing(session: Session, { missing }: ReviewHeldResponse): void {
+  if (missing === undefined) return;
+  session.paragraph(session.renderText(missingText(missing)));
+  for (const row of missing.services)
+    session.paragraph(session.t('held.missing-row', { ...row }), '  ');
 }
 
 /** After a decision here: prints where it still waits. `cluster` may be empty. */

@@ -1,6 +1,7 @@
 // What a cluster reports to the origin of its copies: how many there are, and how fast changes arrive. Only the
 // importing side can measure that.
 
+import type { HeldCopies } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { hash52 } from '../support/hash.ts';
 
 /** A figure measured over a window, with its age; `undefined` figures were not measured. */
@@ -50,6 +51,9 @@ export interface Coverage {
 /** The most services that are named for one origin. With more, the origin is not reported at all. */
 export const maxGaps = 64;
 
+/** The most services with held copies that one report or answer names. */
+export const maxHeldServices = 100;
+
 /** Returns 32 bits that stand for the id of a service at its origin. */
 export function serviceDigest(serviceId: string): number {
   return hash52(serviceId) >>> 0;
@@ -71,4 +75,5 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   /** From a change in the registry of the origin until consumers here can read it. */
   readonly lag: LagFigures;
   readonly coverage?: Coverage | undefined;
+  readonly held?: HeldCopies | undefined;
 }

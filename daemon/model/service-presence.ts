@@ -49,6 +49,8 @@ export interface Presence {
   readonly current: ReadonlySet<string>;
   /** The sites that offer some services to some sites only. */
   readonly limited: ReadonlySet<string>;
+  /** The other sites at which removals wait. */
+  readonly holding?: ReadonlySet<string>;
   readonly services: readonly ServicePresence[];
 }
 

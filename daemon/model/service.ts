@@ -132,3 +132,11 @@ export function withoutVersion(keyText: string): string {
 export function serviceTitle({ app, name, version, environment }: ServiceKey): string {
   return `${app}/${name} ${version}${environment === '' ? '' : ` (${environment})`}`;
 }
+
+/** Returns where an instance listens: its endpoints without their parameters, as one text. Empty if it has none. */
+export function addressText({ endpoints }: Pick<Instance, 'endpoints'>): string {
+  return endpoints
+    .map((endpoint) => endpoint.split('?', 1)[0] ?? '')
+    .sort()
+    .join(' ');
+}

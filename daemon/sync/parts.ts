@@ -21,6 +21,7 @@ import { Exporter } from './export/exporter.ts';
 import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
 import { DecisionLog } from './history/decision-log.ts';
+import { missingNatives } from './local/missing-natives.ts';
 import { Canary } from './measure/canary.ts';
 import { ConsumerViews } from './measure/consumer-views.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
@@ -42,6 +43,7 @@ import { SyncState } from './plan/state.ts';
 import { Visibility } from './plan/visibility.ts';
 import { Reconciler } from './reconciler.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
+import { HeldReport } from './removal/held-report.ts';
 import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
 import { importReport } from './views/queries.ts';
@@ -93,10 +95,20 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
 }
 
 /** Brings the incidents, and what other sites are told about held removals, up to date. */
-function keepRecords({ state, dirty, held, log, decisions, downWatch, changed }: Writing): void {
+function keepRecords({
+  state,
+  dirty,
+  held,
+  heldReport,
+  log,
+  decisions,
+  downWatch,
+  changed,
+}: Writing): void {
   const waiting = Object.fromEntries(held.waiting);
   if (!isDeepStrictEqual(waiting, log.health.held ?? {})) changed();
   log.updateHealth({ held: waiting });
+  if (heldReport.update()) changed();
   decisions.held(held.waiting);
   if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
   // No event tells which natives go missing or return while the driver waits for proof.
@@ -104,13 +116,23 @@ function keepRecords({ state, dirty, held, log, decisions, downWatch, changed }:
   decisions.save();
 }
 
-function heldSourcesOf({ state, held, decisions }: Writing, { refused }: Reconciler): HeldSources {
+function heldSourcesOf(
+  { state, held, log, decisions }: Writing,
+  { refused }: Reconciler,
+): HeldSources {
   const { view, peers } = state;
   return {
     removals: () => held.list(),
     servicesOf: (cluster) =>
       [...view.keysWithCopiesOf(cluster)].flatMap((key) => view.byKey(key) ?? []),
     copiesOf: (cluster) => view.copiesOf(cluster),
+    listedAt(cluster) {
+      const peer = peers.all.get(cluster);
+      return peer?.provesAbsence === true
+        ? peer.instanceCount + (peer.health.withheld ?? 0)
+        : undefined;
+    },
+    awaited: () => missingNatives({ state, log }),
     answerOf: (copyId) => refused.answerOf(copyId),
     incidents: () => decisions.incidents,
     elsewhere: () =>
@@ -184,6 +206,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     decisions,
     downWatch: new DownWatch({ ...environment, state, decisions }),
     held,
+    heldReport: new HeldReport(state, held),
     absenceWatch,
   };
 }

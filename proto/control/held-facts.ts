@@ -6,6 +6,7 @@ import type {
   HeldElsewhere,
   HeldSite,
   ReviewHeldResponse,
+  MissingHere,
 } from '../gen/syncer/control/v1/held.ts';
 import { textOf } from '../status/health.ts';
 import type { Translate } from '../text/translate.ts';
@@ -20,14 +21,21 @@ export function countsOf({ counts }: { readonly counts?: HeldCounts | undefined 
 export function causeText(site: HeldSite): Text {
   const { waiting, kept, approved } = countsOf(site);
   const { cluster, copies, causeFromMs = site.firstHeldMs, causeToMs = site.firstHeldMs } = site;
-  const listed = Math.max(0, copies - waiting - kept - approved);
+  const listed = site.listed ?? Math.max(0, copies - waiting - kept - approved);
   return textOf('held.cause', {
     cluster,
     cause: site.cause.replace('-', '_'),
     from: { atSecondMs: causeFromMs },
     to: { atSecondMs: causeToMs },
-    rest: textOf('held.listed', { listed, copies }),
+    rest: textOf('held.listed', { listed }),
   });
+}
+
+/** How much the registry here has lost. */
+export function missingText({ instances, services }: MissingHere): Text {
+  const gone = services.filter(({ listed }) => listed === 0).length;
+  const unnamed = services.reduce((rest, { missing }) => rest - missing, instances);
+  return textOf('held.missing', { instances, gone, unnamed });
 }
 
 /** What consumers here would lose. */

@@ -83,6 +83,7 @@ export const healthTable = {
   'pool-engine-crash': 'error',
 
   'held-removals': 'warning',
+  'held-there': 'warning',
   'paused-all': 'info',
   withdrawn: 'info',
   'queue-backlog': 'warning',
@@ -138,7 +139,12 @@ export const outageCodes: readonly string[] = ['service-down', 'more-services-do
  * Warnings of situations that earlier versions called healthy. People always see them. Scripts, metrics and webhooks get
  * them only with `notify.strict`, or if they ask.
  */
-export const strictCodes: readonly string[] = [...outageCodes, 'peer-stopped', 'invisible-copies'];
+export const strictCodes: readonly string[] = [
+  ...outageCodes,
+  'held-there',
+  'peer-stopped',
+  'invisible-copies',
+];
 
 /** Whether nothing new is written to the registry here while the condition lasts. No site is in sync then. */
 export function stopsWriting({ code }: { readonly code: string }): boolean {

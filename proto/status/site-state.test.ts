@@ -41,6 +41,8 @@ describe('the state of a site', () => {
       { peer: { link: 'connecting' }, code: 'peer-connecting' },
     ],
     ['paused -> Paused until 17:52', { peer: { paused: true, pausedUntilMs: nowMs + 3_600_000 } }],
+    ['paused - Paused there', { peer: unknown('paused: by an operator'), out: 'paused' }],
+    ['unknown <-> Unknown', { code: 'registry-waiting-for-owners' }],
     ['paused -> Paused', { code: 'paused-all' }],
     ['paused <- Import paused there', { out: 'paused' }],
     ['warn <- Receives nothing', { out: 'silent' }],

@@ -87,6 +87,8 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
   }
   const peers = state.peers?.peers ?? [];
   if (peers.some(({ held }) => held > 0)) return heldVerdict(peers);
+  const heldThere = find('held-there');
+  if (heldThere !== undefined) return about(heldThere, 'held', textOf('health.verdict.held-there'));
   const halt = find('withdrawn') ?? find('paused-all');
   if (halt !== undefined) {
     const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
@@ -125,6 +127,7 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
     case 'unreachable-copies':
       return { do: 'site', site: subject };
     case 'held-removals':
+    case 'held-there':
       return { do: 'review', site: '' };
     case 'paused-all':
     case 'peer-paused':

@@ -9,6 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { resume } from '../lib/pause.ts';
+  import StopWaitingDialog from '../removals/StopWaitingDialog.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
   import ExpelDialog from '../site/ExpelDialog.svelte';
   import RetireDialog from '../site/RetireDialog.svelte';
@@ -27,12 +28,6 @@
   const look = $derived(
     isMain ? ({ kind: 'main', size: 'high' } as const) : ({ size: 'low' } as const),
   );
-
-  function stopWaiting(): void {
-    void carryOut(daemon.stopWaiting({}), t, ({ ended }) =>
-      t(ended ? 'ui.overview.wait-ended' : 'cli.say.no-wait'),
-    );
-  }
 
   /** The requests of the actions that ask first. */
   const asked = {
@@ -65,7 +60,10 @@
 {#if action.do === 'resume'}
   <Button {...look} does="resume" onclick={() => resume(daemon, action.site)} children={label} />
 {:else if action.do === 'stop-waiting'}
-  <Button {...look} does="stopWaiting" onclick={stopWaiting} children={label} />
+  <!-- Never the filled button, because waiting is usually right. -->
+  <Button size={look.size} does="stopWaiting" onclick={() => (isAsking = true)}>
+    {t('health.action.stop-waiting')} …
+  </Button>
 {:else if action.do === 'reopen'}
   <Button {...look} does="closeSite" onclick={reopen} children={label} />
 {:else if action.do === 'confirm-rules'}
@@ -90,6 +88,8 @@
     {:else if action.do === 'expel'}
       {@const peer = daemonState.state?.peers?.peers.find(({ cluster }) => cluster === site)}
       <ExpelDialog {site} copies={peer?.copies ?? 0} {onclose} />
+    {:else if action.do === 'stop-waiting'}
+      <StopWaitingDialog {onclose} />
     {:else if action.do === 'accept'}
       <AcceptDialog {onclose} />
     {:else if action.do === 'dismiss'}

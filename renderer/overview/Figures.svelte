@@ -38,7 +38,7 @@
       ...(held === 0 ? [] : [t('ui.overview.tone-count', { tone: 'held', count: held })]),
       ...(kept === 0 ? [] : [t('ui.overview.kept', { count: kept })]),
     ];
-    if (parts.length > 0) return list(parts);
+    if (parts.length > 0) return t('ui.overview.of-which', { parts: list(parts) });
     if (figures?.copiesDayAgo !== undefined) {
       return t('ui.overview.in-a-day', { change: figures.foreignInstances - figures.copiesDayAgo });
     }

@@ -18,6 +18,7 @@ interface OpenIncident {
 /** Conditions that are shown like the state of a site. Others are shown by their severity. */
 const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
   'held-removals': ['held', 'held'],
+  'held-there': ['held', 'held'],
   'peer-silent': ['silent', 'silent'],
   'peer-overdue': ['silent', 'silent'],
   'peer-connecting': ['silent', 'unreachable'],
@@ -48,7 +49,7 @@ export function openIncidents(
   const rank = ({ code, severity }: Condition): number =>
     [
       severity === 'error',
-      code === 'held-removals',
+      code.startsWith('held-'),
       states[code]?.[0] === 'silent',
       outageCodes.includes(code),
       true,

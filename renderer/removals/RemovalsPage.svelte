@@ -4,6 +4,7 @@
   import {
     countsOf,
     elsewhereTexts,
+    missingText,
     waitingOnlyElsewhere,
   } from '../../proto/control/held-facts.ts';
   import Button from '../components/Button.svelte';
@@ -30,6 +31,7 @@
   import { copyColumns } from './copy-columns.ts';
   import { decide, keyOf, servicesSubject, type Decisions, type Subject } from './decision.ts';
   import DecisionButtons from './DecisionButtons.svelte';
+  import MissingTable from './MissingTable.svelte';
   import ServiceTable from './ServiceTable.svelte';
   import SiteFacts from './SiteFacts.svelte';
 
@@ -49,6 +51,7 @@
   const review = $derived(held.value);
   const sites = $derived(review?.sites ?? []);
   const services = $derived(review?.services ?? []);
+  const missing = $derived(cluster === '' ? review?.missing : undefined);
   const total = $derived(review?.total ?? 0);
   const waiting = $derived(sites.filter((site) => countsOf(site).waiting > 0));
   const selected = $derived(services.filter((row) => chosen.has(keyOf(row))));
@@ -60,6 +63,7 @@
     if (waiting.length > 1) return t('held.headline-sites', { count, sites: waiting.length });
     if (waiting[0]) return t('held.headline', { count, cluster: waiting[0].cluster });
     if (review === undefined || !isConnected) return t('ui.page.held');
+    if (missing !== undefined) return t('ui.held.missing.title');
     return cluster === '' ? t('ui.held.none-here') : t('ui.held.none-of', { cluster });
   });
 
@@ -110,6 +114,8 @@
         <Loading text={t('ui.loading.held')} error={held.error} brief />
       {:else if waiting.length > 0 && !access.may('approve')}
         {t('ui.held.read-only')}
+      {:else if waiting.length === 0 && missing !== undefined}
+        {t('ui.held.missing.remedy')}
       {:else}
         {t(waiting.length > 0 ? 'ui.held.nothing-removed' : 'ui.empty.held')}
       {/if}
@@ -146,6 +152,12 @@
         remedy={reasonText(unknown)}
       />
     {/each}
+    {#if missing !== undefined}
+      <p>{reasonText(missingText(missing))}</p>
+      {#if missing.services.length > 0}<Card>
+          <MissingTable services={missing.services} />
+        </Card>{/if}
+    {/if}
     {#each sites.filter((site) => !waiting.includes(site)) as site (site.cluster)}
       <p class="second">
         <StateBadge

@@ -20,6 +20,8 @@
 
 {#if kind === 'home' || kind === 'kept'}
   <Sign tone={kind === 'home' ? tone : 'unknown'} />
+{:else if kind === 'held'}
+  <Sign tone="held" />
 {:else if kind.startsWith('left-out')}
   <Sign tone="off" size={12} muted />
 {:else}

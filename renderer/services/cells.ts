@@ -18,6 +18,7 @@ export function cellText({ kind, instances: count, up }: MatrixCell, t: Translat
       return t(`ui.services.cell.${up === 0 ? 'copies-down' : kind}`, { count });
     case 'home':
     case 'kept':
+    case 'held':
     case 'some-copies':
     case 'left-out':
     case 'none':

@@ -65,7 +65,7 @@ it('names cause, consequence and other sites, and tells the approval as one', as
 
   const { sites, services, elsewhere, unknownAt } = review();
   expect(say(causeText(sites[0]!))).toBe(
-    'The registry of b was down from T to T, and came back without these instances. None of its 100 instances is back.',
+    'The registry of b was down from T to T, and came back without these instances. It now lists no instance.',
   );
   expect(say(answerText(sites[0]!))).toBe('1 of the 100 addresses still answers.');
   expect(sites).toMatchObject([{ losing: 1, services: 1 }]);

@@ -1,6 +1,7 @@
 // The matrix of services at one of three sites: every cell says what is so at its site, or that this is unknown.
 
 import { afterEach, expect, it } from 'vitest';
+import { missingHere } from '../../daemon/api/control/missing-here.ts';
 import { listServices } from '../../daemon/api/control/service-list.ts';
 import { serviceMatrix } from '../../daemon/api/control/service-matrix.ts';
 import { expandCells } from '../../proto/control/compact-matrix.ts';
@@ -67,8 +68,9 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
   };
   return {
     engines,
+    registries,
     setDown,
-    settle: () => clock.advanceAsync(10_000),
+    settle: (forMs = 10_000) => clock.advanceAsync(forMs),
     run(site: Site, name: string, { isUp = true, version = '1.0.0', host = '' } = {}): Application {
       count += 1;
       const application = new Application({
@@ -223,4 +225,52 @@ it('knows nothing of a site that leaves out more services than it may name', asy
   for (let at = 0; at <= maxGaps; at++) run('a', `s${at}`);
   await settle();
   expect(new Set(lines().map((line) => line.split(', ').at(-1)))).toEqual(new Set(['?']));
+});
+
+it('counts a return at the same address, and shows what else a wiped registry has lost', async () => {
+  const { run, settle, lines, engines, registries } = await startSites();
+  const orders = (index: number) => run('a', 'orders', { host: `10.1.0.${index}` });
+  const lost = Array.from({ length: 30 }, (_, index) =>
+    index < 27 ? orders(index) : run('a', 'invoices'),
+  );
+  await settle(30_000);
+  for (const application of lost) application.crash();
+  registries.a.restart(false);
+  const reports = () => [{ state: 'connected', report: engines.b.peer('a').report() }] as const;
+  const missing = () => missingHere('a', engines.a.heldSources, reports());
+  const atB = () => engines.b.status().peers.find(({ cluster }) => cluster === 'a');
+  const expected = (back: number) => ({
+    instances: 30 - back,
+    services: [
+      { name: 'shop/invoices', missing: 3, listed: 0 },
+      { name: 'shop/orders', missing: 27 - back, listed: back },
+    ],
+  });
+
+  for (const index of [0, 1]) orders(index);
+  await settle(4_000);
+  expect(engines.a.condition).toMatchObject({ missing: { instances: 28, services: 1 } });
+  expect(missing()).toEqual(expected(2));
+  expect(atB()?.copies).toBe(30);
+
+  await Promise.all([engines.a.stopWaiting(), settle(15_000)]);
+  expect(missing()).toEqual(expected(2));
+  expect(engines.a.status().peers).toMatchObject([{ heldThere: 28 }, { heldThere: 28 }]);
+
+  orders(2);
+  const once = run('a', 'invoices');
+  await settle();
+  once.stop();
+  await settle();
+  expect(atB()).toMatchObject({ copies: 30, held: 27 });
+  expect(missing()).toEqual(expected(3));
+  const invoices = (all: readonly string[]) =>
+    all.find((line) => line.startsWith('invoices'))?.split(': ')[1];
+  expect(invoices(lines())).toBe('none, held 3/3, held 3/3');
+  expect(invoices(lines('', (report) => ({ ...report, held: undefined })))).toBe('none, ?, ?');
+
+  for (const site of ['b', 'c'] as const)
+    await Promise.all([engines[site].approve({ all: true }), settle()]);
+  expect(missing()).toBeUndefined();
+  expect(invoices(lines())).toBe('none, none, none');
 });

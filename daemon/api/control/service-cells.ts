@@ -4,6 +4,7 @@ import type {
   MatrixCell,
   MatrixSource,
 } from '../../../proto/gen/syncer/control/v1/service_matrix.ts';
+import type { HeldOfService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
 import type { OriginCounts, Presence } from '../../model/service-presence.ts';
 import { isOfferedTo } from '../../sync/rules/rules.ts';
@@ -22,6 +23,10 @@ export class ServiceCells {
   readonly #leftOut = new Map<string, Set<number>>();
   /** Many services share the patterns of one rule, and matching them is slow. */
   readonly #unoffered = new Map<readonly string[], ReadonlySet<string>>();
+  /** Importing site → the digest of a row's id → the copies whose removal it holds. */
+  readonly #held = new Map<string, ReadonlyMap<number, readonly HeldOfService[]>>();
+  /** The results of `#mayHaveOthers`. */
+  readonly #uncertain = new Map<string, boolean>();
 
   constructor(
     presence: Presence,
@@ -32,6 +37,11 @@ export class ServiceCells {
       if (state !== 'connected' || report === undefined || !presence.current.has(cluster)) continue;
       const gaps = gapsOf(report, presence.site);
       this.#gaps.set(cluster, gaps);
+      if (report.held !== undefined)
+        this.#held.set(
+          cluster,
+          Map.groupBy(report.held.services, ({ service }) => service),
+        );
       for (const [origin, { leftOut }] of gaps) {
         if (leftOut.length === 0) continue;
         this.#leftOut.set(origin, new Set([...(this.#leftOut.get(origin) ?? []), ...leftOut]));
@@ -57,11 +67,22 @@ export class ServiceCells {
     });
   }
 
-  cellOf(site: string, origins: readonly OriginCounts[]): MatrixCell {
+  /** `id` is that of the row. */
+  cellOf(site: string, origins: readonly OriginCounts[], id: string): MatrixCell {
     const isHere = site === this.#presence.site;
     const sources = origins
       .filter((origin) => origin.site !== site && (isHere || this.#registered(origin) > 0))
       .map((origin) => (isHere ? this.#sourceHere(origin) : this.#sourceAt(site, origin)));
+    for (const { cluster, copies, up, listed } of this.#held.get(site)?.get(serviceDigest(id)) ??
+      []) {
+      const at = sources.findIndex((each) => each.site === cluster);
+      // Beside held copies, it is not known how many of the others are up.
+      const source =
+        listed > 0
+          ? withoutCopies({ site: cluster, rule: sources[at]?.rule ?? '' }, 'unknown')
+          : { site: cluster, rule: '', kind: 'kept', instances: copies, up };
+      sources[at === -1 ? sources.length : at] = source;
+    }
     const isCurrent = this.#presence.current.has(site);
     const own = origins.filter((origin) => origin.site === site);
     const instances = sum(own, (origin) => this.#registered(origin));
@@ -71,7 +92,33 @@ export class ServiceCells {
       instances: sum(sources, (each) => each.instances),
       up: sum(sources, (each) => each.up),
     };
-    return { kind: kindOf(sources, copies.instances, isCurrent), ...copies, sources };
+    if (!isHere && sources.length > 0 && sources.every(({ kind }) => kind === 'kept')) {
+      return { kind: 'held', ...copies, sources };
+    }
+    const kind = kindOf(sources, copies.instances, isCurrent);
+    return {
+      kind: kind === 'none' && !isHere && this.#mayHaveOthers(site) ? 'unknown' : kind,
+      ...copies,
+      sources,
+    };
+  }
+
+  /** Whether a site may have copies of instances that no origin lists, for example during a pause. */
+  #mayHaveOthers(site: string): boolean {
+    const { holding, services } = this.#presence;
+    if (holding?.has(site) === true || this.#held.has(site)) return true;
+    let isUncertain = this.#uncertain.get(site);
+    if (isUncertain === undefined) {
+      const reported = this.#gaps.get(site);
+      const gaps = new Set([...(reported?.values() ?? [])].flatMap(({ incomplete }) => incomplete));
+      for (const { origins } of gaps.size === 0 ? [] : services) {
+        for (const digest of origins.flatMap(digestsOf)) gaps.delete(digest);
+      }
+      // It does not vouch for our copies while our export is paused.
+      isUncertain = gaps.size > 0 || reported?.has(this.#presence.site) === false;
+      this.#uncertain.set(site, isUncertain);
+    }
+    return isUncertain;
   }
 
   /** After a restart, only the copies here tell what a silent site had. */

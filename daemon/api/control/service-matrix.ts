@@ -208,7 +208,7 @@ function viewRow(
   request: ServiceMatrixRequest,
 ): MatrixRow {
   const { domain, project, environment, app, name } = key;
-  const bySite = sites.map((site) => [site, cells.cellOf(site, origins)] as const);
+  const bySite = sites.map((site) => [site, cells.cellOf(site, origins, id)] as const);
   return {
     id,
     domain,

@@ -6,8 +6,14 @@ import type {
   Follower as FollowerMessage,
   ImportReport as ReportMessage,
   SiteLink as SiteLinkMessage,
+  HeldCopies,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
+import {
+  maxGaps,
+  type Coverage,
+  type ImportReport,
+  maxHeldServices,
+} from '../../model/import-report.ts';
 import type { Move } from '../../model/move.ts';
 import type {
   CanaryChange,
@@ -39,6 +45,7 @@ export function importReport(message: ReportMessage | undefined): ImportReport |
     ...(message.impaired === undefined ? {} : { impaired: message.impaired }),
     ...(message.renamed === undefined ? {} : { renamed: message.renamed }),
     ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
+    ...(message.held === undefined ? {} : { held: heldCopiesOf(message.held) }),
     backlogWrites: message.backlogWrites,
     backlogMs: optionalTime('backlog_ms', message.backlogMs),
     lag: {
@@ -62,6 +69,14 @@ function coverageOf({ origins }: Coverage): Coverage {
     origins: origins
       .slice(0, maxLinks)
       .filter(({ leftOut, incomplete }) => leftOut.length + incomplete.length <= maxGaps),
+  };
+}
+
+function heldCopiesOf({ services }: HeldCopies): HeldCopies {
+  return {
+    services: services
+      .slice(0, maxHeldServices)
+      .map((each) => ({ ...each, cluster: shorten(each.cluster), name: shorten(each.name) })),
   };
 }
 

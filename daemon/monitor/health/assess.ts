@@ -24,6 +24,7 @@ import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
   backlogConditions,
+  heldThereConditions,
   riskySettings,
   selfReplication,
   toolConditions,
@@ -56,6 +57,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...outageConditions(input.outages ?? []),
     ...visibilityConditions(input.sync.invisible ?? []),
     ...linksBetween(peers),
+    ...heldThereConditions(peers),
     ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
     ...pauseConditions(peers, input),

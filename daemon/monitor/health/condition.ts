@@ -122,6 +122,7 @@ const clauseCodes = [
   'etcd-away',
   'waits-for-single',
   'held-removals',
+  'held-there',
   'queue-backlog',
   'backlog-there',
   'services-unreadable',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { renderText } from '../../../proto/status/health.ts';
 import { verbatim } from '../../model/reason.ts';
 import { assess } from './assess.ts';
-import { english, input, nowMs } from './input.fixture.ts';
+import { english, input, nowMs, peer } from './input.fixture.ts';
 
 function conditionsWith(findings: Record<string, string>, sync = {}, more = {}) {
   const registry = { ...input({}).sync.registry, findings };
@@ -40,4 +40,14 @@ it("shows all of a driver's warnings, and calls them no problem of the sync", ()
   const found = assess(input({ registry: { ...input({}).sync.registry, warnings } }));
   expect(found).toMatchObject([{ code: 'risky-setting', severity: 'info' }]);
   expect(renderText(found[0]!.text, english, nowMs)).toBe('One. Two. Three.');
+});
+
+it('warns the origin of removals that others hold, but not its earlier scripts', () => {
+  const peers = [peer({ heldThere: 39 }), peer({ cluster: 'guangzhou', heldThere: 37 })];
+  expect(assess(input({ peers }))).toEqual([]);
+  expect(
+    assess(input({ peers }, { isStrict: true })).map(({ text }) => renderText(text, english, 0)),
+  ).toEqual([
+    '39 instances of this site are missing, and their removal waits at guangzhou and shanghai.',
+  ]);
 });

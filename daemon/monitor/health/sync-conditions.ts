@@ -4,7 +4,7 @@
 import type { ImportReport } from '../../model/import-report.ts';
 import { inOneReason } from '../../model/reason.ts';
 import { otherTools } from '../../registry/codec/other-tools.ts';
-import type { SyncStatus } from '../../sync/types.ts';
+import type { SyncStatus, PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
 /** The queue is a backlog when emptying it takes longer than this. */
@@ -76,4 +76,14 @@ export function toolConditions({ findings }: SyncStatus['registry']): readonly C
       ? [condition('other-tool', { subject: tool, values: { count, overlap } })]
       : [];
   });
+}
+
+/** Only a person at this site can bring back the instances whose removal others hold. */
+export function heldThereConditions(peers: readonly PeerStatus[]): readonly Condition[] {
+  const holding = peers.filter(({ heldThere = 0 }) => heldThere > 0);
+  const [first, second] = holding.map(({ cluster }) => cluster).sort();
+  if (first === undefined) return [];
+  const count = Math.max(...holding.map(({ heldThere = 0 }) => heldThere));
+  const values = { count, sites: holding.length, first, second: second ?? '' };
+  return [condition('held-there', { subject: '', values })];
 }

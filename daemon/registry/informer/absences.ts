@@ -134,8 +134,10 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   }
 
   /** What the held ones wait for. */
-  holds(): readonly Hold[] {
-    return [...this.#items.values()].flatMap(({ hold }) => hold ?? []);
+  holds(isMeant: (entry: E) => boolean = () => true): readonly Hold[] {
+    return [...this.#items.values()].flatMap(({ entry, hold }) =>
+      hold && isMeant(entry) ? hold : [],
+    );
   }
 
   /** A loss is no longer suspicious once there are as many entries as before. */

@@ -49,6 +49,9 @@ export class InstanceRecord<Data> implements Cached<Data> {
   /** The copy that we have registered, for as long as reads show it. The engine keeps the same object. */
   written: Instance | undefined;
   leaseMs = 0;
+  /** For a native with endpoints: the hash of its `addressText`, and when the first read that showed it began. */
+  address: number | undefined;
+  firstReadMs: number | undefined;
   origin: string | undefined;
   registration: string | undefined;
   serviceContent: string | undefined;

@@ -3,6 +3,7 @@
 
 import { isCanary } from '../../model/canary.ts';
 import {
+  addressText,
   serviceKeyText,
   type Instance,
   type Service,
@@ -125,6 +126,8 @@ export class Cache<Data> implements CacheView<Data> {
   setContent(record: InstanceRecord<Data>, instance: Instance, hash: number): void {
     record.hash = hash;
     record.origin = readInstanceStamp(instance.properties)?.originCluster;
+    const hasAddress = record.origin === undefined && instance.endpoints.length > 0;
+    record.address = hasAddress ? hash52(addressText(instance)) : undefined;
     if (isCanary(instance)) this.#canaries.add(record);
     else this.#canaries.delete(record);
   }

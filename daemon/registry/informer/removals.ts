@@ -1,10 +1,12 @@
 // Proves removals in one cache. What is missing needs a confirmation read, then the verdict of trust.ts, and after any
 // wait a last confirmation read. Nothing else removes what a registry has merely stopped listing.
 
+import { readServiceStamp } from '../../model/stamp.ts';
 import type { ServiceRef } from '../driver.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import type { InstanceRecord, Missing, ServiceRecord } from './cache-records.ts';
 import { summariseHolds, type Held } from './condition.ts';
+import { returnedOf } from './returned.ts';
 import type { Cached, Lookup, ReadError, ServiceLookup } from './source.ts';
 import type { Tracker } from './tracker.ts';
 import type { InformerTraits } from './traits.ts';
@@ -78,7 +80,14 @@ export class Removals<Data> {
     return noticedMs !== undefined && noticedMs >= sinceMs;
   }
   held(): Held | undefined {
-    return summariseHolds(this.#instances.holds(), this.#services.holds());
+    const held = summariseHolds(this.#instances.holds(), this.#services.holds());
+    if (held === undefined) return undefined;
+    const natives = this.#instances.holds(({ item }) => item.origin === undefined).length;
+    if (natives === 0) return held;
+    // People compare the figures with what their applications had registered.
+    const isLost = (each: MissingService<Data>): boolean =>
+      !this.#hasNewId(each) && readServiceStamp(each.item.service?.properties ?? {}) === undefined;
+    return { ...held, instances: natives, services: this.#services.holds(isLost).length };
   }
   isConfirmed(instance: Cached<Data>): boolean {
     return this.#instances.of(instance) !== undefined;
@@ -96,6 +105,7 @@ export class Removals<Data> {
       circumstances(),
     );
     for (const each of gone) this.#remove(each);
+    if (!unconfirmed) this.#removeReturned(evidence);
     return { needsPoll: this.#decideServicesByPolls(circumstances()) || unconfirmed };
   }
 
@@ -104,6 +114,7 @@ export class Removals<Data> {
     const circumstances = this.#begin(evidence);
     const totalsAgree = await this.#totalsAgree(confirmation);
     const error = await this.#decideInstances(evidence, confirmation, totalsAgree, circumstances);
+    this.#removeReturned(evidence);
     const { lookUpServices } = confirmation;
     const facts = { ...circumstances(), totalsAgree: totalsAgree ?? true };
     if (lookUpServices === undefined)
@@ -245,6 +256,26 @@ export class Removals<Data> {
     const { gone, unconfirmed } = byPolls(this.#services, 'absent', realServices.missing, facts);
     this.#removeServices(gone);
     return unconfirmed;
+  }
+
+  /** Nobody waits for an owner that has registered again. Without a tombstone, other sites would list its address twice. */
+  #removeReturned({ serversDiffer }: Evidence): void {
+    if (serversDiffer || !this.hasMissing) return;
+    const { cache, realServices } = this.#tracker;
+    const absent = [...cache.missing.values()].filter(
+      (each) => this.#instances.of(each)?.where === 'absent',
+    );
+    for (const entry of returnedOf(cache, absent)) this.#remove({ entry, proof: 'tombstone' });
+    const services = [...(realServices?.missing.values() ?? [])].filter(
+      (each) => this.#services.of(each)?.hold !== undefined && this.#hasNewId(each),
+    );
+    this.#removeServices(services.map((entry) => ({ entry, proof: 'absence' })));
+  }
+
+  #hasNewId({ item }: MissingService<Data>): boolean {
+    const { cache, realServices } = this.#tracker;
+    const serviceId = cache.serviceIdOf(item.key);
+    return serviceId !== undefined && realServices?.missing.has(serviceId) === false;
   }
 
   #remove({ entry, proof }: Gone<MissingInstance<Data>>): void {

@@ -120,6 +120,7 @@ export class Tracker<Data> {
     this.#pages += 1;
     for (const entry of page.entries ?? []) {
       const record = this.#put(entry, group, readMs, tally);
+      if (record.address !== undefined) record.firstReadMs ??= requestedMs;
       if (record.missing === undefined) continue;
       if (page.unlisted === true) {
         record.missing.lastPresentMs = requestedMs;

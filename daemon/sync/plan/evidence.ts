@@ -2,7 +2,7 @@
 
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
-import { serviceTitle } from '../../model/service.ts';
+import { serviceTitle, addressText } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
 import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
@@ -56,7 +56,7 @@ export function removalCauseOf(
   const key = instanceRecordKey({ serviceId: originService, instanceId: originInstance });
   const wasHeard = peer.lastHeardMs !== undefined;
   const isSilent = absence !== 'present' && peer.listeningForMs >= startGraceMs;
-  return removalCause({
+  const cause = removalCause({
     cluster: originCluster,
     leftOut: excluded,
     replacement: live && contribution ? replacementOf(copy, contribution, state.view) : undefined,
@@ -70,6 +70,34 @@ export function removalCauseOf(
     absence,
     policy: policy.kind,
   });
+  // A rule may give many instances the address of one gateway.
+  const isRewritten = (contribution?.verdict.endpoints.length ?? 0) > 0;
+  return cause.kind === 'absence' && !isRewritten && hasReturned(copy, local, desired)
+    ? { kind: 'decision', reason: because('registered-again', { cluster: originCluster }) }
+    : cause;
+}
+
+/** For each plan, by `placeOf`: how many more copies are wanted than unwanted. */
+const balances = new WeakMap<DesiredService, ReadonlyMap<string, number>>();
+
+/** Whether the site of a missing instance lists another one at its address, whose copy is here. */
+function hasReturned(copy: LocalCopy, local: LocalService, desired: DesiredService): boolean {
+  if (copy.instance.endpoints.length === 0) return false;
+  let balance = balances.get(desired);
+  if (balance === undefined) {
+    const wanted = new Set(desired.instances.filter(isConfirmed).map(({ copyId }) => copyId));
+    const counts = new Map<string, number>();
+    for (const [id, each] of local.copies) {
+      const place = placeOf(each);
+      counts.set(place, (counts.get(place) ?? 0) + (wanted.has(id) ? 1 : -1));
+    }
+    balances.set(desired, (balance = counts));
+  }
+  return (balance.get(placeOf(copy)) ?? -1) >= 0;
+}
+
+function placeOf({ stamp, instance }: LocalCopy): string {
+  return `${stamp.originCluster}\n${addressText(instance)}`;
 }
 
 /** Returns the reason to remove or keep an alias of a living instance, whose spelling no site is known to use. */

@@ -8,6 +8,7 @@ import type {
   HeldService,
   HeldSite,
   ReviewHeldResponse,
+  MissingService,
 } from '../../../proto/gen/syncer/control/v1/held.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
@@ -28,6 +29,12 @@ export interface HeldSources {
   /** The services here that contain copies from a cluster. */
   servicesOf(cluster: string): Iterable<ServiceHere>;
   copiesOf(cluster: string): number;
+  /** The instances in the registry of a site, if that is known. */
+  listedAt?(cluster: string): number | undefined;
+  /** What the registry here has lost, while the syncer waits for it. */
+  awaited?():
+    | { readonly instances: number; readonly services: readonly MissingService[] }
+    | undefined;
   answerOf(copyId: string): ProbeResult | undefined;
   incidents(): readonly Incident[];
   /** What waits at each other site, by the origin of the copies; `undefined` if that is not known. */
@@ -189,6 +196,7 @@ function siteOf(
       notAnswering: sum('notAnswering'),
     },
     copies: sources.copiesOf(cluster),
+    listed: sources.listedAt?.(cluster),
     services: groups.filter(({ row }) => row.counts.waiting > 0).length,
     losing: groups.filter(({ row }) => isLosing(row)).length,
     firstHeldMs,

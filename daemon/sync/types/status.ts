@@ -74,6 +74,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   /** Written copies that have not been compared with their origin yet. */
   readonly unchecked?: number;
   readonly held: number;
+  /** Removals of our instances that wait for a person there. Missing if it is not connected, or does not say. */
+  readonly heldThere?: number | undefined;
   /** When its first copies are removed if it stays silent, milliseconds since 1970. */
   readonly expiresAtMs: number | undefined;
   /** The return that it announced, milliseconds since 1970, if any. */
@@ -140,6 +142,8 @@ export interface SyncStatus {
   readonly ownCopies?: number;
   readonly exportedServices: number;
   readonly exportedInstances: number;
+  /** Those of `nativeInstances` and `exportedInstances` that the registry no longer lists, and that may still return. */
+  readonly missing?: { readonly instances: number; readonly exported: number } | undefined;
   readonly exportEpoch: string;
   readonly exportRevision: number;
   readonly queue: {

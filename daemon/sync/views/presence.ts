@@ -60,7 +60,10 @@ export function presenceOf(sources: Sources): Presence {
   const current = new Set(namesOf(peers.filter((peer) => peer.provesAbsence)));
   if (state.isAnswering) current.add(state.cluster);
   const limited = new Set(namesOf(peers.filter(({ health }) => health.limited === true)));
-  return { site: state.cluster, peers: namesOf(peers), current, limited, services };
+  const holding = new Set(
+    namesOf(peers.filter(({ health }) => Object.keys(health.held ?? {}).length > 0)),
+  );
+  return { site: state.cluster, peers: namesOf(peers), current, limited, holding, services };
 }
 
 /** Returns how many services have instances here of which none is UP. A service that is well costs one look. */

@@ -11,7 +11,7 @@ export function quarantineEffect({ view, peers }: SyncState, cluster: string): Q
   for (const keyText of view.keysWithCopiesOf(cluster)) {
     const local = view.byKey(keyText);
     if (local === undefined) continue;
-    let hasOther = local.natives.values().some(({ status }) => status === 'UP');
+    let hasOther = [...local.natives.values()].some(({ status }) => status === 'UP');
     for (const { instance, stamp } of local.copies.values()) {
       if (stamp.originCluster !== cluster) hasOther ||= instance.status === 'UP';
       else if (!isAlias(instance)) {

@@ -25,6 +25,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
+import type { HeldReport } from '../removal/held-report.ts';
 import type { Queries, SyncStatus } from '../types.ts';
 import type { Merges } from '../plan/merges.ts';
 import { backlogOf } from './backlog.ts';
@@ -60,6 +61,7 @@ export interface QueryDependencies {
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly held: HeldRemovals;
+  readonly heldReport: HeldReport;
   readonly readBack: ReadBack;
   readonly objectives: Objectives;
   readonly tamperDetector: TamperDetector;
@@ -139,6 +141,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
     lag: deps.readBack.meter(cluster).figures(peer.quietMs),
     ...figuresOf(deps, peer),
     coverage: coverageFor(deps, peer),
+    held: deps.heldReport.to(cluster),
   };
 }
 

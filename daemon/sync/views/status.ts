@@ -11,6 +11,7 @@ import type { WriteQueue } from '../apply/write-queue.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import { wantedOf } from '../export/unexported.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import { missingNatives } from '../local/missing-natives.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { ReadBack } from '../measure/read-back.ts';
@@ -80,6 +81,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     ownCopies: view.copiesOf(state.cluster),
     exportedServices: log.serviceCount,
     exportedInstances: log.size - log.serviceCount,
+    missing: missingNatives(sources),
     exportEpoch: log.epoch,
     exportRevision: log.revision,
     queue: {
@@ -150,6 +152,8 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     pending,
     pendingForMs: pending === 0 ? undefined : sources.clock.monotonicMs() - pendingSinceMs,
     held: sources.held.waitingOf(cluster),
+    heldThere:
+      peer.streamState === 'connected' ? peer.health.held?.[sources.state.cluster] : undefined,
     expiresAtMs: copies === 0 ? undefined : earliestExpiry(sources, peer),
     awayUntilMs: peer.awayUntilMs,
     paused: pause !== undefined,

@@ -49,6 +49,16 @@ export function heldSourcesOf(situation: Situation, incidents: readonly Incident
       ),
     copiesOf: (cluster) =>
       rows().filter((row) => isHere(row) && row.originCluster === cluster).length,
+    awaited: () =>
+      situation.isWaiting
+        ? {
+            instances: 12,
+            services: [
+              { name: 'shop/orders', missing: 8, listed: 4 },
+              { name: 'shop/invoices', missing: 4, listed: 0 },
+            ],
+          }
+        : undefined,
     answerOf: (id) => answers.get(id),
     incidents: () => incidents,
     elsewhere: () =>

@@ -8,12 +8,18 @@ import type {
   ReviewHeldResponse,
 } from '../../../../proto/gen/syncer/control/v1/held.ts';
 import { heldCopies, reviewHeld, type HeldSources } from '../../../sync/removal/held-review.ts';
+import { missingHere } from '../missing-here.ts';
 import { pageOf } from '../page-request.ts';
+import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 
-export function heldHandlers(sources: HeldSources, serve: Serve) {
+export function heldHandlers(backend: ControlBackend, serve: Serve) {
+  const sources = backend.heldSources;
   return {
-    reviewHeld: serve.unary((request) => reviewPage(sources, request)),
+    reviewHeld: serve.unary((request) => ({
+      ...reviewPage(sources, request),
+      missing: missingHere(backend.identity.cluster, sources, backend.exportStatuses()),
+    })),
     listHeldCopies: serve.unary((request) => copiesPage(sources, request)),
   } satisfies Partial<ControlServiceServer>;
 }

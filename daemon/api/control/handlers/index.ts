@@ -19,7 +19,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...siteHandlers(backend, serve),
     ...rulesHandlers(backend, serve),
     ...syncHandlers(backend, serve),
-    ...heldHandlers(backend.heldSources, serve),
+    ...heldHandlers(backend, serve),
     ...moveHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),

@@ -32,6 +32,23 @@ export interface ReviewHeldResponse {
   elsewhere: HeldElsewhere[];
   /** Sites that do not say what waits there: they are not connected, or run an earlier version. */
   unknownAt: string[];
+  /** Absent if nothing is missing. */
+  missing?: MissingHere | undefined;
+}
+
+/** Instances that the registry here has lost: the syncer waits for them, or other sites hold the removal of their copies. */
+export interface MissingHere {
+  /** Also those whose service is not known. */
+  instances: number;
+  /** Those without an instance left come first. At most 100. */
+  services: MissingService[];
+}
+
+export interface MissingService {
+  /** With its app. Versions count together. */
+  name: string;
+  missing: number;
+  listed: number;
 }
 
 export interface HeldCounts {
@@ -66,7 +83,11 @@ export interface HeldSite {
    */
   cause: string;
   causeFromMs?: number | undefined;
-  causeToMs?: number | undefined;
+  causeToMs?:
+    | number
+    | undefined;
+  /** The instances in its registry; absent while that is not known. */
+  listed?: number | undefined;
 }
 
 export interface HeldService {
@@ -227,7 +248,7 @@ export const ReviewHeldRequest: MessageFns<ReviewHeldRequest> = {
 };
 
 function createBaseReviewHeldResponse(): ReviewHeldResponse {
-  return { sites: [], services: [], total: 0, elsewhere: [], unknownAt: [] };
+  return { sites: [], services: [], total: 0, elsewhere: [], unknownAt: [], missing: undefined };
 }
 
 export const ReviewHeldResponse: MessageFns<ReviewHeldResponse> = {
@@ -246,6 +267,9 @@ export const ReviewHeldResponse: MessageFns<ReviewHeldResponse> = {
     }
     for (const v of message.unknownAt) {
       writer.uint32(42).string(v!);
+    }
+    if (message.missing !== undefined) {
+      MissingHere.encode(message.missing, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -303,6 +327,14 @@ export const ReviewHeldResponse: MessageFns<ReviewHeldResponse> = {
             message.unknownAt.push(reader.string());
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.missing = MissingHere.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -325,6 +357,155 @@ export const ReviewHeldResponse: MessageFns<ReviewHeldResponse> = {
     message.total = object.total ?? 0;
     message.elsewhere = object.elsewhere?.map((e) => HeldElsewhere.fromPartial(e)) || [];
     message.unknownAt = object.unknownAt?.map((e) => e) || [];
+    message.missing = (object.missing !== undefined && object.missing !== null)
+      ? MissingHere.fromPartial(object.missing)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseMissingHere(): MissingHere {
+  return { instances: 0, services: [] };
+}
+
+export const MissingHere: MessageFns<MissingHere> = {
+  encode(message: MissingHere, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.instances !== 0) {
+      writer.uint32(8).uint64(message.instances);
+    }
+    for (const v of message.services) {
+      MissingService.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MissingHere {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMissingHere();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.instances = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.services.push(MissingService.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MissingHere>): MissingHere {
+    return MissingHere.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MissingHere>): MissingHere {
+    const message = createBaseMissingHere();
+    message.instances = object.instances ?? 0;
+    message.services = object.services?.map((e) => MissingService.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMissingService(): MissingService {
+  return { name: "", missing: 0, listed: 0 };
+}
+
+export const MissingService: MessageFns<MissingService> = {
+  encode(message: MissingService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.missing !== 0) {
+      writer.uint32(16).uint64(message.missing);
+    }
+    if (message.listed !== 0) {
+      writer.uint32(24).uint64(message.listed);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MissingService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMissingService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.missing = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.listed = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MissingService>): MissingService {
+    return MissingService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MissingService>): MissingService {
+    const message = createBaseMissingService();
+    message.name = object.name ?? "";
+    message.missing = object.missing ?? 0;
+    message.listed = object.listed ?? 0;
     return message;
   },
 };
@@ -444,6 +625,7 @@ function createBaseHeldSite(): HeldSite {
     cause: "",
     causeFromMs: undefined,
     causeToMs: undefined,
+    listed: undefined,
   };
 }
 
@@ -478,6 +660,9 @@ export const HeldSite: MessageFns<HeldSite> = {
     }
     if (message.causeToMs !== undefined) {
       writer.uint32(81).double(message.causeToMs);
+    }
+    if (message.listed !== undefined) {
+      writer.uint32(88).uint64(message.listed);
     }
     return writer;
   },
@@ -575,6 +760,14 @@ export const HeldSite: MessageFns<HeldSite> = {
             message.causeToMs = reader.double();
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.listed = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -604,6 +797,7 @@ export const HeldSite: MessageFns<HeldSite> = {
     message.cause = object.cause ?? "";
     message.causeFromMs = object.causeFromMs ?? undefined;
     message.causeToMs = object.causeToMs ?? undefined;
+    message.listed = object.listed ?? undefined;
     return message;
   },
 };

@@ -152,7 +152,7 @@ export interface RuleDecision {
 export interface MatrixCell {
   /**
    * `home` (registered there), `kept` (the same, as last known), `copies`, `some-copies` (there may be more),
-   * `left-out` (by a rule), `none`, `unknown`.
+   * `held` (copies at another site whose removal is held), `left-out` (by a rule), `none`, `unknown`.
    */
   kind: string;
   instances: number;
@@ -164,7 +164,7 @@ export interface MatrixCell {
 export interface MatrixSource {
   site: string;
   /**
-   * `copies`, `kept` (copies here that their site does not confirm), `left-out` (by a rule here), `left-out-there`,
+   * `copies`, `kept` (copies that their site does not confirm), `left-out` (by a rule here), `left-out-there`,
    * `none`, `unknown`.
    */
   kind: string;

@@ -189,7 +189,30 @@ export interface ImportReport {
     | number
     | undefined;
   /** Absent: it does not say. */
-  coverage?: Coverage | undefined;
+  coverage?:
+    | Coverage
+    | undefined;
+  /** Absent: there are none, or it does not say. */
+  held?: HeldCopies | undefined;
+}
+
+/** Copies at the importer whose instances are missing at their origin. At most 100 entries, those of the exporter first. */
+export interface HeldCopies {
+  services: HeldOfService[];
+}
+
+export interface HeldOfService {
+  /** The origin. */
+  cluster: string;
+  /** The lowest 32 bits of the 52-bit hash of the service's key at the importer, without the version. */
+  service: number;
+  /** With its app. Only the origin is told. */
+  name: string;
+  copies: number;
+  /** Those of `copies` that are UP. */
+  up: number;
+  /** The other copies from that origin. */
+  listed: number;
 }
 
 /** The sites of which the importer has every copy, apart from the services that it names. */
@@ -1544,6 +1567,7 @@ function createBaseImportReport(): ImportReport {
     backlogWrites: undefined,
     backlogMs: undefined,
     coverage: undefined,
+    held: undefined,
   };
 }
 
@@ -1587,6 +1611,9 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.coverage !== undefined) {
       Coverage.encode(message.coverage, writer.uint32(402).fork()).join();
+    }
+    if (message.held !== undefined) {
+      HeldCopies.encode(message.held, writer.uint32(562).fork()).join();
     }
     return writer;
   },
@@ -1708,6 +1735,14 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.coverage = Coverage.decode(reader, reader.uint32());
             continue;
           }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.held = HeldCopies.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1740,6 +1775,179 @@ export const ImportReport: MessageFns<ImportReport> = {
     message.coverage = (object.coverage !== undefined && object.coverage !== null)
       ? Coverage.fromPartial(object.coverage)
       : undefined;
+    message.held = (object.held !== undefined && object.held !== null)
+      ? HeldCopies.fromPartial(object.held)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseHeldCopies(): HeldCopies {
+  return { services: [] };
+}
+
+export const HeldCopies: MessageFns<HeldCopies> = {
+  encode(message: HeldCopies, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.services) {
+      HeldOfService.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HeldCopies {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHeldCopies();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.services.push(HeldOfService.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HeldCopies>): HeldCopies {
+    return HeldCopies.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HeldCopies>): HeldCopies {
+    const message = createBaseHeldCopies();
+    message.services = object.services?.map((e) => HeldOfService.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseHeldOfService(): HeldOfService {
+  return { cluster: "", service: 0, name: "", copies: 0, up: 0, listed: 0 };
+}
+
+export const HeldOfService: MessageFns<HeldOfService> = {
+  encode(message: HeldOfService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cluster !== "") {
+      writer.uint32(10).string(message.cluster);
+    }
+    if (message.service !== 0) {
+      writer.uint32(21).fixed32(message.service);
+    }
+    if (message.name !== "") {
+      writer.uint32(26).string(message.name);
+    }
+    if (message.copies !== 0) {
+      writer.uint32(32).uint32(message.copies);
+    }
+    if (message.up !== 0) {
+      writer.uint32(40).uint32(message.up);
+    }
+    if (message.listed !== 0) {
+      writer.uint32(48).uint32(message.listed);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HeldOfService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHeldOfService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cluster = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 21) {
+              break;
+            }
+
+            message.service = reader.fixed32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.copies = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.up = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.listed = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HeldOfService>): HeldOfService {
+    return HeldOfService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HeldOfService>): HeldOfService {
+    const message = createBaseHeldOfService();
+    message.cluster = object.cluster ?? "";
+    message.service = object.service ?? 0;
+    message.name = object.name ?? "";
+    message.copies = object.copies ?? 0;
+    message.up = object.up ?? 0;
+    message.listed = object.listed ?? 0;
     return message;
   },
 };
