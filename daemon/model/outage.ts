@@ -12,6 +12,8 @@ export interface Outage {
   /** Where the last of them was registered, if it has lost them all. */
   readonly site: string;
   readonly sinceMs: number;
+  /** The registry no longer lists the service. */
+  readonly isForgotten?: boolean;
 }
 
 /** Returns `shop/orders`, with the environment and tenant if it has its own. */

@@ -73,12 +73,14 @@
             </p>{/if}
         </details>
         <span class="first since quiet num">
-          {#if sinceMs !== undefined && dismissal === undefined}
+          {#if dismissal !== undefined}
+            <!-- Its text has the time. -->
+            <ActionButton action={dismissal} {subject} />
+          {:else if sinceMs !== undefined}
             {t('ui.overview.since', { time: timeOfDay(sinceMs, t, clock.todayMs) })}
           {/if}
         </span>
         <span class="first actions">
-          {#if dismissal !== undefined}<ActionButton action={dismissal} {subject} />{/if}
           {#if code === 'config-restart'}
             <RestartDue />
           {:else if code === 'config-waits'}

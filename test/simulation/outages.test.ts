@@ -149,7 +149,7 @@ it('passes an outage and its dismissal to a replica that never saw the service',
   home.coordinator.localOverrides!.onWrite(replica.coordinator.localOverrides!.adopt);
   orders.stop();
   await after(80);
-  expect(replica.engine.outages()).toEqual(home.engine.outages());
+  expect(replica.engine.outages()).toEqual([{ ...home.engine.outages()![0], isForgotten: true }]);
   replica.coordinator.localOverrides!.onWrite(home.coordinator.localOverrides!.adopt);
   replica.engine.dismissServices(undefined);
   expect(await after(45)).toEqual(['', 'orders']);

@@ -175,9 +175,11 @@ function viewFigures(
   sync: SyncStatus,
   isStrict: boolean,
 ): Figures {
+  const outages = isStrict ? engine.outages() : undefined;
+  const forgotten = outages?.filter(({ isForgotten }) => isForgotten === true).length ?? 0;
   return {
-    services: sync.serviceNames,
-    servicesDown: isStrict ? engine.outages()?.length : engine.servicesDown(),
+    services: sync.serviceNames === undefined ? undefined : sync.serviceNames + forgotten,
+    servicesDown: isStrict ? outages?.length : engine.servicesDown(),
     copiesDayAgo: history.copiesDayAgo(),
     pausedAll: sync.pausedAll,
     exportPaused: sync.exportPaused,

@@ -72,12 +72,13 @@ export class DownWatch {
 
   /** Returns what is reported, the oldest first; `undefined` while the registry does not answer. */
   outages(): readonly Outage[] | undefined {
-    const { isAnswering, cluster } = this.#deps.state;
+    const { isAnswering, cluster, view } = this.#deps.state;
     if (!isAnswering) return undefined;
     const outages: Outage[] = [];
     for (const [id, { key, instances, sinceMs, origin, isReported, dismissedMs }] of this.#down) {
       if (!isReported || dismissedMs !== undefined) continue;
-      outages.push({ id, key, instances, sinceMs, site: origin?.site ?? cluster });
+      const isForgotten = instances === 0 && [...view.versionsOf(`${id}|`)].length === 0;
+      outages.push({ id, key, instances, sinceMs, isForgotten, site: origin?.site ?? cluster });
     }
     return outages.sort((a, b) => a.sinceMs - b.sinceMs || (a.id < b.id ? -1 : 1));
   }
