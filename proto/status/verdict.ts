@@ -101,10 +101,10 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
 export function actionOf({ code, subject, severity, text }: Condition): Action | undefined {
   switch (code) {
     case 'service-down': {
-      const [app = '', name = '', id = ''] = ['app', 'name', 'id'].map((one) =>
-        textArgument(text, one),
+      const parts = ['app', 'name', 'environment', 'tenant', 'id'].map(
+        (one) => [one, textArgument(text, one) ?? ''] as const,
       );
-      return { do: 'service', site: '', query: { app, name, id } };
+      return { do: 'service', site: '', query: Object.fromEntries(parts) };
     }
     case 'more-services-down':
       return { do: 'services', site: '' };

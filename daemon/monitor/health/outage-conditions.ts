@@ -18,6 +18,9 @@ export function outageConditions(outages: readonly Outage[]): readonly Condition
 }
 
 function factsOf({ id, key, instances, sinceMs }: Outage, count: number) {
-  const values = { id, app: key.app, name: key.name, instances, count, time: { atMs: sinceMs } };
+  const { domain, project, environment, app, name } = key;
+  // With these, the page finds the service among others of its name.
+  const tenant = domain === 'default' && project === 'default' ? '' : `${domain}/${project}`;
+  const values = { id, app, name, environment, tenant, instances, count, time: { atMs: sinceMs } };
   return { subject: titleOf(key), sinceMs, values };
 }
