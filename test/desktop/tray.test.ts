@@ -110,6 +110,7 @@ describeShell('the tray', () => {
   });
 
   it('opens the manual from Help in the chosen language, with its pictures and links', async () => {
+    await (await shell.window()).evaluate("location.hash = '#/settings?section=desktop'");
     const opened = shell.app.waitForEvent('window', { timeout: timeoutMs });
     await stage.tray.click('Help');
     const manual = await opened;

@@ -26,7 +26,10 @@ export const etcdOptions = {
   etcdPassword: {
     type: 'text',
     secret: true,
-    about: { en: 'Only if that etcd requires a login', 'zh-CN': '仅当该 etcd 要求登录时需要' },
+    about: {
+      en: 'Only needed if that etcd requires a login',
+      'zh-CN': '仅当该 etcd 要求登录时需要',
+    },
   },
   etcdCa: {
     type: 'text',
