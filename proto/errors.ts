@@ -78,6 +78,7 @@ export const errorTable = {
   'config.no-rules': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'file.encoding': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.changed-meanwhile': { grpc: 'ABORTED', exit: 'temporary' },
+  'config.no-undo': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'config.too-many-mistakes': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.unusable-file': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.damaged': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

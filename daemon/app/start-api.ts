@@ -2,8 +2,10 @@
 
 import { controlAddress } from '../../proto/control/address.ts';
 import { SyncerError } from '../../proto/errors.ts';
+import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
+import { ChangeRecorder } from '../config/live/change-recorder.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
 import { SiteHistory } from '../sync/measure/site-history.ts';
@@ -16,6 +18,7 @@ import type { StartContext } from './start-context.ts';
 /** Starts the control API, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
   const { config, clock, random, loggerOf, onStop } = context;
+  await recordChanges(context, parts);
   const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   // These need the backend, which in turn asks them for links and failed deliveries.
   const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
@@ -39,4 +42,20 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   started.notifier = startNotifications(config, backend, { random, logger: loggerOf('notify') });
   onStop('notifications', () => started.notifier?.stop());
   return { control, web: started.web, metrics };
+}
+
+async function recordChanges(
+  { configAccess, clock, onStop }: StartContext,
+  { engine, coordinator: { store } }: ControlParts,
+): Promise<void> {
+  const recorder = new ChangeRecorder({
+    store,
+    saved: await store.loadState(),
+    clock,
+    record: engine.record,
+    inventory: () => engine.ruleInventory(),
+    isKnown: () => knowsLosses(engine, clock.nowMs()),
+  });
+  configAccess.observe(recorder);
+  onStop('changes', () => recorder.flush());
 }

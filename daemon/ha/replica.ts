@@ -22,6 +22,7 @@ import { createEtcdEndpoints } from './etcd-member/endpoints.ts';
 import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts';
 import { prepareManagedEtcd } from './etcd-member/managed-etcd.ts';
 import { GoMembers } from './go-members.ts';
+import { leaderRecorder } from './leader-history.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
 import { createReplicaCalls, type ReplicaCalls } from './replica-calls.ts';
 import { createElection, isReachable, type ReplicaElection } from './replica-election.ts';
@@ -158,6 +159,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       },
       signal,
     );
+    const recordLeader = leaderRecorder(node, context.engine.record);
     election = createElection(
       {
         ...context,
@@ -178,6 +180,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
           history.lead(guard);
           overrides.lead(guard, roleChanges.emit);
           others.follow(leader?.node);
+          recordLeader(leader);
           roleChanges.emit();
         },
       },

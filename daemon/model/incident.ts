@@ -25,12 +25,20 @@ export type IncidentKind =
   | 'down'
   /** A new site connected. */
   | 'joined'
+  /** Another replica took the lead. */
+  | 'leader'
+  /** Rules or settings were changed. */
+  | 'configured'
   /** Copies came, changed and went, and nothing was wrong. */
   | 'changes';
 
 export type Counter =
   | 'added'
   | 'changed'
+  /** Those of the changed copies that got another address. */
+  | 'rewritten'
+  /** Another instance serves its address. A copy that was written for that does not count as added. */
+  | 'replaced'
   | 'removed'
   | 'back'
   | 'held'
@@ -64,5 +72,15 @@ export interface Incident {
   readonly reason: Reason;
   /** The name of the person who began it. */
   readonly by?: string;
+  /** Only for the kind `configured`. */
+  readonly change?: {
+    readonly what: 'rules' | 'settings';
+    readonly source: string;
+    readonly clauses: readonly Reason[];
+  };
+  /** This replica has only seen it as a follower, so it need not be true of the site. */
+  readonly following?: true | undefined;
+  /** The replica that recorded it, in the history of a site with several. */
+  readonly node?: string;
   readonly counters: Readonly<Partial<Record<Counter, Tally>>>;
 }

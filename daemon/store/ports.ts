@@ -2,6 +2,7 @@
 // (single mode) or as the cache of etcd (cluster mode). Everything is read once at the start.
 // Writes are queued and reach the disk in order, in transactions. `flush` waits for them.
 
+import type { RecordedChange } from '../../proto/gen/syncer/control/v1/changes.ts';
 import type { Person } from '../model/person.ts';
 import type { Reason } from '../model/reason.ts';
 import type { RecordKind, RemovalProof } from '../model/records.ts';
@@ -133,6 +134,11 @@ export interface AuditEntry {
   readonly reason: Reason;
   /** The person who caused it, if any. */
   readonly by?: Person | undefined;
+  readonly change?: RecordedChange | undefined;
+  /** The services that `change` concerns. A filter by service finds the entry under each of them. */
+  readonly services?: readonly string[] | undefined;
+  /** A follower has observed it. The leader records the same, if it is true of the site. */
+  readonly following?: true | undefined;
 }
 
 /** Append-only and limited in size: the oldest entries are dropped first. */
@@ -148,6 +154,8 @@ export interface AuditFilter {
   readonly instance?: string;
   readonly action?: string;
   readonly beforeMs?: number;
+  /** Leaves out the entries with `following`. */
+  readonly ofSite?: true;
   readonly limit: number;
 }
 

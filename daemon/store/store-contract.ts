@@ -298,6 +298,16 @@ export function describeStoreContract(name: string, open: OpenStore): void {
       ]);
     });
 
+    it('finds a change under each of its services, and can leave out what a follower saw', async () => {
+      const { audit } = await openHere();
+      const change = { ...sampleAudit(0), action: 'configured', services: ['tax', 'taxi'] };
+      const seen = { ...sampleAudit(1), service: 'tax', following: true } as const;
+      for (const entry of [change, seen]) audit.append(entry);
+      expect(await audit.read({ service: 'tax', limit: 9 })).toEqual([seen, change]);
+      expect(await audit.read({ service: 'ta', limit: 9 })).toEqual([]);
+      expect(await audit.read({ ofSite: true, limit: 9 })).toEqual([change]);
+    });
+
     it('finishes all writes before it closes, and closes only once', async () => {
       const store = await openHere();
       for (let number = 0; number < 2500; number += 1) store.putMapping(sampleMapping(number));

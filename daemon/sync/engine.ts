@@ -17,6 +17,7 @@ import { ContinuityMarkers } from './local/continuity-markers.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
 import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
+import type { DecisionLog } from './history/decision-log.ts';
 import type { SyncEngine } from './types.ts';
 import { createQueries } from './views/queries.ts';
 import { ruleInventory } from './views/rule-inventory.ts';
@@ -35,6 +36,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly registrySample: string;
   /** Export rules that withhold what the former leader withheld (export/inferred-rules.ts). */
   withheldRules(): readonly Rule[];
+  /** Adds to the history what has happened outside the engine. */
+  readonly record: DecisionLog['note'];
   /** What the review of held removals is made from. */
   readonly heldSources: HeldSources;
   /** Whether this replica writes to the registry. */
@@ -63,6 +66,10 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     exportSource: log,
     followerLog: parts.followerLog,
     heldSources: parts.heldSources,
+    record(entry) {
+      parts.decisions.note(entry);
+      changes.emit();
+    },
     ruleInventory: () => ruleInventory(state),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {
@@ -153,6 +160,7 @@ function createLifecycle(
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));
       const mappings = await store.loadMappings();
       parts.role.start({ saved, mappings, hasLog }, () => events.roleChanged());
+      decisions.setFollowing(parts.role.name === 'follower');
 
       parts.absenceWatch.start();
       parts.reachability.start();

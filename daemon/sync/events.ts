@@ -126,6 +126,7 @@ export class Events implements RegistryObserver {
   /** Only the leader writes to the registry, and only once it has read the registry. */
   roleChanged(): void {
     const { role, state, dirty, queue, leases, clock } = this.#deps;
+    this.#deps.decisions.setFollowing(role.name === 'follower');
     const leads = state.viewed && role.name === 'leader';
     if (leads !== state.leads) {
       state.leads = leads;

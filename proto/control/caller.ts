@@ -14,7 +14,7 @@ const bearer = /^Bearer +(\S+)$/i;
 /** Returns the account that runs this process; with `sudo`, the one that used it. */
 export function thisAccount(
   environment: Readonly<Record<string, string | undefined>> = process.env,
-): Caller {
+): { readonly person: Person } {
   const name = environment.SUDO_USER ?? accountName();
   return { person: { name, via: 'local', role: 'administrator' } };
 }

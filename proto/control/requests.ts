@@ -374,7 +374,7 @@ export const requests = {
 
   listActivity: {
     role: 'viewer',
-    replicas: 'leader',
+    replicas: 'merged',
     routes: {
       activity: body({
         cluster: name,
@@ -388,9 +388,14 @@ export const requests = {
   },
   listIncidents: {
     role: 'viewer',
-    replicas: 'leader',
+    replicas: 'merged',
     routes: {
-      incidents: body({ cluster: name, limit: z.int().min(1).max(1000), troubles: z.boolean() }),
+      incidents: body({
+        cluster: name,
+        limit: z.int().min(1).max(1000),
+        troubles: z.boolean(),
+        allKinds: z.boolean().optional(),
+      }),
     },
   },
   streamLogs: {

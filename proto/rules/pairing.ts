@@ -50,3 +50,27 @@ export function pairItems(
   pairBy((item) => (isRecord(item) ? fingerprint({ ...item, match: {} }) : ''));
   return origins;
 }
+
+/** Returns the positions of a longest strictly ascending subsequence (patience sorting). */
+export function longestAscending(values: readonly (number | undefined)[]): ReadonlySet<number> {
+  interface Link {
+    readonly value: number;
+    readonly position: number;
+    readonly previous: Link | undefined;
+  }
+  const tails: Link[] = [];
+  for (const [position, value] of values.entries()) {
+    if (value === undefined) continue;
+    let [low, high] = [0, tails.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((tails[middle]?.value ?? Infinity) < value) low = middle + 1;
+      else high = middle;
+    }
+    if (tails[low]?.value !== value) tails[low] = { value, position, previous: tails[low - 1] };
+  }
+  const positions = new Set<number>();
+  for (let link = tails.at(-1); link !== undefined; link = link.previous)
+    positions.add(link.position);
+  return positions;
+}

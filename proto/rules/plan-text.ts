@@ -167,6 +167,7 @@ export function warningText(
   t: Translate,
 ): string {
   if (kind === 'shadowed') return t('ui.rules.warning.shadowed', { earlier: earlier + 1 });
+  if (kind === 'wider') return t('ui.rules.warning.wider', { earlier: earlier + 1, value });
   if (kind !== 'name') return t('ui.rules.warning.idle');
   if (/[*?]/.test(value)) return t('ui.rules.warning.pattern', { value });
   const isSite = ['to', 'except', 'cluster'].includes(field);

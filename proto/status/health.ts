@@ -201,7 +201,7 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
 }
 
 /** What a daemon of an earlier version does not send, by the key of the text. */
-const laterParameters: Readonly<Record<string, MessageParameters>> = {
+export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.remedy.peer-foreign-version': { why: 'other' },
   'health.remedy.pool-waiting': { mode: 'other' },
   'health.sentence.paused': { direction: 'import' },
@@ -210,6 +210,8 @@ const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.text.paused-there': { direction: 'import' },
   'health.clause.paused-there': { direction: 'import' },
   'incident.paused': { direction: 'import' },
+  'incident.changes': { rewritten: 0, replaced: 0 },
+  'incident.restart': { node: 'none' },
 };
 
 /** Returns the text in the translator's language; instants are counted from `nowMs`. */

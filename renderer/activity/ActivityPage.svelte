@@ -18,6 +18,7 @@
   import { countRecent, isOpen } from './incident-words.ts';
   import IncidentEntry from './IncidentEntry.svelte';
   import LogView from './LogView.svelte';
+  import MissingReplicas from './MissingReplicas.svelte';
 
   const { t } = language;
   const { daemon } = getHost();
@@ -32,13 +33,13 @@
       : router.get('view'),
   );
   const incidents = new Resource(() =>
-    daemon.incidents({ cluster, limit: 1_000, troubles: false }),
+    daemon.incidents({ cluster, limit: 1_000, troubles: false, allKinds: true }),
   );
   const all = $derived(incidents.value?.incidents);
   /** What goes on comes first, however old it is. */
   const listed = $derived(
     (all ?? [])
-      .filter(({ kind }) => view !== 'incidents' || kind !== 'changes')
+      .filter(({ kind }) => view !== 'incidents' || (kind !== 'changes' && kind !== 'configured'))
       .sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.fromMs - a.fromMs),
   );
   const isConnected = $derived(daemonState.connection.state === 'connected');
@@ -96,6 +97,7 @@
         onretry={() => void incidents.refresh()}
       />
     {/if}
+    <MissingReplicas nodes={incidents.value?.missingReplicas} />
     {#if listed.length > 0}
       <Card>
         <ol aria-label={t('ui.activity.incidents')}>

@@ -11,7 +11,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { belongsTo } from './entries.ts';
+  import ChangeDetail from './ChangeDetail.svelte';
+  import { belongsTo, endOf } from './entries.ts';
   import IncidentLine from './IncidentLine.svelte';
 
   const { incident }: { incident: Incident } = $props();
@@ -25,13 +26,17 @@
   const { cluster } = $derived(incident);
   const service = $derived(textArgument(incident.text[0], 'service') ?? '');
   const log = new Resource(() => {
-    const until = incident.toMs === undefined ? {} : { beforeMs: incident.lastMs + 1 };
-    return daemon.activity({ cluster, service, instance: '', action: '', limit: read, ...until });
+    const until = incident.toMs === undefined ? {} : { beforeMs: endOf(incident) };
+    const wanted =
+      incident.kind === 'configured'
+        ? { action: 'configured', limit: shown }
+        : { action: '', limit: read };
+    return daemon.activity({ cluster, service, instance: '', ...wanted, ...until });
   });
   const entries = $derived(
     (log.value?.entries ?? []).filter((entry) => belongsTo(incident, entry)),
   );
-  const until = $derived(new Date(incident.lastMs + 1).toISOString());
+  const until = $derived(new Date(endOf(incident)).toISOString());
 
   $effect(() => {
     if (isOpen) void log.refresh();
@@ -54,6 +59,8 @@
         />
       {:else if log.value === undefined}
         <p class="quiet"><Loading text={t('ui.loading.activity')} brief /></p>
+      {:else if entries[0]?.change !== undefined}
+        <ChangeDetail change={entries[0].change} node={entries[0].node} />
       {:else if entries.length > 0}
         <Timeline entries={entries.slice(0, shown)} />
       {/if}

@@ -17,6 +17,7 @@
   import { actionLabel } from '../lib/labels.ts';
   import CopiesThen from './CopiesThen.svelte';
   import { entryColumns } from './entries.ts';
+  import MissingReplicas from './MissingReplicas.svelte';
   import { momentOf, toField, toLink } from './moment.ts';
   import { readAll, readOlder } from './older.ts';
   import Loading from '../components/Loading.svelte';
@@ -27,6 +28,7 @@
     'created',
     'imported',
     'updated',
+    'replaced',
     'removed',
     'held',
     'kept',
@@ -70,6 +72,7 @@
     'accepted',
     'member-removed',
     'lead-moved',
+    'lead-taken',
     'left-pool',
     'restart',
     'stop',
@@ -170,6 +173,7 @@
     onretry={() => void newest.refresh()}
   />
 {/if}
+<MissingReplicas nodes={newest.value?.missingReplicas} />
 {#if newest.value === undefined}
   <p class="quiet"><Loading text={t('ui.loading.activity')} error={newest.error} /></p>
 {:else if entries.length === 0}

@@ -1,6 +1,7 @@
 // Entries of the activity log: those that belong to an incident, and the columns of exports.
 
 import type { Activity, Incident } from '../../proto/gen/syncer/control/v1/control.ts';
+import { changeClauses } from '../../proto/rules/change-text.ts';
 import { renderSentence, renderText, textArgument } from '../../proto/status/health.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
@@ -18,8 +19,18 @@ const partsOf: Readonly<Record<string, readonly string[]>> = {
   failed: ['failed', 'refused'],
   down: ['down', 'down-ended'],
   joined: ['joined'],
+  leader: ['lead-taken', 'lead-moved'],
+  configured: ['configured'],
 };
 const ofTroubles: ReadonlySet<string> = new Set(Object.values(partsOf).flat());
+
+/** Who asked for a hand-over is recorded once that has succeeded, within this time. */
+const handOverMs = 10_000;
+
+/** Returns the time before which all entries of an incident were recorded. */
+export function endOf({ kind, lastMs }: Incident): number {
+  return lastMs + (kind === 'leader' ? handOverMs : 1);
+}
 
 /** Whether an entry tells of this incident, and not of something else at the same time. */
 export function belongsTo(
@@ -47,7 +58,10 @@ export function entryColumns(t: Translate): readonly ExportColumn<Activity>[] {
     {
       id: 'reason',
       title: t('ui.activity.column.reason'),
-      value: ({ reason, timeMs }) => reason && renderText(reason, t, timeMs),
+      value: ({ reason, change, timeMs }) =>
+        change
+          ? renderSentence(changeClauses(change), t, timeMs)
+          : reason && renderText(reason, t, timeMs),
     },
   ];
 }

@@ -3,6 +3,7 @@
 import type { Incident, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import {
   formatDuration,
+  laterParameters,
   parametersOf,
   renderSentence,
   timeOfDay,
@@ -24,6 +25,8 @@ const tones = {
   failed: 'warn',
   down: 'bad',
   joined: 'good',
+  leader: 'good',
+  configured: 'good',
   changes: 'good',
 } as const satisfies Record<string, Tone>;
 type Kind = keyof typeof tones;
@@ -44,8 +47,7 @@ export function isOpen({ toMs, kind, cluster }: Incident): boolean {
 /** Returns how many troubles have ended within a day. */
 export function countRecent(incidents: readonly Incident[], nowMs: number): number {
   return incidents.filter(
-    (one) =>
-      !isOpen(one) && nowMs - one.lastMs < dayMs && one.kind !== 'joined' && one.kind !== 'changes',
+    (one) => !isOpen(one) && nowMs - one.lastMs < dayMs && tones[one.kind as Kind] !== 'good',
   ).length;
 }
 
@@ -59,7 +61,7 @@ export function wordsOf(incident: Incident, t: Translate, nowMs: number): Incide
   const kind = incident.kind as Kind;
   const seconds = Math.round((instantOf(head, 'to') - incident.fromMs) / 1_000);
   const time = formatDuration(Math.max(1, seconds) * 1_000, t);
-  const facts = { direction: 'import', ...parametersOf(head.arguments, t, nowMs), time };
+  const facts = { ...laterParameters[head.key], ...parametersOf(head.arguments, t, nowMs), time };
   const clauses = [
     ...ownClauses(kind, facts, rest.length > 0, t),
     ...rest.map((text) => t(text.key as MessageKey, parametersOf(text.arguments, t, nowMs))),
@@ -68,7 +70,11 @@ export function wordsOf(incident: Incident, t: Translate, nowMs: number): Incide
   return {
     tone: tones[kind],
     title: t(`ui.incident.title.${kind}`, facts),
-    detail: detail.charAt(0).toUpperCase() + detail.slice(1),
+    // That of a change may begin with a name or a key.
+    detail:
+      kind === 'configured' || kind === 'leader'
+        ? detail
+        : detail.charAt(0).toUpperCase() + detail.slice(1),
     when,
   };
 }
@@ -96,13 +102,16 @@ function ownClauses(
       if (facts.waiting !== 0) return [t('ui.incident.waiting', { count: facts.waiting ?? 0 })];
       return hasMore ? [] : [t('ui.incident.settled')];
     case 'changes':
-      return (['added', 'changed', 'removed'] as const)
+      return (['added', 'changed', 'rewritten', 'replaced', 'removed'] as const)
         .filter((name) => facts[name] !== 0)
         .map((name) => t(`ui.incident.${name}`, { count: facts[name] ?? 0 }));
     case 'down':
       return [t('ui.incident.down', facts)];
+    case 'leader':
+      return [String(facts.what)];
     case 'failed':
     case 'joined':
+    case 'configured':
       return [];
   }
 }

@@ -1,10 +1,13 @@
 <!-- Entries of the activity log, newest first. -->
 <script lang="ts">
   import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { authorText, changeClauses } from '../../proto/rules/change-text.ts';
+  import { renderSentence } from '../../proto/status/health.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { actionLabel, addressOf, reasonText } from '../lib/labels.ts';
   import Time from './Time.svelte';
+  import TimelineChange from './TimelineChange.svelte';
 
   interface Props {
     entries: readonly Activity[];
@@ -22,14 +25,22 @@
     'reason.restart-ordered',
     'reason.invited',
   ]);
-  const reasonOf = ({ reason }: Activity): string =>
-    idle.has(reason?.key ?? '') ? '' : reasonText(reason);
+  const reasonOf = ({ reason, change, timeMs }: Activity): string => {
+    if (change !== undefined) return renderSentence(changeClauses(change), t, timeMs);
+    return idle.has(reason?.key ?? '') ? '' : reasonText(reason);
+  };
+  /** What concerns one replica, and not its whole site. */
+  const ofMachine = new Set(['started', 'stop', 'restart', 'left-pool', 'configured', 'signed-in']);
+  /** An open change stays open while new entries come in above it. */
+  const keyOf = ({ change, node = '' }: Activity, index: number) =>
+    change === undefined ? index : `${change.id} ${node}`;
 
   const signs: Readonly<Record<string, string>> = {
     created: '+',
     imported: '+',
     'service-created': '+',
     updated: '~',
+    replaced: '~',
     removed: '−',
     'service-removed': '−',
     held: '!',
@@ -41,14 +52,14 @@
 </script>
 
 <ol class:narrow aria-label={t('ui.timeline.label')}>
-  {#each entries as entry, index (index)}
+  {#each entries as entry, index (keyOf(entry, index))}
     <li>
       <span class="time quiet num"><Time timeMs={entry.timeMs} /></span>
       <span class="action {entry.action}">
         <span class="sign" aria-hidden="true">{signs[entry.action] ?? '·'}</span>
         {actionLabel(entry.action)}
       </span>
-      <span class="what">
+      <div class="what">
         {#if entry.service !== ''}
           {#if narrow}
             <b>{entry.service}</b>
@@ -80,11 +91,20 @@
         {/if}
         {#if entry.by !== undefined && entry.by.name !== ''}
           <span class="by">{t('ui.timeline.by', { name: entry.by.name })}</span>
+        {:else if entry.change !== undefined}
+          <span>{reasonText(authorText('', entry.change.source))}</span>
+        {/if}
+        {#if entry.node !== undefined && ofMachine.has(entry.action)}
+          <span class="quiet">{entry.node}</span>
         {/if}
         {#if reasonOf(entry) !== ''}
           <span class="quiet">{reasonOf(entry)}</span>
         {/if}
-      </span>
+        {#if entry.change !== undefined}<TimelineChange
+            change={entry.change}
+            node={entry.node}
+          />{/if}
+      </div>
     </li>
   {/each}
 </ol>

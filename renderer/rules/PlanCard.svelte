@@ -1,12 +1,13 @@
 <!-- What the draft would change, and the buttons that apply or discard it. -->
 <script lang="ts">
   import { fingerprint } from '../../proto/rules/pairing.ts';
-  import { confirmationOf } from '../../proto/rules/plan-text.ts';
+  import { confirmationOf, planParts } from '../../proto/rules/plan-text.ts';
   import { directions } from '../../proto/rules/rules-text.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
+  import type { Tone } from '../components/tone.ts';
   import TypedConfirmation from '../components/TypedConfirmation.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
@@ -15,6 +16,7 @@
   import { rulesDraft } from './draft.svelte.ts';
   import type { LivePreview } from './live-preview.svelte.ts';
   import type { Note } from './notes.ts';
+  import PlanBar from './PlanBar.svelte';
   import PlanEffects from './PlanEffects.svelte';
   import { isIncomplete } from './sentence.ts';
 
@@ -22,16 +24,19 @@
     preview: LivePreview;
     notes: readonly Note[];
     changeCount: number;
+    /** It stands below the rules, not beside them. */
+    isBelow: boolean;
     /** Reads the rules in force again. */
     reload: () => Promise<void>;
   }
-  const { preview, notes, changeCount, reload }: Props = $props();
+  const { preview, notes, changeCount, isBelow, reload }: Props = $props();
   const { daemon } = getHost();
   const { t } = language;
   /** The others stand at their rules. */
   const maxWarnings = 3;
   let isConfirmed = $state(false);
   let busy = $state(false);
+  let list = $state<HTMLElement>();
 
   const { value, error } = $derived(preview.answer);
   const isCurrent = $derived(value?.text === rulesDraft.text && error === undefined);
@@ -63,6 +68,7 @@
   );
   const warnings = $derived(
     notes
+      .toSorted((a, b) => Number(b.sharesMore ?? false) - Number(a.sharesMore ?? false))
       .slice(0, maxWarnings)
       .map(({ rule, text }) =>
         rule === undefined
@@ -71,11 +77,35 @@
       ),
   );
 
+  const sum = $derived.by((): { tone: Tone; text: string } => {
+    if (error !== undefined) return { tone: 'unknown', text: t('ui.rules.plan.failed') };
+    if (isUnfinished) return { tone: 'unknown', text: t('ui.rules.plan.unfinished') };
+    if (!isCurrent) return { tone: 'busy', text: t('ui.rules.planning') };
+    if (effects === undefined)
+      return { tone: 'bad', text: t('ui.rules.plan.errors', { count: notes.length }) };
+    const [first, ...rest] = planParts(effects, t);
+    const parts = [
+      first?.title ??
+        t(effects.unknownSites.length > 0 ? 'ui.rules.plan.none-known' : 'ui.rules.plan.none'),
+      ...(rest.length > 0 ? [t('ui.rules.plan.other-effects', { count: rest.length })] : []),
+      ...(notes.length > 0 ? [t('ui.rules.plan.warnings', { count: notes.length })] : []),
+    ];
+    return {
+      tone: confirmation !== undefined || notes.length > 0 ? 'warn' : 'good',
+      text: parts.join(' · '),
+    };
+  });
+
+  function show(): void {
+    list?.parentElement?.scrollIntoView();
+    list?.focus({ preventScroll: true });
+  }
+
   async function apply(): Promise<void> {
     if (!isReady) return;
     const { base, text } = rulesDraft;
     busy = true;
-    const isDone = await applyRules(daemon, base?.version ?? '', text);
+    const isDone = await applyRules(daemon, base?.version ?? '', text, effects);
     await reload();
     // Otherwise more was typed meanwhile.
     if (isDone && rulesDraft.text === text) rulesDraft.discard();
@@ -88,6 +118,7 @@
 <Card title={t('ui.rules.plan.title')} hint={t('ui.rules.plan.hint')} divided>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
   <div
+    bind:this={list}
     class="effects"
     role="group"
     aria-label={t('ui.rules.plan.title')}
@@ -151,6 +182,7 @@
     </form>
   {/if}
 </Card>
+{#if isBelow && rulesDraft.isEdited}<PlanBar {...sum} onshow={show} />{/if}
 
 <style>
   .effects {

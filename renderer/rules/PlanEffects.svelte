@@ -48,6 +48,9 @@
     gap: var(--space-2);
     padding: 14px var(--plan-inset, 0) var(--space-3);
   }
+  .notes:not(:has(p)) {
+    display: none;
+  }
   p {
     display: grid;
     grid-template-columns: 14px 1fr;

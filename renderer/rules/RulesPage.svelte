@@ -1,6 +1,7 @@
 <!-- The rules as sentences or as YAML, with the plan of the draft beside them. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
+  import { MediaQuery } from 'svelte/reactivity';
   import { directions } from '../../proto/rules/rules-text.ts';
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
@@ -32,6 +33,8 @@
   const preview = new LivePreview(daemon);
   /** A change of the rules elsewhere need not change the state of this daemon. */
   const rereadMs = 5_000;
+  /** Then the plan stands below the rules, and only the page scrolls. */
+  const narrow = new MediaQuery('width < 900px');
 
   async function reload(): Promise<void> {
     await inForce.refresh();
@@ -77,7 +80,7 @@
   });
 </script>
 
-<Page title={t('ui.rules.title')} {headline} fill>
+<Page title={t('ui.rules.title')} {headline} fill={!narrow.current}>
   {#snippet sentence()}
     {t('ui.rules.about')}
     {#if rulesDraft.present?.shared === true}
@@ -123,9 +126,9 @@
   {#if rulesDraft.present === undefined}
     <p class="quiet"><Loading text={t('ui.rules.loading')} error={inForce.error} /></p>
   {:else}
-    <div class="split">
+    <div class="split" class:narrow={narrow.current}>
       {#if tab === 'yaml'}
-        <YamlEditor {notes} {mayEdit} {isCurrent} />
+        <YamlEditor {notes} {mayEdit} {isCurrent} grows={narrow.current} />
       {:else}
         <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
         <div
@@ -155,7 +158,7 @@
           {/if}
         </div>
       {/if}
-      <PlanCard {preview} {notes} {changeCount} {reload} />
+      <PlanCard {preview} {notes} {changeCount} {reload} isBelow={narrow.current} />
     </div>
   {/if}
 </Page>
@@ -174,12 +177,13 @@
     gap: var(--space-4);
     overflow-y: auto;
   }
-  @media (width < 900px) {
-    .split {
-      flex: none;
-      grid-template: auto / minmax(0, 1fr);
-      min-height: 0;
-      padding-bottom: var(--space-4);
-    }
+  .narrow {
+    display: flex;
+    flex: none;
+    flex-direction: column;
+    min-height: 0;
+  }
+  .narrow .lists {
+    overflow-y: visible;
   }
 </style>

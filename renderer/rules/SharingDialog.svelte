@@ -62,7 +62,7 @@
     const { present, preview } = proposal.value ?? {};
     if (present === undefined || preview?.rules === undefined) return;
     busy = true;
-    const isDone = await applyRules(daemon, present.version, preview.rules);
+    const isDone = await applyRules(daemon, present.version, preview.rules, preview.effects);
     if (isDone) onclose();
     else await proposal.refresh();
     busy = false;

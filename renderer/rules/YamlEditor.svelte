@@ -16,11 +16,15 @@
     /** Whether the notes are about the text as it is now. Older ones stay, so that nothing jumps while typing. */
     isCurrent: boolean;
     mayEdit: boolean;
+    /** It is as high as its text, because the page scrolls. */
+    grows: boolean;
   }
-  const { notes, isCurrent, mayEdit }: Props = $props();
+  const { notes, isCurrent, mayEdit, grows }: Props = $props();
   const { t } = language;
   const id = $props.id();
   const lineHeight = 26;
+  /** A longer text scrolls by itself, because drawing all its lines would slow typing down. */
+  const maxGrownLines = 500;
   let field = $state<HTMLTextAreaElement>();
   let scroll = $state({ top: 0, left: 0 });
   let height = $state(0);
@@ -36,6 +40,10 @@
     field?.focus();
     field?.setSelectionRange(start, start + (lines[line - 1]?.length ?? 0));
     field?.scrollTo({ top: line * lineHeight - height / 2, left: 0 });
+    if (grows)
+      field?.parentElement
+        ?.querySelectorAll('.line')
+        [line - 1 - first]?.scrollIntoView({ block: 'center' });
   }
 
   /** A new line is indented like the keys of the one before. */
@@ -57,6 +65,8 @@
   <div
     class="editor"
     bind:clientHeight={height}
+    class:grows={grows && lines.length <= maxGrownLines}
+    style:--lines={lines.length}
     style:--line-height="{lineHeight}px"
     style:--digits={Math.max(3, String(lines.length).length)}
   >
@@ -125,6 +135,10 @@
     font: var(--type-code);
     line-height: var(--line-height);
     tab-size: 2;
+  }
+  .grows {
+    /* With room for the padding, the next line and a horizontal scroll bar. */
+    min-height: max(260px, (var(--lines) + 1) * var(--line-height) + 36px);
   }
   .lines {
     position: absolute;
@@ -208,6 +222,9 @@
     padding: var(--space-3) var(--space-4);
     overflow-y: auto;
     border-top: 1px solid var(--line);
+  }
+  .grows ~ .notes:has(:global(.note)) {
+    max-height: none;
   }
   button {
     flex: none;

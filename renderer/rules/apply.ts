@@ -1,5 +1,6 @@
 // Sends edited rules to the daemon.
 
+import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from '../lib/language.svelte.ts';
 import { applyChange } from '../settings/apply-change.ts';
@@ -11,8 +12,9 @@ export function applyRules(
   daemon: DaemonClient,
   expectedVersion: string,
   rules: string,
+  effects: RuleEffects | undefined,
 ): Promise<boolean> {
-  return applyChange(daemon.applyRules({ expectedVersion, rules }));
+  return applyChange(daemon.applyRules({ expectedVersion, rules }), effects);
 }
 
 /** Says why the rules cannot be changed. */

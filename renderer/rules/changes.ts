@@ -1,6 +1,6 @@
 // How a draft differs from the rules in force: by rule for the sentences, and by line for the YAML. Pure.
 
-import { fingerprint, pairItems } from '../../proto/rules/pairing.ts';
+import { fingerprint, longestAscending, pairItems } from '../../proto/rules/pairing.ts';
 import { directions, type TypedRules } from '../../proto/rules/rules-text.ts';
 import type { TypedRule } from './slots.ts';
 
@@ -86,28 +86,4 @@ export function lineChanges(
     next = { index: index + 1, origin: origin + 1 };
   }
   return changes;
-}
-
-/** Returns the positions of a longest strictly ascending subsequence (patience sorting). */
-function longestAscending(values: readonly (number | undefined)[]): ReadonlySet<number> {
-  interface Link {
-    readonly value: number;
-    readonly position: number;
-    readonly previous: Link | undefined;
-  }
-  const tails: Link[] = [];
-  for (const [position, value] of values.entries()) {
-    if (value === undefined) continue;
-    let [low, high] = [0, tails.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((tails[middle]?.value ?? Infinity) < value) low = middle + 1;
-      else high = middle;
-    }
-    if (tails[low]?.value !== value) tails[low] = { value, position, previous: tails[low - 1] };
-  }
-  const positions = new Set<number>();
-  for (let link = tails.at(-1); link !== undefined; link = link.previous)
-    positions.add(link.position);
-  return positions;
 }

@@ -18,6 +18,8 @@ import { pathOfName, withValue, type Path } from './slots.ts';
 export interface Note {
   readonly tone: 'warn' | 'bad';
   readonly text: string;
+  /** More is shared than the rule says, so the plan lists it first. */
+  readonly sharesMore?: true;
   /** From 1. */
   readonly line: number | undefined;
   readonly rule: { readonly direction: Direction; readonly index: number } | undefined;
@@ -70,6 +72,7 @@ export function notesOf(
       text: warningText(warning, t),
       line: lineOf([place.direction, index, ...path]),
       rule: place,
+      ...(kind === 'wider' && ({ sharesMore: true } as const)),
     } as const;
     if (rule === undefined || path.length === 0 || path.includes(-1)) return note;
     const edit = { ...place, kind: 'replace', rule: withValue(rule, path, suggestion) } as const;

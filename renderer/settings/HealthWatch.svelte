@@ -1,7 +1,8 @@
 <!-- Compares the problems after a change with those before it, and offers to undo the change. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { renderText } from '../../proto/status/health.ts';
+  import { effectClauses } from '../../proto/rules/change-text.ts';
+  import { renderSentence, renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
   import type { Tone } from '../components/tone.ts';
@@ -12,7 +13,13 @@
   import { toasts } from '../lib/toasts.svelte.ts';
   import { overallState } from '../shell/overall-state.ts';
   import { judgeChange, type Health } from './change-verdict.ts';
-  import { changeWatch, goBack, healthNow, watchedSeconds } from './change-watch.svelte.ts';
+  import {
+    changeWatch,
+    healthNow,
+    undoWatched,
+    versionNow,
+    watchedSeconds,
+  } from './change-watch.svelte.ts';
 
   const { before }: { before: Health } = $props();
   const { t } = language;
@@ -27,6 +34,13 @@
   );
 
   const verdict = $derived(judgeChange(before, healthNow()));
+
+  const done = $derived.by(() => {
+    const { effects } = changeWatch;
+    return effects?.changes.some(({ sites }) => sites.length > 0) === true
+      ? renderSentence(effectClauses(effects), t, 0)
+      : t('ui.watch.applied');
+  });
 
   const said = $derived.by((): { tone: Tone; text: string } => {
     const state = stateLabel(whole);
@@ -45,7 +59,7 @@
         return worse(text === undefined ? state : renderText(text, t, clock.daemonMs));
       }
     }
-    if (left > 0) return { tone: 'busy', text: t('ui.watch.watching', { seconds: left, state }) };
+    if (left > 0) return { tone: 'good', text: done };
     if (verdict.kind !== 'no-worse')
       return { tone: 'unknown', text: t('ui.watch.unknown', { state }) };
     return verdict.remaining === 0
@@ -63,6 +77,7 @@
   });
 
   onMount(() => {
+    void versionNow(host).then((version) => (changeWatch.version ??= version));
     const timer = setInterval(() => {
       if (left > 0 && !isRestarting) changeWatch.left -= 1;
     }, 1_000);
@@ -72,7 +87,9 @@
 
 <Notice tone={said.tone} word={stateLabel(whole)} text={said.text}>
   {#snippet actions()}
-    <Button does="rollBackConfig" onclick={() => void goBack(host)}>{t('ui.watch.go-back')}</Button>
-    <Button onclick={() => changeWatch.end()}>{t('ui.watch.keep')}</Button>
+    <Button does="rollBackConfig" onclick={() => void undoWatched(host)}>
+      {t('ui.watch.go-back')}
+    </Button>
+    <Button onclick={() => changeWatch.end()}>{t('ui.do.close')}</Button>
   {/snippet}
 </Notice>

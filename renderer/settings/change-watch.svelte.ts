@@ -1,11 +1,14 @@
 // Follows a change of the configuration after it was applied, on every page: whether it takes effect, whether
 // the syncer stays healthy, and how to undo it.
 
+import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { carryOut } from '../lib/order.ts';
 import { processState } from '../lib/process-state.svelte.ts';
+import { router } from '../lib/router.svelte.ts';
+import { toasts } from '../lib/toasts.svelte.ts';
 import { healthOf, type Health } from './change-verdict.ts';
 
 /** How long a change is watched. */
@@ -23,9 +26,15 @@ class ChangeWatch {
   before = $state.raw<Health | undefined>();
   /** Seconds left to watch it, on whichever page. */
   left = $state(0);
+  /** Its plan, if it is a change of rules. */
+  effects = $state.raw<RuleEffects | undefined>();
+  /** The version of the configuration right after it, once that has been read. */
+  version: string | undefined;
 
   /** A change has come into force, or is about to. */
-  begin(): void {
+  begin(effects?: RuleEffects): void {
+    this.effects = effects;
+    this.version = undefined;
     this.before = healthNow();
     this.left = watchedSeconds;
     this.made += 1;
@@ -62,4 +71,24 @@ export async function goBack(host: Host): Promise<void> {
   const done = await carryOut(order, t, () => t('ui.watch.rolled-back'));
   if (done && outcome.needsRestart) await restart(host);
   if (done) changeWatch.end();
+}
+
+/** The same for the watched change. If another one has followed, only the history can undo the right one. */
+export async function undoWatched(host: Host): Promise<void> {
+  const [watched, present] = [changeWatch.version, await versionNow(host)];
+  if (watched === undefined || present === undefined || watched === present) {
+    await goBack(host);
+    return;
+  }
+  toasts.failed(language.t('ui.watch.not-last'), language.t('ui.watch.not-last-remedy'));
+  changeWatch.end();
+  router.go('activity');
+}
+
+/** `undefined` while the daemon does not answer. */
+export function versionNow({ daemon }: Host): Promise<string | undefined> {
+  return daemon.config({}).then(
+    ({ version }) => version,
+    () => undefined,
+  );
 }

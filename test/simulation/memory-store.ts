@@ -1,5 +1,6 @@
 // An in-memory store that loses uncommitted writes in a crash, like a disk.
 
+import { matchesFilter } from '../../daemon/store/audit-filter.ts';
 import type {
   AuditEntry,
   AuditFilter,
@@ -58,13 +59,7 @@ export class MemoryStore implements Store {
     read: async (filter: AuditFilter): Promise<readonly AuditEntry[]> => {
       await this.flush();
       return this.#disk.audit
-        .filter(
-          (entry) =>
-            (filter.cluster === undefined || entry.cluster === filter.cluster) &&
-            (filter.service === undefined || entry.service === filter.service) &&
-            (filter.instance === undefined || entry.instance === filter.instance) &&
-            (filter.action === undefined || entry.action === filter.action),
-        )
+        .filter((entry) => matchesFilter(entry, filter))
         .reverse()
         .slice(0, filter.limit);
     },

@@ -103,3 +103,45 @@ it('takes a single copy out by a rule, after showing what goes', async ({ open }
   await button(page, `instances with any address in ${hostname}`).waitFor();
   await page.getByText('This removes 1 copy. Type beijing to confirm.').waitFor();
 });
+
+it('keeps the sum of the plan in view in a narrow window, and undoes the change from the history', async ({
+  open,
+}) => {
+  const { page, visit, complaints } = await open('calm', 'rules?tab=yaml');
+  await page.setViewportSize({ width: 700, height: 600 });
+  const field = page.locator('textarea');
+  const before = await field.inputValue();
+  const rule = '    - { match: { service: search }, action: include, except: [lab-1] }';
+  await field.fill(before.replace('  import:', `${rule}\n  import:`));
+  const sum = page.getByRole('status').getByText('lab-1 loses 1 service');
+  expect((await sum.boundingBox())?.y).toBeLessThan(600);
+  const scrolling = () =>
+    page.evaluate(`[...document.querySelectorAll('main *')].filter((each) =>
+      getComputedStyle(each).overflowY === 'auto' && each.scrollHeight > each.clientHeight).length`);
+  expect(await scrolling()).toBe(0);
+  await showTab(page, 'Sentences');
+  expect(await scrolling()).toBe(0);
+  await button(page, 'Show the plan').click();
+  await page.getByLabel('Type lab-1 to confirm.').fill('lab-1');
+  await button(page, 'Apply 1 change').click();
+  const effect = page.getByText('search is no longer shared with lab-1 (12 copies).');
+  await effect.waitFor();
+  await button(page, 'Close').click();
+
+  await visit('activity?service=search');
+  await effect.waitFor();
+  await page.getByText('Show the change').click();
+  await page.getByText('Export rule 3 added').waitFor();
+  await visit('activity');
+  await page.getByText(/^Rules changed by /).click();
+  await button(page, 'Undo this change …').waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await button(page, 'Undo this change …').click();
+  await page.getByRole('dialog').getByText('lab-1 gains 1 service').waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await button(page.getByRole('dialog'), 'Undo').click();
+  await page.getByRole('status').getByText('search is now shared with lab-1').waitFor();
+  await visit('rules?tab=yaml');
+  await eventually(() => field.inputValue()).toBe(before);
+  expect(complaints).toEqual([]);
+});

@@ -150,6 +150,7 @@ export function fixtureBackend(
       rulesText: () => 'rules:\n',
       atLevel: () => undefined,
       withEdits: () => undefined,
+      observe: () => undefined,
       validate: () => ({ problems: [], restartKeys: [] }),
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),

@@ -89,7 +89,11 @@ export function viewExplanation(explanation: Explanation): ExplanationMessage {
   };
 }
 
-export function viewActivity(entry: AuditEntry): Activity {
+export function viewActivity({
+  services: _services,
+  following: _following,
+  ...entry
+}: AuditEntry): Activity {
   return { ...entry, by: entry.by };
 }
 

@@ -1,6 +1,7 @@
 // Merges the stored incidents, site history and objectives of an old site with those of its successor. Pure. Both ran
 // during the move, and what both recorded counts once.
 
+import { snapshotKey } from '../../config/live/change-recorder.ts';
 import type { Incident, IncidentKind } from '../../model/incident.ts';
 import { change, clip, decodeTrack, encodeTrack, fill } from '../../sync/measure/state-track.ts';
 
@@ -16,7 +17,7 @@ export interface MovedSites {
 /** Two daemons notice the same event within this time. */
 export const sameEventMs = 10_000;
 
-const incidentKey = /^incident(-2)?\//;
+const incidentKey = /^incident(-\d+)?\//;
 const trackPrefix = 'site-history/states/';
 const samplePrefix = 'site-history/samples/';
 const untilKey = 'site-history/until';
@@ -26,6 +27,8 @@ const aliveKey = 'alive';
 /** Returns the small values of the successor, with the history in those of the old site. */
 export function mergeHistory(old: State, own: State, sites: MovedSites): State {
   const merged = new Map([...own].filter(([key]) => !incidentKey.test(key)));
+  // The successor takes over the ports and the file of the old site, which is no change that anybody could undo.
+  merged.delete(snapshotKey);
   for (const [index, { prefix, ...incident }] of mergeIncidents(old, own, sites).entries()) {
     merged.set(`${prefix}${index + 1}`, JSON.stringify({ ...incident, id: index + 1 }));
   }

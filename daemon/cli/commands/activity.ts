@@ -2,10 +2,12 @@
 
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { changeClauses } from '../../../proto/rules/change-text.ts';
 import { renderSentence } from '../../../proto/status/health.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { printEmpty } from '../empty-list.ts';
 import { numberOption } from '../paging.ts';
+import { printChange, warnOfMissing } from '../recorded-change.ts';
 import type { Session } from '../session.ts';
 
 export const activityCommand: CommandSpec = {
@@ -13,11 +15,13 @@ export const activityCommand: CommandSpec = {
   about: 'cli.about.activity',
   examples: [
     'syncer activity --incidents',
+    'syncer activity --changes --service payments',
     'syncer activity',
     'syncer activity --cluster shanghai --action removed --limit 20',
   ],
   options: [
     { flags: '--incidents', about: 'cli.option.incidents' },
+    { flags: '--changes', about: 'cli.option.recorded-changes' },
     { flags: '--cluster <name>', about: 'cli.option.cluster' },
     { flags: '--service <name>', about: 'cli.option.service' },
     { flags: '--instance <id>', about: 'cli.option.instance' },
@@ -30,39 +34,57 @@ export const activityCommand: CommandSpec = {
       await showIncidents(session, options);
       return;
     }
+    const onlyChanges = options.changes === true;
+    if (onlyChanges)
+      refuseOptions(options, ['cluster', 'instance', 'action'], '--service, --limit');
     const client = await session.connect();
-    const { entries } = await client.call('listActivity', {
+    const { entries: all, missingReplicas } = await client.call('listActivity', {
       cluster: textOption(options, 'cluster') ?? '',
       service: textOption(options, 'service') ?? '',
       instance: textOption(options, 'instance') ?? '',
-      action: textOption(options, 'action') ?? '',
+      action: onlyChanges ? 'configured' : (textOption(options, 'action') ?? ''),
       beforeMs: undefined,
       limit: numberOption(options, 'limit', 1_000) ?? 0,
     });
-    if (session.json) session.printJson({ entries });
+    const entries = all.filter(({ change }) => !onlyChanges || change !== undefined);
+    warnOfMissing(session, missingReplicas);
+    if (session.json) session.printJson({ entries, ...missingJson(missingReplicas) });
     else if (entries.length === 0) {
       await printEmpty(session, 'cli.empty.activity', options);
       if (options.action !== undefined) await printActions(session);
+    } else if (onlyChanges) {
+      for (const entry of entries) printChange(session, entry);
+      session.paragraph(session.t('cli.say.undo-how'));
     } else printActivity(session, entries);
   },
 };
 
+function refuseOptions(options: OptionValues, names: readonly string[], allowed: string): void {
+  const other = names.find((name) => options[name] !== undefined);
+  if (other !== undefined)
+    throw wrongArgument(`--${other}`, textOption(options, other) ?? '', allowed);
+}
+
+function missingJson(missingReplicas: readonly string[]) {
+  return missingReplicas.length === 0 ? {} : { missingReplicas };
+}
+
 async function showIncidents(session: Session, options: OptionValues): Promise<void> {
-  const other = ['service', 'instance', 'action'].find((name) => options[name] !== undefined);
-  if (other !== undefined) {
-    throw wrongArgument(`--${other}`, textOption(options, other) ?? '', '--cluster, --limit');
-  }
+  refuseOptions(options, ['service', 'instance', 'action', 'changes'], '--cluster, --limit');
   const client = await session.connect();
-  const { incidents } = await client.call('listIncidents', {
+  const { incidents, missingReplicas } = await client.call('listIncidents', {
     cluster: textOption(options, 'cluster') ?? '',
     limit: numberOption(options, 'limit', 1_000) ?? 0,
     troubles: false,
+    allKinds: true,
   });
+  warnOfMissing(session, missingReplicas);
   const { t } = session;
   const renderText = ({ text }: Incident): string => renderSentence(text, t, session.nowMs());
   if (session.json) {
     session.printJson({
       incidents: incidents.map((each) => ({ ...each, text: renderText(each) })),
+      ...missingJson(missingReplicas),
     });
     return;
   }
@@ -92,7 +114,16 @@ export function printActivity(session: Session, entries: readonly Activity[]): v
     { title: t('cli.column.cluster'), cell: (entry) => entry.cluster },
     { title: t('cli.column.service'), cell: (entry) => entry.service },
     { title: t('cli.column.instance-id'), wide: true, cell: (entry) => entry.instance },
+    ...(entries.some(({ node }) => node !== undefined)
+      ? [{ title: t('cli.column.replica'), wide: true, cell: ({ node }: Activity) => node ?? '' }]
+      : []),
     { title: t('cli.column.by'), cell: ({ by }) => by?.name ?? '' },
-    { title: t('cli.column.reason'), cell: (entry) => session.renderText(entry.reason) },
+    {
+      title: t('cli.column.reason'),
+      cell: ({ reason, change }) =>
+        change === undefined
+          ? session.renderText(reason)
+          : renderSentence(changeClauses(change), t, session.nowMs()),
+    },
   ]);
 }

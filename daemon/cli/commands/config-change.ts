@@ -2,12 +2,14 @@
 // Without one, the file is changed as it is: this is how the desktop program repairs a daemon that cannot start.
 
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { thisAccount } from '../../../proto/control/caller.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type {
   ApplyConfigRequest,
   ApplyConfigResponse,
   ConfigEntry,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { editsOf } from '../../api/control/config-view.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import type {
   ConfigAccess,
@@ -21,6 +23,7 @@ import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
+import { planUndo } from '../plan-undo.ts';
 import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
 import { changesOf, errorsFrom, runningConfig, verdictOf } from '../running-config.ts';
@@ -119,11 +122,17 @@ export const backCommand: CommandSpec = {
   name: 'back',
   oneDaemon: true,
   about: 'cli.about.config-back',
-  examples: ['syncer config back --config syncer.yaml'],
-  options: [...configOptions, expectOption],
+  examples: ['syncer config back --config syncer.yaml', 'syncer config back --change mjt3k9x2'],
+  options: [
+    ...configOptions,
+    expectOption,
+    { flags: '--change <id>', about: 'cli.option.change' },
+    yesOption,
+  ],
   ownDataDir: true,
-  exits: ['config', 'temporary', 'io'],
+  exits: ['config', 'temporary', 'io', 'notFound'],
   async run(session, _args, given) {
+    if (typeof given.change === 'string') return undoChange(session, given.change, given);
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
     const validateRemotely = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
@@ -143,6 +152,23 @@ export const backCommand: CommandSpec = {
     return report(session, file, await access.rollBack(expected ?? version));
   },
 };
+
+/** Always asks, because an undo may also share what was withheld. */
+async function undoChange(session: Session, id: string, given: OptionValues): Promise<number> {
+  const { file, rollsBack, ...plan } = await planUndo(session, id);
+  if (plan.problems.length > 0) return report(session, file, outcomeOf(session, plan));
+  if (given.yes !== true && !(await isConfirmed(session, session.t('cli.say.undo-ask')))) {
+    if (session.json) session.printJson({ ok: false, ...plan });
+    else session.io.error(`${session.t('cli.say.undo-needs-yes')}\n`);
+    return exitCodes.failure;
+  }
+  const expectedVersion = textOption(given, 'expect') ?? plan.version;
+  const client = await session.connect();
+  const outcome = rollsBack
+    ? outcomeOf(session, await client.call('rollBackConfig', { expectedVersion }))
+    : await applyConfirmed(session, expectedVersion, editsOf(plan.changes));
+  return report(session, file, outcome);
+}
 
 /** Brings a change of the site's rules into force whose plan a person has seen. */
 export async function applyConfirmed(
@@ -241,6 +267,7 @@ export function accessTo(
     input: configInput(options, session.io),
     loaded: loadFrom(options, session.io),
     onApplied: () => undefined,
+    author: thisAccount(session.io.environment).person,
     ...(validateRemotely === undefined ? {} : { validateRemotely }),
   });
 }

@@ -23,16 +23,20 @@ import type {
   ApplyOptions,
   ConfigAccess,
   ConfigEdit,
+  ConfigObserver,
   ConfigResult,
   ConfigStatus,
   ConfigValidation,
   ConfigView,
   RuleLoss,
+  RuleStep,
 } from './types.ts';
 import type { LocalText } from '../../registry/plugin/definition.ts';
+import type { Person } from '../../model/person.ts';
+import { readAuthors, writeAuthors } from './authors.ts';
 import { changedKeys, isLive, isLocked } from './diff.ts';
 import { ConfigFile } from './file.ts';
-import type { FollowedFile } from './watcher.ts';
+import { stampOf, type FollowedFile } from './watcher.ts';
 import { lockedKeyError, configErrorOf, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
 import { rulesSection } from './rules-section.ts';
@@ -58,6 +62,8 @@ export interface ConfigAccessOptions {
   readonly validateRemotely?: (edits: readonly ConfigEdit[]) => Promise<ConfigValidation>;
   /** Why the start with the present file failed; `loaded` is then the configuration before it. */
   readonly failure?: ConfigProblem;
+  /** Who writes the file, if this process is not its daemon. */
+  readonly author?: Person;
 }
 
 /** The configuration of a daemon. Others may change its file, too. */
@@ -75,6 +81,7 @@ interface ChangeRequest extends ApplyOptions {
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
   const { input, loaded: atStart } = options;
   const file = new ConfigFile(input, options.load);
+  const stampAtStart = stampOf(file.path);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
   const rules = options.rules ?? new ActiveRules({ node: '', settings: settingsOf(atStart) });
   let log = atStart.config?.log;
@@ -84,6 +91,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   let unshared: string | undefined;
   /** Viewers ask often, and loading many rules takes long. */
   let viewed: { text: string | undefined; loaded: LoadedConfig; isSealed: boolean } | undefined;
+  let observer: ConfigObserver | undefined;
   let section: { key: string; text: string } | undefined;
 
   const restartKeysOf = (after: LoadedConfig): readonly string[] =>
@@ -163,8 +171,11 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     announce();
   };
 
-  /** Applies the rules, or lets them wait for a person. Rejects with `cluster.rules-unshared`. */
-  const acceptRules = async (changeOf: () => RuleChange, isConfirmed: boolean): Promise<void> => {
+  /** Applies the rules and returns that step, or lets them wait for a person. Rejects with `cluster.rules-unshared`. */
+  const acceptRules = async (
+    changeOf: () => RuleChange,
+    isConfirmed: boolean,
+  ): Promise<RuleStep | undefined> => {
     try {
       const { settings, values } = changeOf();
       rules.read(settings);
@@ -172,17 +183,32 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const change = changeOf();
       const isAsked = !isConfirmed && Object.keys(change.values).length > 0;
       const copies = isAsked ? (options.copiesAtStake?.(rules.configAfter(change)) ?? 0) : 0;
+      const step = { before: rules.values, after: { ...rules.values, ...change.values } };
       if (copies > 0) rules.hold(change, copies);
-      else await rules.commit(change);
+      else {
+        observer?.changingRules(step);
+        await rules.commit(change);
+      }
       unshared = undefined;
+      return copies > 0 ? undefined : step;
     } catch (error) {
       unshared = String(error instanceof SyncerError ? error.parameters.reason : error);
       throw error;
     }
   };
 
+  const write = (text: string, previous: string, after: LoadedConfig): void => {
+    const { author } = options;
+    const authors = author && {
+      ...readAuthors(file.path),
+      ...Object.fromEntries(changedKeys(file.load(previous), after).map((key) => [key, author])),
+    };
+    file.write(text, previous);
+    if (authors !== undefined) writeAuthors(file.path, authors);
+  };
+
   const carryOut = async (requested: ChangeRequest): Promise<ConfigResult> => {
-    const { expectedVersion, edits, remoteValidation } = requested;
+    const { expectedVersion, edits, remoteValidation, requester } = requested;
     // Before anything is written, so that a change that cannot be shared leaves nothing behind.
     if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
     const text = file.read();
@@ -210,7 +236,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         key,
         value: rules.values[key] ?? defaultRuleValues[key],
       }));
-      file.write(candidate, file.edited(text, inForce));
+      write(candidate, file.edited(text, inForce), after);
     }
     accept(after);
     const settings = settingsOf(after, candidate);
@@ -220,9 +246,20 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
       return { ...change, values: { ...released, ...change.values } };
     };
-    await acceptRules(changeOf, requested.isUnconfirmed !== true).catch((error: unknown) => {
-      // Otherwise the order was about other keys, and the status reports the rules.
-      if (ordered.size > 0 || isRelease) throw error;
+    const step = await acceptRules(changeOf, requested.isUnconfirmed !== true).catch(
+      (error: unknown) => {
+        // Otherwise the order was about other keys, and the status reports the rules.
+        if (ordered.size > 0 || isRelease) throw error;
+        return undefined;
+      },
+    );
+    observer?.changed({
+      source: requester === undefined ? 'syncer' : 'request',
+      file: file.path,
+      loaded: after,
+      requester,
+      version: candidate === text ? undefined : versionWith(candidate),
+      rules: step,
     });
     return { ...verdict, version: versionWith(candidate) };
   };
@@ -271,6 +308,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     isUntaken: () => rules.isUnjudged,
     status,
     view,
+    observe(given) {
+      observer = given;
+      const event = { source: 'start', file: file.path } as const;
+      // After a failed start, the file still has the change that was recorded last.
+      if (options.failure === undefined) given.changed({ ...event, loaded: atStart });
+      rules.onExportTaken((step) => given.changed({ ...event, rules: step }));
+    },
     rulesText() {
       const { version, values } = view();
       // The version does not change while an edited file is being judged, but the values do.
@@ -300,7 +344,9 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       accept(after);
       const settings = settingsOf(after, text);
       // The status reports a failure, and the follower tries again.
-      await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
+      const step = await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
+      const source = stampOf(file.path) === stampAtStart ? 'start' : 'file';
+      observer?.changed({ source, file: file.path, loaded: after, rules: step });
       return status();
     },
     withEdits: (edits) => file.load(textAfter(edits)).config,
@@ -313,7 +359,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const candidateOf = (text: string): string => file.edited(text, edits);
       return carryOut({ ...how, expectedVersion, edits, candidateOf, remoteValidation });
     },
-    async rollBack(expectedVersion) {
+    async rollBack(expectedVersion, requester) {
       const previous = file.previous();
       if (previous === undefined) {
         const parameters = { expected: expectedVersion, found: 'none' };
@@ -321,7 +367,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       }
       const edits = editsTo(file.load(previous));
       const remoteValidation = await options.validateRemotely?.(edits);
-      return carryOut({ expectedVersion, edits, candidateOf: () => previous, remoteValidation });
+      return carryOut({
+        expectedVersion,
+        edits,
+        candidateOf: () => previous,
+        remoteValidation,
+        requester,
+      });
     },
   };
 }

@@ -30,7 +30,7 @@ import {
 } from '../rule-values.ts';
 import { levelOfData, readRulesRecord } from '../rules-record.ts';
 import type { Config } from '../schema.ts';
-import type { RulesStatus } from './types.ts';
+import type { RulesStatus, RuleStep } from './types.ts';
 import { ConfigFile } from './file.ts';
 
 /** What the settings of this syncer would change. */
@@ -70,6 +70,8 @@ export class ActiveRules {
   #latest: RuleSettings;
   #sharing: RuleSharing | undefined;
   #isStarted = false;
+  #exportTaken: RuleStep | undefined;
+  #onExportTaken: ((step: RuleStep) => void) | undefined;
 
   constructor(options: ActiveRulesOptions) {
     const { dataDir, settings } = options;
@@ -214,7 +216,16 @@ export class ActiveRules {
     const { values } = this.changeOf(settings);
     if (!(exportKey in values)) return;
     const keys = [exportKey, levelKey].filter((key) => key in values);
-    await this.commit({ settings, values: pickValues(values, keys), doubt: undefined });
+    const [before, taken] = [this.values, pickValues(values, keys)];
+    await this.commit({ settings, values: taken, doubt: undefined });
+    this.#exportTaken = { before, after: { ...before, ...taken } };
+    this.#onExportTaken?.(this.#exportTaken);
+  }
+
+  /** Reports the change of `takeExport`, also if that was made already. */
+  onExportTaken(listener: (step: RuleStep) => void): void {
+    this.#onExportTaken = listener;
+    if (this.#exportTaken !== undefined) listener(this.#exportTaken);
   }
 
   /** Takes over the rules of the site. Returns false if this version cannot read them. */

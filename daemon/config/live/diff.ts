@@ -22,7 +22,10 @@ export function changedKeys(before: LoadedConfig, after: LoadedConfig): readonly
 }
 
 /** A secret is displayed as hidden, but compared by its value. */
-function comparable({ config }: LoadedConfig, { key, value }: ConfigEntry): string | undefined {
+export function comparable(
+  { config }: LoadedConfig,
+  { key, value }: ConfigEntry,
+): string | undefined {
   if (value !== redacted) return JSON.stringify(value);
   let found: unknown = config;
   for (const name of key.split('.')) {

@@ -6,6 +6,10 @@ import type { MessageKey, MessageParameters } from '../../../proto/text/translat
 import type { ConfigProblem } from '../problems.ts';
 import type { ConfirmationReason } from '../../store/data-dir/rules-schema.ts';
 import type { Config } from '../schema.ts';
+import type { Person } from '../../model/person.ts';
+import type { Reason } from '../../model/reason.ts';
+import type { LoadedConfig } from '../load.ts';
+import type { RuleValues } from '../rule-values.ts';
 
 interface ConfigValue {
   readonly key: string;
@@ -109,7 +113,40 @@ export interface RulesStatus {
   readonly isUnreadable: boolean;
 }
 
+/** Who has asked for a change, and the reason of its entry in the activity log. */
+export interface Requester {
+  readonly by: Person;
+  readonly reason: Reason;
+}
+
+export interface RuleStep {
+  readonly before: RuleValues;
+  readonly after: RuleValues;
+}
+
+/** The configuration was read or written, and may differ now. */
+export interface ConfigEvent {
+  /** As in `RecordedChange`. */
+  readonly source: 'request' | 'file' | 'start' | 'syncer';
+  readonly file: string;
+  /** Missing if only rules have changed. */
+  readonly loaded?: LoadedConfig;
+  readonly requester?: Requester | undefined;
+  /** Set if a request has written the file. */
+  readonly version?: string | undefined;
+  /** Rules that have come into force. */
+  readonly rules?: RuleStep | undefined;
+}
+
+export interface ConfigObserver {
+  /** Comes while the old rules are still in force. The change may yet fail. */
+  changingRules(step: RuleStep): void;
+  changed(event: ConfigEvent): void;
+}
+
 export interface ApplyOptions {
+  /** Missing if the syncer changes its own configuration. */
+  readonly requester?: Requester | undefined;
   /** Rules that would remove many copies wait for a person. */
   readonly isUnconfirmed?: boolean;
   /** The rules in the file replace those of the site. */
@@ -134,5 +171,7 @@ export interface ConfigAccess {
     how?: ApplyOptions,
   ): Promise<ConfigResult>;
   /** Restores the previous version. Rejects like `apply`. */
-  rollBack(expectedVersion: string): Promise<ConfigResult>;
+  rollBack(expectedVersion: string, requester?: Requester): Promise<ConfigResult>;
+  /** Reports the configuration of the start, and every later change that is made at this syncer. */
+  observe(observer: ConfigObserver): void;
 }

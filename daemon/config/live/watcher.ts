@@ -81,7 +81,7 @@ function report(
 }
 
 /** Changes whenever the file is written, in whatever way; `gone` if there is none. */
-function stampOf(file: string): string {
+export function stampOf(file: string): string {
   try {
     const { mtimeMs, size, ino } = statSync(file);
     return `${mtimeMs} ${size} ${ino}`;

@@ -137,7 +137,7 @@ export function standbyService(parts: GuideParts): StandbyService {
         dataPath(config.dataDir, siteFilesFolder),
         dataPath(config.dataDir, snapshotName),
       ];
-      for (const one of [`${file}.previous`, ...inside, ...markers]) {
+      for (const one of [`${file}.previous`, `${file}.authors`, ...inside, ...markers]) {
         rmSync(one, { recursive: true, force: true });
       }
       restartSoon(parts);

@@ -127,9 +127,9 @@ export function operationWriter(database: Database): OperationWriter {
         deleteState.run(operation.key);
         return;
       case 'append-audit': {
-        const { timeMs, action, cluster, service, instance, reason, by } = operation.entry;
-        const attributed: AttributedReason = { ...reason, by };
-        // The person is stored with the reason, where earlier versions ignore it.
+        const { timeMs, action, cluster, service, instance, reason, ...details } = operation.entry;
+        const attributed: AttributedReason = { ...reason, ...details };
+        // The details are stored with the reason, where earlier versions ignore them.
         const cell = writeReason(attributed);
         append.run(timeMs, action, cluster, service, instance, cell);
         return;
@@ -209,12 +209,20 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
   const { limit, beforeMs } = filter;
   const conditions: string[] = [];
   const cells: Cell[] = [];
-  for (const column of ['cluster', 'service', 'instance', 'action'] as const) {
+  for (const column of ['cluster', 'instance', 'action'] as const) {
     const wanted = filter[column];
     if (wanted === undefined) continue;
     conditions.push(`${column} = ?`);
     cells.push(wanted);
   }
+  if (filter.service !== undefined) {
+    // The reasons of the first version are sentences.
+    conditions.push(`(service = ? OR CASE WHEN action = 'configured' AND json_valid(reason)
+      THEN ? IN (SELECT value FROM json_each(reason, '$.services')) END)`);
+    cells.push(filter.service, filter.service);
+  }
+  // In a text, these quotes would be escaped.
+  if (filter.ofSite) conditions.push(`instr(reason, '"following":true') = 0`);
   if (beforeMs !== undefined) {
     conditions.push('time_ms < ?');
     cells.push(beforeMs);
@@ -226,12 +234,12 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
   );
   const rows = statement.all(...cells, Math.max(0, limit));
   for (const row of rows as Iterable<Omit<AuditEntry, 'reason'> & { readonly reason: string }>) {
-    const { by, ...reason } = readReason(row.reason) as AttributedReason;
-    yield { ...row, reason, ...(by === undefined ? {} : { by }) };
+    const { key, arguments: values, ...details } = readReason(row.reason) as AttributedReason;
+    yield { ...row, reason: { key, arguments: values }, ...details };
   }
 }
 
-type AttributedReason = Reason & Pick<AuditEntry, 'by'>;
+type AttributedReason = Reason & Pick<AuditEntry, 'by' | 'change' | 'services' | 'following'>;
 
 /**
  * The actions that an import writes by the thousand. They are limited separately, so that they do

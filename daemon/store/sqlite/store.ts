@@ -10,6 +10,7 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import { dataPath } from '../data-dir/table.ts';
 import { mappingOfRow, rowOfMapping, type MappingRow } from './mapping-row.ts';
+import { matchesFilter } from '../audit-filter.ts';
 import type { Operation } from './operations.ts';
 import type {
   AuditEntry,
@@ -271,7 +272,7 @@ class SqliteStore implements Store {
 
   async #readAudit(filter: AuditFilter): Promise<readonly AuditEntry[]> {
     await this.flush().catch(() => undefined);
-    const waiting = [...this.#queue.auditWaiting()].filter((entry) => matches(entry, filter));
+    const waiting = [...this.#queue.auditWaiting()].filter((entry) => matchesFilter(entry, filter));
     const written = await this.#client.request({ type: 'read-audit', filter });
     return [...waiting.reverse(), ...written].slice(0, Math.max(0, filter.limit));
   }
@@ -286,14 +287,4 @@ function writeOf(batch: readonly Operation[]): Extract<Request, { readonly type:
   }
   const message: Batch = { puts, operations };
   return { type: 'write', batch: JSON.stringify(message) };
-}
-
-function matches(entry: AuditEntry, filter: AuditFilter): boolean {
-  return (
-    (filter.cluster === undefined || filter.cluster === entry.cluster) &&
-    (filter.service === undefined || filter.service === entry.service) &&
-    (filter.instance === undefined || filter.instance === entry.instance) &&
-    (filter.action === undefined || filter.action === entry.action) &&
-    (filter.beforeMs === undefined || entry.timeMs < filter.beforeMs)
-  );
 }

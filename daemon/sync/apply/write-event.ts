@@ -43,4 +43,6 @@ export type WriteEvent =
       readonly wasApproved?: boolean;
       /** Another copy of the same instance remains, so consumers notice nothing. */
       readonly wasDuplicate: boolean;
+      /** Another instance serves its address, or the copy has moved to another service. */
+      readonly wasReplaced?: boolean;
     };

@@ -38,7 +38,7 @@ export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
   if (event.wasDuplicate) return;
   const why = event.wasApproved === true ? because('person-approved') : event.cause.reason;
   decisions.add({
-    action: 'removed',
+    action: event.wasReplaced === true ? 'replaced' : 'removed',
     ...names,
     reason: addressed(why, event.copy.instance.endpoints),
   });

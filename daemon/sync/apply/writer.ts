@@ -17,6 +17,7 @@ import { awaitsReplacement } from '../plan/make-before-break.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
+import { isReplaced } from './replaced.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { WriteEvent } from './write-event.ts';
 import { priorities } from './write-lanes.ts';
@@ -261,7 +262,9 @@ export class Writer {
     const wasApproved = held.isApproved(instance.instanceId);
     const result = await driver.removeInstance(ref, stamp.originCluster, signal);
     if (!result.ok) return result;
-    const wasDuplicate = hasDuplicate(local, copy);
+    // Not earlier: a job may begin before the plan that made it is stored.
+    const plan = this.#options.plans.of(local.keyText)?.plan;
+    const wasDuplicate = hasDuplicate(local, copy, cause);
     view.removeInstance(instance.serviceId, instance.instanceId);
     this.#events.emit({
       type: 'removed',
@@ -271,6 +274,7 @@ export class Writer {
       cause,
       wasApproved,
       wasDuplicate,
+      wasReplaced: !wasApproved && isReplaced(copy, cause, plan),
     });
     peer?.removalDone(
       instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
@@ -309,7 +313,14 @@ export class Writer {
  * Whether the service has another copy of the same instance. A driver writes one for a moment where a copy cannot be
  * changed, and it may have been read meanwhile.
  */
-function hasDuplicate({ copies }: LocalService, { stamp, instance }: LocalCopy): boolean {
+function hasDuplicate(
+  { copies }: LocalService,
+  { stamp, instance }: LocalCopy,
+  { reason }: RemovalCause,
+): boolean {
   const copyId = copyIdOf(instance, stamp);
-  return copyId !== instance.instanceId && copies.has(copyId);
+  // The plan has seen the other copy, which the view lacks while the driver writes it again.
+  return (
+    copyId !== instance.instanceId && (copies.has(copyId) || reason.key === 'reason.place-now')
+  );
 }

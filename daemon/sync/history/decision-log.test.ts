@@ -27,3 +27,20 @@ it('reads and writes incidents in the format of earlier versions', async () => {
     deeds: { removed: { ...tally, count: 2 } },
   });
 });
+
+it('hides a change of leader from earlier versions, and keeps it if they reuse its id', async () => {
+  const state = new Map<string, string>();
+  const store = {
+    audit: { append: () => undefined, read: async () => [] },
+    putState: (key: string, value: string) => state.set(key, value),
+    deleteState: (key: string) => state.delete(key),
+  };
+  const open = () => new DecisionLog(store, new VirtualClock());
+  const about = { cluster: '', service: '', instance: '', reason: because('lead-taken') };
+  for (const action of ['lead-taken', 'paused']) open().note({ action, ...about });
+  state.delete('alive');
+  expect([...state.keys()]).toEqual(['incident-3/1', 'incident/1']);
+  const log = open();
+  await log.load(state);
+  expect(log.incidents.map(({ kind }) => kind)).toEqual(['paused', 'leader']);
+});

@@ -10,10 +10,26 @@ import type { Clock } from '../../support/clock.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
 
-const prefix = 'incident/';
 /** Earlier versions fail on kinds that they do not know, and must still work after a roll-back. */
-const laterPrefix = 'incident-2/';
-const laterKinds: ReadonlySet<Incident['kind']> = new Set(['origin', 'joined', 'down']);
+const prefixes = ['incident/', 'incident-2/', 'incident-3/'] as const;
+const laterKinds: Readonly<Partial<Record<Incident['kind'], 1 | 2>>> = {
+  origin: 1,
+  joined: 1,
+  down: 1,
+  leader: 2,
+  configured: 2,
+};
+/** What only this replica records, even while it follows. */
+const ownActions: ReadonlySet<string> = new Set([
+  'started',
+  'configured',
+  'lead-taken',
+  'created',
+  'imported',
+  'updated',
+  'replaced',
+  'removed',
+]);
 /** Sites that connect this soon after we came into the pool were there before us. */
 const arrivalMs = 60_000;
 /** State key: when this syncer was last alive, followed by ` stopped` or ` restarted` after a regular end. */
@@ -34,6 +50,7 @@ export class DecisionLog {
   readonly #met = new Set<string>();
   /** Until when, on the monotonic clock, this syncer is the new one in the pool. */
   #newUntilMs = Number.NEGATIVE_INFINITY;
+  #follows = false;
 
   constructor(store: Pick<Store, 'audit' | 'putState' | 'deleteState'>, clock: Clock) {
     this.#store = store;
@@ -42,10 +59,7 @@ export class DecisionLog {
 
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
   async load(state: ReadonlyMap<string, string>): Promise<void> {
-    const kept = [...state].flatMap(([key, value]) =>
-      key.startsWith(prefix) || key.startsWith(laterPrefix) ? [decodeIncident(value)] : [],
-    );
-    this.#incidents = new Incidents(kept);
+    this.#incidents = new Incidents(this.#stored(state));
     const alive = state.get(aliveKey)?.split(' ');
     if (alive === undefined || (alive[1] === 'restarted' && (await this.#hasJustJoined()))) {
       this.#newUntilMs = this.#clock.monotonicMs() + arrivalMs;
@@ -67,9 +81,23 @@ export class DecisionLog {
 
   readonly add = (entry: Omit<AuditEntry, 'timeMs'>): void => {
     const dated = { timeMs: this.#clock.nowMs(), ...entry };
-    this.#store.audit.append(dated);
+    const isObserved = this.#follows && entry.by === undefined && !ownActions.has(entry.action);
+    this.#store.audit.append(isObserved ? { ...dated, following: true } : dated);
     this.#take(dated);
   };
+
+  /** Like `add`, for an incident that must survive a crash, for example because people were notified of it. */
+  note(entry: Omit<AuditEntry, 'timeMs'>): void {
+    this.add(entry);
+    this.save();
+  }
+
+  /** All replicas observe the same events. The history of the site has those of its leader. */
+  setFollowing(follows: boolean): void {
+    this.#follows = follows;
+    for (const incident of this.#incidents.setFollowing(follows))
+      this.#changed.set(incident.id, incident);
+  }
 
   /** Returns the absence of a site that is going on, which may have begun in an earlier run. */
   absenceOf(cluster: string): Incident | undefined {
@@ -121,11 +149,8 @@ export class DecisionLog {
 
   /** Stores changed incidents, and the fact that we are alive. */
   save(): void {
-    for (const [id, incident] of this.#changed) {
-      this.#store.putState(
-        `${laterKinds.has(incident.kind) ? laterPrefix : prefix}${id}`,
-        encodeIncident(incident),
-      );
+    for (const incident of this.#changed.values()) {
+      this.#store.putState(keyOf(incident), encodeIncident(incident));
     }
     this.#changed.clear();
     const nowMs = this.#clock.nowMs();
@@ -139,6 +164,19 @@ export class DecisionLog {
     const how = restarts ? 'restarted' : 'stopped';
     this.save();
     this.#store.putState(aliveKey, `${this.#clock.nowMs()} ${how}`);
+  }
+
+  #stored(state: ReadonlyMap<string, string>): readonly Incident[] {
+    const stored = [...state].flatMap(([key, value]) =>
+      prefixes.some((prefix) => key.startsWith(prefix)) ? [decodeIncident(value)] : [],
+    );
+    if (new Set(stored.map(({ id }) => id)).size === stored.length) return stored;
+    // After a roll-back, the earlier version has used the ids of the kinds that it could not see.
+    for (const incident of stored) this.#store.deleteState(keyOf(incident));
+    stored.sort((a, b) => a.id - b.id || a.fromMs - b.fromMs);
+    const renumbered = stored.map((incident, index) => ({ ...incident, id: index + 1 }));
+    for (const incident of renumbered) this.#changed.set(incident.id, incident);
+    return renumbered;
   }
 
   #meet(cluster: string): void {
@@ -183,9 +221,7 @@ export class DecisionLog {
   }
 
   #note(action: string, cluster: string, reason: AuditEntry['reason']): void {
-    this.add({ action, cluster, service: '', instance: '', reason });
-    // People may have been notified of this incident, so it must survive a crash.
-    this.save();
+    this.note({ action, cluster, service: '', instance: '', reason });
   }
 
   #take(entry: AuditEntry): void {
@@ -193,10 +229,14 @@ export class DecisionLog {
       if ('kind' in incident) this.#changed.set(incident.id, incident);
       else {
         this.#changed.delete(incident.id);
-        for (const each of [prefix, laterPrefix]) this.#store.deleteState(`${each}${incident.id}`);
+        for (const each of prefixes) this.#store.deleteState(`${each}${incident.id}`);
       }
     }
   }
+}
+
+function keyOf({ kind, id }: Incident): string {
+  return `${prefixes[laterKinds[kind] ?? 0]}${id}`;
 }
 
 /** The store calls the counters `deeds`. */

@@ -1,6 +1,7 @@
 // Puts an incident into words, the same for the page, the command line and notifications.
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { authorText } from '../../../proto/rules/change-text.ts';
 import { textArgument, textOf } from '../../../proto/status/health.ts';
 import type { Incident, Tally } from '../../model/incident.ts';
 import { waitingOf } from './incidents.ts';
@@ -11,6 +12,7 @@ export function incidentText(incident: Incident): readonly Text[] {
   const { kind, toMs } = incident;
   const clauses = [headOf(incident)];
   if (kind === 'changes') return clauses;
+  if (incident.change !== undefined) return [...clauses, ...incident.change.clauses];
   if (waits !== undefined) {
     const span = toMs === undefined ? 'open' : 'over';
     clauses.push(textOf('incident.waits', { span, to: { atSecondMs: toMs ?? waits.lastMs } }));
@@ -35,7 +37,7 @@ export function incidentText(incident: Incident): readonly Text[] {
 }
 
 function headOf(incident: Incident): Text {
-  const { kind, cluster, fromMs, times, reason, counters, by = '' } = incident;
+  const { kind, cluster, fromMs, times, reason, counters, by = '', node = 'none' } = incident;
   // A registry that answers again is not away any more, even while its content is in question.
   const toMs = counters.waits?.firstMs ?? incident.toMs;
   const span = {
@@ -71,8 +73,24 @@ function headOf(incident: Incident): Text {
     }
     case 'joined':
       return textOf('incident.joined', { from: span.from, cluster });
+    case 'leader':
+      return textOf('incident.leader', { from: span.from, what: reason });
+    case 'configured': {
+      const { what = '', source = '' } = incident.change ?? {};
+      return textOf('incident.configured', {
+        from: span.from,
+        what,
+        node,
+        who: authorText(by, source),
+      });
+    }
     case 'restart':
-      return textOf('incident.restart', { ...span, times, how: textArgument(reason, 'how') ?? '' });
+      return textOf('incident.restart', {
+        ...span,
+        times,
+        node,
+        how: textArgument(reason, 'how') ?? '',
+      });
     case 'held': {
       const count = counters.held?.count ?? 0;
       return textOf('incident.held', { ...span, cluster, count, waiting: waitingOf(incident) });
@@ -80,12 +98,22 @@ function headOf(incident: Incident): Text {
     case 'failed':
       return textOf('incident.failed', { ...span, ...whose, count: counters.failed?.count ?? 0 });
     case 'changes': {
-      const [added = 0, changed = 0, removed = 0] = [
+      const [added = 0, changed = 0, removed = 0, rewritten = 0, replaced = 0] = [
         counters.added?.count,
         counters.changed?.count,
         counters.removed?.count,
+        counters.rewritten?.count,
+        counters.replaced?.count,
       ];
-      return textOf('incident.changes', { ...span, cluster, added, changed, removed });
+      return textOf('incident.changes', {
+        ...span,
+        cluster,
+        added,
+        changed: changed - rewritten,
+        rewritten,
+        replaced,
+        removed,
+      });
     }
   }
 }

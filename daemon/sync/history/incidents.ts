@@ -1,10 +1,12 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
+import { changeClauses } from '../../../proto/rules/change-text.ts';
 import { textArgument } from '../../../proto/status/health.ts';
 import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
+import { Replacements } from './replacements.ts';
 
 /** If something starts again within this time, it is the same incident. */
 const sameMs = 60_000;
@@ -13,8 +15,8 @@ const longestChangesMs = 3_600_000;
 /** Copies that arrive later than this after an incident are new ones, not those that were removed during it. */
 const returnMs = 600_000;
 
-/** How many incidents are kept, and how many periods of mere changes. */
-const maxIncidents = { notable: 500, changes: 200 };
+/** How many incidents are kept, how many periods of mere changes, and how many changes of the configuration. */
+const maxIncidents = { notable: 500, changes: 200, configured: 300 };
 
 const beginnings: Readonly<Record<string, IncidentKind>> = {
   silent: 'silent',
@@ -54,6 +56,7 @@ const counterOfAction: Readonly<Record<string, Counter>> = {
   created: 'added',
   updated: 'changed',
   removed: 'removed',
+  replaced: 'replaced',
   held: 'held',
   approved: 'approved',
   kept: 'kept',
@@ -67,7 +70,10 @@ export class Incidents {
   readonly #all = new Map<number, Incident>();
   /** The last incident of each kind and subject (`keyOf`). */
   readonly #last = new Map<string, Incident>();
+  readonly #replacements = new Replacements();
   #nextId = 1;
+
+  #follows = false;
 
   constructor(existing: readonly Incident[] = []) {
     for (const incident of [...existing].sort((a, b) => a.id - b.id)) this.#put(incident);
@@ -95,7 +101,7 @@ export class Incidents {
   /** Takes the next decision, and returns the changed incidents. One that has only an id was dropped. */
   take(entry: AuditEntry): readonly (Incident | Pick<Incident, 'id'>)[] {
     const before = this.#all.size;
-    const changed = [...this.#changes(entry)];
+    const changed = [...this.#changes(entry)].map((incident) => this.#marked(incident));
     for (const incident of changed) this.#put(incident);
     return this.#all.size > before ? [...changed, ...this.#trim()] : changed;
   }
@@ -122,9 +128,26 @@ export class Incidents {
       held: { ...tally, ...held, count },
       settled: { ...tally, count: settled },
     };
-    const incident = { ...begun, counters, ...(waiting === 0 && { toMs: timeMs }) };
+    const incident = this.#marked({ ...begun, counters, ...(waiting === 0 && { toMs: timeMs }) });
     this.#put(incident);
     return incident;
+  }
+
+  /** Returns the changed incidents: what goes on when a replica takes the lead is now true of the site. */
+  setFollowing(follows: boolean): readonly Incident[] {
+    this.#follows = follows;
+    if (follows) return [];
+    const taken = [...this.#last.values()]
+      .filter(({ following, toMs }) => following === true && toMs === undefined)
+      .map((incident) => this.#marked(incident));
+    for (const incident of taken) this.#put(incident);
+    return taken;
+  }
+
+  #marked(incident: Incident): Incident {
+    if (this.#follows)
+      return this.#all.has(incident.id) ? incident : { ...incident, following: true };
+    return incident.following ? { ...incident, following: undefined } : incident;
   }
 
   *#changes(entry: AuditEntry): Iterable<Incident> {
@@ -138,6 +161,7 @@ export class Incidents {
       yield { ...this.#begin('restart', entry, timeMs - durationOf(entry.reason)), toMs: timeMs };
     }
     if (action === 'joined') yield { ...this.#begin('joined', entry, timeMs), toMs: timeMs };
+    if (action === 'lead-taken' || entry.change !== undefined) yield momentOf(this.#nextId, entry);
     if (action === 'down-ended') {
       const open = this.#last.get(keyOf({ kind: 'down', cluster, service: entry.service }));
       if (open !== undefined) yield { ...open, toMs: timeMs };
@@ -200,8 +224,17 @@ export class Incidents {
     if (counter === 'failed') {
       return { ...counted(this.#period('failed', entry), counter, timeMs), reason: entry.reason };
     }
-    if (counter === 'added' || counter === 'changed' || counter === 'removed') {
-      return counted(this.#period('changes', entry), counter, timeMs);
+    if (counter === 'added' || counter === 'replaced') {
+      const period = counted(this.#period('changes', entry), counter, timeMs);
+      return this.#replacements.completes(period.id, entry)
+        ? counted(period, 'added', timeMs, -1)
+        : period;
+    }
+    if (counter === 'changed' || counter === 'removed') {
+      const period = counted(this.#period('changes', entry), counter, timeMs);
+      return entry.reason.key === 'reason.address-changed'
+        ? counted(period, 'rewritten', timeMs)
+        : period;
     }
     // A decision belongs to the removals that were held last, however late it comes.
     const decided = counter === 'held' ? undefined : this.#last.get(`held ${cluster}`);
@@ -261,9 +294,10 @@ export class Incidents {
   /** Drops the oldest incidents that are over. */
   #trim(): readonly Pick<Incident, 'id'>[] {
     const gone: Pick<Incident, 'id'>[] = [];
-    for (const isChanges of [true, false]) {
-      const some = [...this.#all.values()].filter(({ kind }) => (kind === 'changes') === isChanges);
-      const limit = isChanges ? maxIncidents.changes : maxIncidents.notable;
+    for (const [group, limit] of Object.entries(maxIncidents)) {
+      const some = [...this.#all.values()].filter(
+        ({ kind }) => (kind in maxIncidents ? kind : 'notable') === group,
+      );
       const over = some.filter(({ toMs }) => toMs !== undefined);
       for (const incident of over.slice(0, Math.max(0, some.length - limit))) {
         const { id } = incident;
@@ -288,6 +322,15 @@ function keyOf({
   service = '',
 }: Pick<Incident, 'kind' | 'cluster' | 'service'>): string {
   return `${kind} ${cluster}${service}`;
+}
+
+/** Each change of the leader or of the configuration stands alone, however soon the next one follows. */
+function momentOf(id: number, { timeMs, reason, by, change }: AuditEntry): Incident {
+  const moment = { id, cluster: '', fromMs: timeMs, toMs: timeMs, times: 1, reason, counters: {} };
+  if (change === undefined) return { ...moment, kind: 'leader' };
+  const what = change.effects === undefined ? 'settings' : 'rules';
+  const summary = { what, source: change.source, clauses: changeClauses(change) } as const;
+  return { ...moment, kind: 'configured', by: by?.name ?? '', change: summary };
 }
 
 function counted(incident: Incident, counter: Counter, atMs: number, by = 1): Incident {

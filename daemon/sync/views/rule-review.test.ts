@@ -155,3 +155,21 @@ it('asks for a confirmation while it is unknown what would be removed', () => {
     undefined,
   ]);
 });
+
+it.each([
+  [{ except: ['wuxi'] }, { to: ['shanghai'] }, true],
+  [{}, { to: ['shanghai'] }, true],
+  [{ except: ['wuxi'] }, { except: ['shanghai'] }, true],
+  [{ except: ['wuxi'] }, { action: 'exclude' }, true],
+  [{ to: ['shanghai'] }, { to: ['shanghai', 'wuxi'] }, false],
+  [{ action: 'exclude' }, { to: ['shanghai'] }, false],
+  [{}, { action: 'exclude' }, false],
+] as const)('warns of %j for one service above %j for its app: %s', (first, second, warns) => {
+  const rules: Rules['export'] = [
+    { match: { service: 'payments' }, action: 'include', ...first },
+    { match: { app: 'bank' }, action: 'include', ...second },
+  ];
+  expect(review({}, { export: rules }, ['shanghai', 'wuxi']).effects.warnings).toMatchObject(
+    warns ? [{ kind: 'wider', index: 1, earlier: 0, value: 'payments' }] : [],
+  );
+});

@@ -9,9 +9,10 @@ import type {
 import { directions, type Direction } from '../../../proto/rules/rules-text.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { serviceKeyText, withoutVersion, type Service } from '../../model/service.ts';
 import { nearest } from '../../support/nearest.ts';
 import type { Steps } from '../../support/steps.ts';
+import { isWithin, offeredToOf } from '../rules/audience.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
 import { compilePattern } from '../rules/patterns.ts';
 import {
@@ -26,6 +27,8 @@ import type { RuleVerdict } from '../rules/verdict.ts';
 
 /** Each warning searches all known names. Further unused rules still have their count of 0. */
 const maxWarnings = 200;
+/** How many services a warning names. */
+const maxNamed = 3;
 
 /** Counts what each rule of a list decides about; `after` is the verdict of that list. */
 export function* ruleUses(
@@ -101,6 +104,7 @@ export function* ruleWarnings(
 ): Steps<RuleWarning[]> {
   const known = knownNames(inventory);
   const warnings: RuleWarning[] = [];
+  const offers = yield* offersByRule(rules, subjectsOf(inventory.subjects, 'export'));
   for (const direction of directions) {
     const subjects = subjectsOf(inventory.subjects, direction);
     const knownOf = (field: string): readonly string[] =>
@@ -124,7 +128,11 @@ export function* ruleWarnings(
       for (const field of ['to', 'except'] as const) {
         warnings.push(...unknownIn(field, rule[field] ?? [], inventory.sites));
       }
-      if (uses[direction].rules[index]?.services !== 0) continue;
+      if (uses[direction].rules[index]?.services !== 0) {
+        const wider = direction === 'export' ? widerRules(rules, rule, index, offers) : [];
+        warnings.push(...wider.map((found) => ({ ...warning, kind: 'wider', ...found })));
+        continue;
+      }
       const names = (['cluster', ...partNames] as const).flatMap((field) =>
         unknownIn(field, [rule.match[field]], knownOf(field)),
       );
@@ -135,6 +143,47 @@ export function* ruleWarnings(
     }
   }
   return warnings;
+}
+
+/** Returns the services that each export rule offers, by its position. */
+function* offersByRule(
+  rules: CompiledRules,
+  subjects: readonly RuleSubject[],
+): Steps<ReadonlyMap<number, readonly Service[]>> {
+  const offers = new Map<number, Service[]>();
+  for (const { service } of subjects) {
+    yield;
+    const { position = -1 } = verdictOn(rules, service, '');
+    if (rules.source.export[position]?.action !== 'include') continue;
+    if (!offers.has(position)) offers.set(position, []);
+    offers.get(position)?.push(service);
+  }
+  return offers;
+}
+
+/** Returns the earlier rules that offer some of this rule's services to more sites, if only to those that join later. */
+function widerRules(
+  { source }: CompiledRules,
+  rule: Rule,
+  index: number,
+  offers: ReadonlyMap<number, readonly Service[]>,
+): readonly Pick<RuleWarning, 'earlier' | 'value'>[] {
+  const excludes = rule.action === 'exclude';
+  const audience = excludes ? [] : offeredToOf(rule);
+  if (audience === undefined) return [];
+  const matches = compileMatch(rule.match, source.compatibility, rule.action);
+  return [...offers].flatMap(([earlier, services]) => {
+    const other = source.export[earlier];
+    if (other === undefined || earlier >= index) return [];
+    // Offers above an exclusion are the usual list of exceptions. A rule with `except` was written to withhold.
+    if ((excludes && other.except === undefined) || isWithin(offeredToOf(other), audience))
+      return [];
+    const names = [
+      ...new Set(services.flatMap((each) => (matches(each, '') ? each.name : []))),
+    ].sort();
+    const value = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ', …' : '');
+    return names.length === 0 ? [] : { earlier, value };
+  });
 }
 
 /** Returns the position of a rule that decides about a service before this one can. */

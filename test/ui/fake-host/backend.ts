@@ -3,6 +3,8 @@
 import { fixtureBackend } from '../../../daemon/api/control/backend.fixture.ts';
 import type { ControlBackend } from '../../../daemon/api/control/ports.ts';
 import { createSiteViews } from '../../../daemon/api/control/site-views.ts';
+import { ChangeRecorder } from '../../../daemon/config/live/change-recorder.ts';
+import { Incidents } from '../../../daemon/sync/history/incidents.ts';
 import { directoryWith } from '../../../daemon/mesh/directory/directory.fixture.ts';
 import type { JoinState } from '../../../daemon/mesh/membership/join-loop.ts';
 import type { CheckContext } from '../../../daemon/monitor/diagnostics/check.ts';
@@ -123,6 +125,21 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
       ...addressesToCheck(situation, backend, options.webPort()),
     }),
   };
+  configuration.observe(
+    new ChangeRecorder({
+      store: { putState: () => undefined },
+      saved: new Map(),
+      clock,
+      inventory: () => engine.ruleInventory(),
+      isKnown: () => true,
+      record(entry) {
+        const incidents = new Incidents(engine.incidents);
+        incidents.take(entry);
+        Object.assign(engine, { incidents: incidents.all });
+        backend.audit.append(entry);
+      },
+    }),
+  );
   return scenario === 'error' ? failing(backend) : backend;
 }
 

@@ -4,7 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createConfigAccess } from '../../../daemon/config/live/access.ts';
 import { editedText } from '../../../daemon/config/live/edit.ts';
-import type { ConfigAccess, ConfigEdit } from '../../../daemon/config/live/types.ts';
+import type {
+  ConfigAccess,
+  ConfigEdit,
+  ConfigObserver,
+} from '../../../daemon/config/live/types.ts';
 import { loadConfig } from '../../../daemon/config/load.ts';
 import { readConfigText } from '../../../daemon/config/machine.ts';
 import { configOf } from '../../../daemon/app/load-checked.ts';
@@ -24,6 +28,8 @@ export interface Configuration {
   readonly access: ConfigAccess;
   /** Those in force. */
   rules(): Rules;
+  /** Also after each restart. */
+  observe(observer: ConfigObserver): void;
   /** Reads the file as a new daemon would. */
   restart(): void;
 }
@@ -58,5 +64,14 @@ export function openConfiguration(
     });
   };
   const access = start();
-  return { access, rules: () => rules, restart: () => void Object.assign(access, start()) };
+  let observer: ConfigObserver | undefined;
+  return {
+    access,
+    rules: () => rules,
+    observe: (given) => access.observe((observer = given)),
+    restart() {
+      Object.assign(access, start());
+      if (observer !== undefined) access.observe(observer);
+    },
+  };
 }

@@ -1,6 +1,7 @@
 // The audit log and the log of a scenario, as their stores would give them.
 
 import type { LogSource } from '../../../proto/log/log-ring.ts';
+import { matchesFilter } from '../../../daemon/store/audit-filter.ts';
 import type { AuditLog } from '../../../daemon/store/ports.ts';
 import { every } from '../../../daemon/support/clock.ts';
 import type { Situation } from './situation.ts';
@@ -9,15 +10,8 @@ import { makeLogLine } from './story.ts';
 export function auditOf({ activity }: Situation): AuditLog {
   return {
     append: (entry) => void activity.unshift(entry),
-    read: async ({ beforeMs = Infinity, limit, ...wanted }) =>
-      activity
-        .filter(({ timeMs }) => timeMs < beforeMs)
-        .filter((entry) =>
-          (['cluster', 'service', 'instance', 'action'] as const).every(
-            (field) => wanted[field] === undefined || wanted[field] === entry[field],
-          ),
-        )
-        .slice(0, limit),
+    read: async (filter) =>
+      activity.filter((entry) => matchesFilter(entry, filter)).slice(0, filter.limit),
   };
 }
 

@@ -37,18 +37,14 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     ),
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
-      const how = { isUnconfirmed: unconfirmed, overwrites: overwrite };
-      const outcome = await backend.config.apply(expectedVersion, editsOf(changes), how);
       const keys = changes.map(({ key }) => key).join(', ');
-      if (outcome.problems.length === 0)
-        audit(backend, by, 'configured', because('configured', { keys: keys || 'none' }));
-      return viewApplyResult(outcome);
+      const requester = { by, reason: because('configured', { keys: keys || 'none' }) };
+      const how = { isUnconfirmed: unconfirmed, overwrites: overwrite, requester };
+      return viewApplyResult(await backend.config.apply(expectedVersion, editsOf(changes), how));
     }),
     rollBackConfig: serve.unary(async ({ expectedVersion }, _signal, by) => {
-      const outcome = await backend.config.rollBack(expectedVersion);
-      if (outcome.problems.length === 0)
-        audit(backend, by, 'configured', because('configured-back'));
-      return viewApplyResult(outcome);
+      const requester = { by, reason: because('configured-back') };
+      return viewApplyResult(await backend.config.rollBack(expectedVersion, requester));
     }),
     probeAddress: serve.unary(async ({ kind, address }) => {
       const { detail, ...found } = await probeOf(kind)(address);

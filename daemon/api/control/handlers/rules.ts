@@ -14,7 +14,6 @@ import { viewApplyResult, viewProblem } from '../config-view.ts';
 import { createPlanner } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
-import { audit } from './audit.ts';
 
 export function rulesHandlers(backend: ControlBackend, serve: Serve) {
   const { config } = backend;
@@ -45,17 +44,9 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
       const keys = changedKeys(present.rules, rules);
       const locked = lockedAmong(config, keys);
       if (locked.length > 0) return { ...refused, problems: locked.map(viewProblem) };
-      const outcome = await config.apply(config.view().version, [
-        { key: 'rules', value: undefined, yaml: rules },
-      ]);
-      if (outcome.problems.length === 0) {
-        audit(
-          backend,
-          by,
-          'configured',
-          because('configured', { keys: keys.join(', ') || 'rules' }),
-        );
-      }
+      const requester = { by, reason: because('configured', { keys: keys.join(', ') || 'rules' }) };
+      const edits = [{ key: 'rules', value: undefined, yaml: rules }];
+      const outcome = await config.apply(config.view().version, edits, { requester });
       return { ...viewApplyResult(outcome), version: rulesState(config).version };
     }),
   } satisfies Partial<ControlServiceServer>;

@@ -5,21 +5,14 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { withLostServices } from '../../../model/outage.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/status/topology.ts';
-import { readActivity } from '../activity-list.ts';
+import { listActivity, listIncidents } from '../activity-list.ts';
 import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
-import {
-  viewActivity,
-  viewExplanation,
-  viewIncident,
-  viewInstance,
-  viewInstanceDetail,
-  viewService,
-} from '../row-view.ts';
+import { viewExplanation, viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
 import { type Serve } from '../serve.ts';
 import { listServices } from '../service-list.ts';
 import { serviceMatrix } from '../service-matrix.ts';
@@ -28,9 +21,6 @@ import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
 import { requireText } from './arguments.ts';
-
-const defaultActivityLimit = 100;
-const maxActivityLimit = 1_000;
 
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
@@ -83,25 +73,8 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       while (await inTurn(() => engine.prepareDifferences())) await setImmediate();
       return inTurn(() => compareSites(backend, request));
     }),
-    listActivity: serve.unary(async (request) => {
-      const limit = Math.min(request.limit || defaultActivityLimit, maxActivityLimit);
-      const entries = await readActivity(backend.audit, {
-        ...(request.cluster === '' ? {} : { cluster: request.cluster }),
-        ...(request.service === '' ? {} : { service: request.service }),
-        ...(request.instance === '' ? {} : { instance: request.instance }),
-        ...(request.action === '' ? {} : { action: request.action }),
-        ...(request.beforeMs === undefined ? {} : { beforeMs: request.beforeMs }),
-        limit,
-      });
-      return { entries: entries.map(viewActivity) };
-    }),
-    listIncidents: serve.unary(({ cluster, limit, troubles }) => ({
-      incidents: engine.incidents
-        .filter(({ kind }) => !troubles || kind !== 'changes')
-        .filter((incident) => cluster === '' || incident.cluster === cluster)
-        .slice(0, Math.min(limit || defaultActivityLimit, maxActivityLimit))
-        .map(viewIncident),
-    })),
+    listActivity: serve.unary((request) => listActivity(backend, request)),
+    listIncidents: serve.unary((request) => listIncidents(backend, request)),
     streamLogs: serve.stream((request, signal) => streamLogs(backend.logs, request, signal)),
     runDiagnostics: serve.stream(({ checks }, signal, inTurn) =>
       runChecks(backend.checkContext(), checks, signal, sharedChecks, inTurn),

@@ -20,6 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
+import { RecordedChange } from "./changes.ts";
 import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
   HeldGroup,
@@ -1264,6 +1265,8 @@ export interface ListActivityRequest {
 
 export interface ListActivityResponse {
   entries: Activity[];
+  /** Replicas that did not answer, and whose entries are missing. */
+  missingReplicas: string[];
 }
 
 export interface Activity {
@@ -1276,7 +1279,15 @@ export interface Activity {
     | Text
     | undefined;
   /** Absent: nobody; the syncer did it by itself. */
-  by: Person | undefined;
+  by:
+    | Person
+    | undefined;
+  /** Of `configured`, if rules or settings differ afterwards. */
+  change?:
+    | RecordedChange
+    | undefined;
+  /** The replica that recorded it. Absent at a single syncer. */
+  node?: string | undefined;
 }
 
 export interface ListIncidentsRequest {
@@ -1284,19 +1295,29 @@ export interface ListIncidentsRequest {
   cluster: string;
   /** 0: 100. */
   limit: number;
-  /** Leaves out `changes`: periods in which nothing was wrong. */
+  /** Leaves out `changes` and `configured`, in which nothing was wrong. */
   troubles: boolean;
+  /** Adds `configured` and `leader`, for which clients up to 0.2.0 have no words. */
+  allKinds?:
+    | boolean
+    | undefined;
+  /** Asks for `own_part_json` instead of `incidents`. */
+  ownPart?: boolean | undefined;
 }
 
 export interface ListIncidentsResponse {
   incidents: Incident[];
+  /** Replicas that did not answer, and whose incidents are missing. */
+  missingReplicas: string[];
+  /** What this replica has recorded, for another replica. */
+  ownPartJson?: string | undefined;
 }
 
 export interface Incident {
   id: number;
   /**
    * `silent`, `away`, `paused`, `closed`, `registry`, `origin` (the registry of that site), `held`, `restart`, `failed`,
-   * `joined`; `changes`: nothing was wrong.
+   * `joined`, `leader`, `configured`; `changes`: nothing was wrong.
    */
   kind: string;
   /** Empty: all clusters, or this site itself. */
@@ -12947,13 +12968,16 @@ export const ListActivityRequest: MessageFns<ListActivityRequest> = {
 };
 
 function createBaseListActivityResponse(): ListActivityResponse {
-  return { entries: [] };
+  return { entries: [], missingReplicas: [] };
 }
 
 export const ListActivityResponse: MessageFns<ListActivityResponse> = {
   encode(message: ListActivityResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.entries) {
       Activity.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.missingReplicas) {
+      writer.uint32(18).string(v!);
     }
     return writer;
   },
@@ -12979,6 +13003,14 @@ export const ListActivityResponse: MessageFns<ListActivityResponse> = {
             message.entries.push(Activity.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.missingReplicas.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12997,12 +13029,23 @@ export const ListActivityResponse: MessageFns<ListActivityResponse> = {
   fromPartial(object: DeepPartial<ListActivityResponse>): ListActivityResponse {
     const message = createBaseListActivityResponse();
     message.entries = object.entries?.map((e) => Activity.fromPartial(e)) || [];
+    message.missingReplicas = object.missingReplicas?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseActivity(): Activity {
-  return { timeMs: 0, action: "", cluster: "", service: "", instance: "", reason: undefined, by: undefined };
+  return {
+    timeMs: 0,
+    action: "",
+    cluster: "",
+    service: "",
+    instance: "",
+    reason: undefined,
+    by: undefined,
+    change: undefined,
+    node: undefined,
+  };
 }
 
 export const Activity: MessageFns<Activity> = {
@@ -13027,6 +13070,12 @@ export const Activity: MessageFns<Activity> = {
     }
     if (message.by !== undefined) {
       Person.encode(message.by, writer.uint32(66).fork()).join();
+    }
+    if (message.change !== undefined) {
+      RecordedChange.encode(message.change, writer.uint32(74).fork()).join();
+    }
+    if (message.node !== undefined) {
+      writer.uint32(82).string(message.node);
     }
     return writer;
   },
@@ -13100,6 +13149,22 @@ export const Activity: MessageFns<Activity> = {
             message.by = Person.decode(reader, reader.uint32());
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.change = RecordedChange.decode(reader, reader.uint32());
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13126,12 +13191,16 @@ export const Activity: MessageFns<Activity> = {
       ? Text.fromPartial(object.reason)
       : undefined;
     message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
+    message.change = (object.change !== undefined && object.change !== null)
+      ? RecordedChange.fromPartial(object.change)
+      : undefined;
+    message.node = object.node ?? undefined;
     return message;
   },
 };
 
 function createBaseListIncidentsRequest(): ListIncidentsRequest {
-  return { cluster: "", limit: 0, troubles: false };
+  return { cluster: "", limit: 0, troubles: false, allKinds: undefined, ownPart: undefined };
 }
 
 export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
@@ -13144,6 +13213,12 @@ export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
     }
     if (message.troubles !== false) {
       writer.uint32(24).bool(message.troubles);
+    }
+    if (message.allKinds !== undefined) {
+      writer.uint32(32).bool(message.allKinds);
+    }
+    if (message.ownPart !== undefined) {
+      writer.uint32(40).bool(message.ownPart);
     }
     return writer;
   },
@@ -13185,6 +13260,22 @@ export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
             message.troubles = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.allKinds = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.ownPart = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13205,18 +13296,26 @@ export const ListIncidentsRequest: MessageFns<ListIncidentsRequest> = {
     message.cluster = object.cluster ?? "";
     message.limit = object.limit ?? 0;
     message.troubles = object.troubles ?? false;
+    message.allKinds = object.allKinds ?? undefined;
+    message.ownPart = object.ownPart ?? undefined;
     return message;
   },
 };
 
 function createBaseListIncidentsResponse(): ListIncidentsResponse {
-  return { incidents: [] };
+  return { incidents: [], missingReplicas: [], ownPartJson: undefined };
 }
 
 export const ListIncidentsResponse: MessageFns<ListIncidentsResponse> = {
   encode(message: ListIncidentsResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.incidents) {
       Incident.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.missingReplicas) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.ownPartJson !== undefined) {
+      writer.uint32(26).string(message.ownPartJson);
     }
     return writer;
   },
@@ -13242,6 +13341,22 @@ export const ListIncidentsResponse: MessageFns<ListIncidentsResponse> = {
             message.incidents.push(Incident.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.missingReplicas.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.ownPartJson = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13260,6 +13375,8 @@ export const ListIncidentsResponse: MessageFns<ListIncidentsResponse> = {
   fromPartial(object: DeepPartial<ListIncidentsResponse>): ListIncidentsResponse {
     const message = createBaseListIncidentsResponse();
     message.incidents = object.incidents?.map((e) => Incident.fromPartial(e)) || [];
+    message.missingReplicas = object.missingReplicas?.map((e) => e) || [];
+    message.ownPartJson = object.ownPartJson ?? undefined;
     return message;
   },
 };

@@ -123,14 +123,17 @@ export interface RuleWarning {
   /** `export` or `import`, and the position in that list, from 0. */
   direction: string;
   index: number;
-  /** `name`: `value` matches no known name; `shadowed`: an earlier rule decides first; `idle`: nothing matches. */
+  /**
+   * `name`: `value` matches no known name; `shadowed`: an earlier rule decides first; `idle`: nothing matches.
+   * `wider`: an earlier rule offers some of its services, which `value` names, to more sites.
+   */
   kind: string;
   /** Of `name`: a key of `match`, or `to` or `except`. */
   field: string;
   value: string;
   /** The closest known name; empty: none is close. */
   suggestion: string;
-  /** Of `shadowed`: the position of that rule. */
+  /** Of `shadowed` and `wider`: the position of that rule. */
   earlier?: number | undefined;
 }
 
