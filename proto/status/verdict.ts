@@ -206,8 +206,9 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
-export function invisibleHeadline({ text }: Condition): Text {
-  return { ...textOf('health.verdict.invisible'), arguments: text?.arguments ?? [] };
+export function invisibleHeadline({ subject, text }: Condition): Text {
+  const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
+  return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
 }
 
 export function heldVerdict(peers: readonly Peer[]): StatusVerdict {
