@@ -60,6 +60,7 @@ const marks: Readonly<Record<string, readonly [string, Tone]>> = {
   unusable: ['✗', 'bad'],
   changed: ['▲', 'warning'],
   merged: ['▲', 'warning'],
+  invisible: ['▲', 'warning'],
   answering: ['●', 'good'],
   ok: ['✓', 'good'],
   warn: ['!', 'warning'],

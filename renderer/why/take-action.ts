@@ -28,6 +28,7 @@ const methods: Readonly<Record<string, ControlMethod>> = {
   resume: 'resume',
   decide: 'approve',
   'edit-rule': 'applyRules',
+  'add-rule': 'applyRules',
 };
 
 /** Returns what the daemon is asked for in the end, if the action leads to that. */

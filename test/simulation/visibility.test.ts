@@ -118,3 +118,13 @@ it('another group at a Nacos is invisible, unless it was a group at its origin',
     { names: ['pay'], reason: { key: 'reason.view-other-group' } },
   ]);
 });
+
+it('counts as impaired in the matrix, if that is strict', async () => {
+  const { offer, engine } = await siteWith([{}]);
+  await offer('consul', [{ at: 1 }]);
+  const impaired = (isStrict: boolean) =>
+    engine()
+      .presence(isStrict)
+      .services.flatMap(({ origins }) => origins.map((one) => one.impaired ?? 0));
+  expect([impaired(true), impaired(false)]).toEqual([[1], [0]]);
+});

@@ -44,6 +44,12 @@ export class Visibility {
     return this.#isMoving ? [] : this.#found;
   }
 
+  hides(keyText: string): boolean {
+    if (this.#found.length === 0) return false;
+    const imported = this.#members.get(keyText)?.group.imported.get(keyText) ?? [];
+    return imported.some((each) => this.differenceOf(each)?.kind === 'invisible');
+  }
+
   differenceOf(contribution: Contribution): ViewDifference | undefined {
     const { keyText, service } = contribution;
     const group = this.#members.get(keyText)?.group;

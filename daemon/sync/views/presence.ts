@@ -7,6 +7,7 @@ import type { LocalService } from '../local/local-view.ts';
 import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
+import type { Visibility } from '../plan/visibility.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
 import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
@@ -19,13 +20,15 @@ interface Cached {
   readonly revision: number;
   readonly rules: CompiledRules;
   readonly isCompared: boolean;
+  readonly isHidden: boolean;
   readonly presence: ServicePresence;
 }
 
 /** By the plan of a service if it has one, so that nothing here keeps an outdated plan with all its instances. */
 const cache = new WeakMap<LocalService | ServicePlan, Cached>();
 
-export function presenceOf(sources: Sources): Presence {
+/** With `visibility`, copies that no application here can see count as impaired. */
+export function presenceOf(sources: Sources, visibility?: Pick<Visibility, 'hides'>): Presence {
   const { state, plans } = sources;
   const { view, rules } = state;
   const services: ServicePresence[] = [];
@@ -35,15 +38,19 @@ export function presenceOf(sources: Sources): Presence {
     const revision = local?.revision ?? 0;
     let cached = cache.get(plan ?? of);
     const isCompared = plan === undefined || sources.consumerViews.hasCompared(plan);
+    const isHidden = visibility?.hides(of.keyText) === true;
     if (
       cached?.revision !== revision ||
       cached.local !== local ||
       cached.rules !== rules ||
+      cached.isHidden !== isHidden ||
       cached.isCompared !== isCompared
     ) {
-      const origins = countOrigins(sources, local, plan, isCompared);
+      const origins = countOrigins(sources, local, plan, isCompared).map((origin) =>
+        isHidden ? { ...origin, impaired: origin.foundUp } : origin,
+      );
       const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
-      cache.set(plan ?? of, (cached = { local, revision, rules, isCompared, presence }));
+      cache.set(plan ?? of, (cached = { local, revision, rules, isCompared, isHidden, presence }));
     }
     services.push(cached.presence);
   };

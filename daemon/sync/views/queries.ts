@@ -90,7 +90,7 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state.view)],
-    presence: () => presenceOf(rows),
+    presence: (isStrict) => presenceOf(rows, isStrict === true ? deps.visibility : undefined),
     servicesDown: () => countServicesDown(state),
     outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),

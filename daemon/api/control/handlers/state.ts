@@ -36,8 +36,9 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) => {
-      const outages = (request.strict ?? backend.isStrict) ? (engine.outages() ?? []) : [];
-      const presence = withLostServices(engine.presence(), outages);
+      const isStrict = request.strict ?? backend.isStrict;
+      const outages = isStrict ? (engine.outages() ?? []) : [];
+      const presence = withLostServices(engine.presence(isStrict), outages);
       const matrix = serviceMatrix(presence, backend.exportStatuses(), request);
       const since = new Map(outages.map(({ id, sinceMs }) => [id, sinceMs]));
       for (const row of matrix.rows) row.downSinceMs = since.get(row.id);

@@ -771,7 +771,7 @@ export interface ConsumerView {
 }
 
 export interface ViewDifference {
-  /** `unusable`, `changed`, `merged`, `renamed`. */
+  /** `unusable`, `changed`, `merged`, `invisible`, `renamed`, `incomplete`. */
   kind: string;
   reason: Text | undefined;
 }
