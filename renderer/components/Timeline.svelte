@@ -66,7 +66,7 @@
           {:else}
             <a
               class="service"
-              href={formatRoute({ page: 'instances', query: { text: entry.service } })}
+              href={formatRoute({ page: 'service', query: { name: entry.service } })}
             >
               {entry.service}
             </a>

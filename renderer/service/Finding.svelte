@@ -41,7 +41,11 @@
   const answer = $derived(why.error === undefined ? why.value : undefined);
   /** The registry may have forgotten such a service, and `why` would then suggest other names. */
   const isLost = $derived(row?.health === 'down' && row.instances + row.homes.length === 0);
-  const finding = $derived(isLost || calmCodes.includes(answer?.code ?? '') ? undefined : answer);
+  // For the sake of scripts, invisible copies may have the code `here`.
+  const isCalm = $derived(
+    calmCodes.includes(answer?.code ?? '') && answer?.action?.verb !== 'add-rule',
+  );
+  const finding = $derived(isLost || isCalm ? undefined : answer);
   const action = $derived(
     shownVerbs.includes(finding?.action?.verb ?? '') ? undefined : finding?.action,
   );

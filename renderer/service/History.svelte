@@ -1,5 +1,6 @@
 <!-- What has happened to a service. The activity log records only its name, not its app. -->
 <script lang="ts">
+  import MissingReplicas from '../activity/MissingReplicas.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
@@ -38,6 +39,7 @@
       onretry={() => void history.refresh()}
     />
   {/if}
+  <MissingReplicas nodes={history.value?.missingReplicas} />
   {#if history.value === undefined}
     <p class="quiet"><Loading text={t('ui.loading.activity')} error={history.error} brief /></p>
   {:else if history.value.entries.length === 0}

@@ -16,7 +16,7 @@
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import SharingDialog from '../rules/SharingDialog.svelte';
   import Cell from '../services/Cell.svelte';
-  import { cellAt, sharingsOf, sourceGroups, type Sharing } from '../services/cells.ts';
+  import { cellAt, cellText, sharingsOf, sourceGroups, type Sharing } from '../services/cells.ts';
   import CellSign from '../services/CellSign.svelte';
 
   const { row, names }: { row: MatrixRow; names: readonly SiteNames[] } = $props();
@@ -121,9 +121,11 @@
             <td class="words">
               {#each groups as { kind, count, up, sites: from } (kind)}
                 <div class="row tight" class:second={count === 0}>
-                  <CellSign {kind} />
+                  <CellSign kind={cell.kind === 'held' ? 'held' : kind} />
                   <span>
-                    {t(`ui.services.source.${kind}` as MessageKey, { count, up })}
+                    {cell.kind === 'held'
+                      ? cellText(cell, t)
+                      : t(`ui.services.source.${kind}` as MessageKey, { count, up })}
                     {#if count > 0 || groups.length > 1}
                       <span class="from small quiet" title={list(from)}>
                         {t('ui.service.from', { count: from.length, sites: list(from) })}

@@ -37,7 +37,10 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     .map(([name, , page, query]) =>
       action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
     );
-  return [...opening, ...appearance(), ...pauses(host, state)];
+  const { desktop } = host;
+  const help =
+    desktop && action('help', language.t('desktop.menu.help'), () => void desktop.openHelp({}));
+  return [...opening, ...(help ? [help] : []), ...appearance(), ...pauses(host, state)];
 }
 
 function appearance(): readonly Result[] {

@@ -31,7 +31,8 @@ it('shows on every page what is paused, until when, and what waits', async ({ op
 });
 
 it('says why something cannot be reached, from the table where it is missing', async ({ open }) => {
-  const { page } = await open('loaded', 'instances?text=paymnets');
+  // A similar name is only suggested while all sites answer.
+  const { page } = await open('calm', 'instances?text=paymnets');
   await page.getByRole('button', { name: 'Why can’t I reach “paymnets”?' }).click();
   const box = page.getByRole('dialog');
   await box.getByText('No site offers paymnets; the nearest name is payments.').waitFor();
@@ -241,7 +242,7 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await page.getByRole('button', { name: 'Why can’t I reach …?' }).click();
   await page.keyboard.type('paymnets');
   await page.keyboard.press('Enter');
-  await page.getByText('No site offers paymnets; the nearest name is payments.').waitFor();
+  await page.getByText('No site that answers offers paymnets.').waitFor();
   await page.keyboard.press('Escape');
   // Add a site.
   await clickTwice('Sites', 'Invite a site');

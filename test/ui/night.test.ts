@@ -6,7 +6,7 @@ import { it } from './support/open-page.ts';
 it('keeps an answer true while it is read', async ({ open }) => {
   const { page } = await open('loaded', 'overview');
   await page.keyboard.press('Control+k');
-  await page.keyboard.type('bank');
+  await page.keyboard.type('refunds 1.10');
   await page.keyboard.press('Enter');
   const box = page.getByRole('dialog');
   await box.getByText('Who has it').waitFor();

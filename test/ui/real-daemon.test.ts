@@ -122,6 +122,9 @@ describe.skipIf(missing !== undefined)(
         process.kill(pid, 'SIGSTOP');
         try {
           await page.getByText('The registry does not answer').first().waitFor();
+          await goTo(page, 'services', 'Services');
+          await page.getByText(/^The registry has not answered since \d/).waitFor();
+          await goTo(page, 'overview', 'Overview');
         } finally {
           process.kill(pid, 'SIGCONT');
         }

@@ -96,7 +96,7 @@ it('opens a service from a link of an earlier version, and tries its addresses',
   await page.getByText(/0 of \d+ addresses accepted a connection/).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await visit('service?name=paymnets');
-  await page.getByText('the nearest name is payments').waitFor();
+  await page.getByText('No site that answers offers paymnets.').waitFor();
   expect(complaints).toEqual([]);
 });
 

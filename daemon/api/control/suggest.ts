@@ -16,7 +16,7 @@ const maxRows = 2_000;
 const maxNames = 3;
 
 export function suggest(
-  engine: Pick<SyncEngine, 'knownServices' | 'instances'>,
+  engine: Pick<SyncEngine, 'knownServices' | 'instances' | 'outages'>,
   typed: string,
 ): readonly Subject[] {
   const text = withPlainSigns(typed.trim()).toLowerCase();
@@ -33,6 +33,8 @@ export function suggest(
     note(sites, name, cluster);
     note(applications, app, name);
   }
+  // The registry may have forgotten a service that has lost its instances.
+  for (const { key, site } of engine.outages() ?? []) if (site !== '') note(sites, key.name, site);
   return [
     ...subjectsOf('service', sites, text),
     ...subjectsOf('application', applications, text),
