@@ -34,7 +34,9 @@ async function startSite(cluster: string, appId: string, serviceName: string, hu
     flags: ['--config', file, '--ui-addr', '127.0.0.1:0'],
     ...(hub !== undefined && { join: [hub] }),
   });
-  onTestFinished(async () => void (await daemon.stop()), flowPatienceMs);
+  onTestFinished(async () => {
+    await daemon.stop();
+  }, flowPatienceMs);
   return { daemon, serviceId, url: registry.url };
 }
 

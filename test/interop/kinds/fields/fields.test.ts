@@ -41,7 +41,9 @@ async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
       flags: ['--config', file],
       ...(side > 0 && { join: daemons.map(({ gossip }) => gossip) }),
     });
-    onTestFinished(async () => void (await daemon.stop()), 120_000);
+    onTestFinished(async () => {
+      await daemon.stop();
+    }, 120_000);
     daemons.push(daemon);
   }
   return daemons[1]!.dataDir;
@@ -54,7 +56,9 @@ for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]
     { timeout: 900_000 },
     async () => {
       const pair = await each.start((server) => {
-        onTestFinished(async () => void (await server.close()), 120_000);
+        onTestFinished(async () => {
+          await server.close();
+        }, 120_000);
         return server;
       });
       await pair.register();

@@ -18,9 +18,7 @@ export interface FieldCase {
   /** The paths that may differ or be empty, by the reason. */
   readonly exempt: Readonly<Record<string, readonly string[]>>;
   /** `own` closes a server at the end of the test. */
-  start(
-    own: <Server extends { close(): Promise<unknown> }>(server: Server) => Server,
-  ): Promise<Pair>;
+  start(own: <Server extends { close(): unknown }>(server: Server) => Server): Promise<Pair>;
 }
 
 export async function send(method: string, url: string, body: object): Promise<string> {

@@ -23,7 +23,7 @@ export const servicecenter: FieldCase = {
     const start = async (appId: string) => {
       const { url } = own(await startRegistry(kind));
       const applications = startApplications(url);
-      own({ close: () => Promise.resolve(applications.stop()) });
+      own({ close: () => applications.stop() });
       const consumer = await applications.service({
         serviceName: 'caller',
         appId,
