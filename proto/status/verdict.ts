@@ -206,8 +206,12 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
-export function invisibleHeadline({ subject, text }: Condition): Text {
-  const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
+export function invisibleHeadline({ subject, text, sinceMs = 0 }: Condition): Text {
+  const headline = textOf('health.verdict.invisible', {
+    service: subject,
+    others: 0,
+    time: { atMs: sinceMs },
+  });
   return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
 }
 
