@@ -26,7 +26,8 @@ export function isOverride(key: string): boolean {
 
 /** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
 export function needsBackup(key: string): boolean {
-  return isOverride(key) && !key.startsWith(overrideKeys.outage);
+  const { outage, quarantined } = overrideKeys;
+  return isOverride(key) && !key.startsWith(outage) && !key.startsWith(quarantined);
 }
 
 /** `value` is `undefined` if the override has ended. */

@@ -3,7 +3,7 @@
 
 import { asSyncerError } from '../../../proto/errors.ts';
 import type { Condition, State, Summary } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/status/health.ts';
+import { strictCodes, textOf } from '../../../proto/status/health.ts';
 import { worstFirst } from '../../monitor/health/assess.ts';
 import { condition } from '../../monitor/health/condition.ts';
 import type { ControlBackend } from './ports.ts';
@@ -51,10 +51,12 @@ function mergeSummaries(own: State, leading: State): Summary | undefined {
   if (own.summary === undefined || leading.summary === undefined) return own.summary;
   // The buttons of a condition about the configuration act on the file of this machine.
   const theirs = leading.summary.conditions.filter(({ code }) => !code.startsWith('config-'));
-  const ours = own.summary.conditions.filter(
-    ({ code, subject }) =>
-      ofMachine.test(code) || !theirs.some((one) => one.code === code && one.subject === subject),
-  );
+  const ours = own.summary.conditions
+    .filter(({ code }) => !strictCodes.includes(code))
+    .filter(
+      ({ code, subject }) =>
+        ofMachine.test(code) || !theirs.some((one) => one.code === code && one.subject === subject),
+    );
   const conditions = [
     ...theirs.map((one) => (ofMachine.test(one.code) ? withNode(one, leading) : one)),
     ...ours.map((one) => (one.code.startsWith('peer-') ? withNode(one, own) : one)),

@@ -76,7 +76,8 @@ async function showIncidents(session: Session, options: OptionValues): Promise<v
     cluster: textOption(options, 'cluster') ?? '',
     limit: numberOption(options, 'limit', 1_000) ?? 0,
     troubles: false,
-    allKinds: true,
+    // A script may take every entry for trouble. It has `--changes`.
+    allKinds: !session.json,
   });
   warnOfMissing(session, missingReplicas);
   const { t } = session;
