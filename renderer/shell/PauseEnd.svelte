@@ -35,6 +35,9 @@
       : daemonState.state?.peers?.peers.find((peer) => peer.cluster === cluster),
   );
 
+  /** A choice that the daemon refuses lasts only until its next state. */
+  let direction: PauseDirection = $derived(paused?.exportPaused === true ? 'both' : 'import');
+
   function choose(value: string): void {
     const ends: Readonly<Record<string, number | undefined>> = {
       hour: Date.now() + hourMs,
@@ -47,12 +50,15 @@
 
 <Choice
   label={t('ui.pause.direction')}
-  value={paused?.exportPaused === true ? 'both' : 'import'}
+  value={direction}
   options={pauseDirections.map((value) => ({
     value,
     text: t('ui.pause.stops', { direction: value }),
   }))}
-  onchange={(direction: PauseDirection) => pause(daemon, cluster, untilMs, direction)}
+  onchange={(chosen: PauseDirection) => {
+    direction = chosen;
+    pause(daemon, cluster, untilMs, chosen);
+  }}
 />
 <Choice
   label={t('ui.pause.end')}

@@ -53,12 +53,14 @@
         {/if}
       </p>
       {#if isPause(code)}
-        {#if access.may('pause')}
-          <PauseEnd cluster={subject} untilMs={endOf(condition)} />
-        {/if}
-        <Button does="resume" onclick={() => resume(daemon, subject)}>
-          {t('ui.pause.resume')}<span class="spoken">{subject}</span>
-        </Button>
+        <div class="tools">
+          {#if access.may('pause')}
+            <PauseEnd cluster={subject} untilMs={endOf(condition)} />
+          {/if}
+          <Button does="resume" onclick={() => resume(daemon, subject)}>
+            {t('ui.pause.resume')}<span class="spoken">{subject}</span>
+          </Button>
+        </div>
       {:else if code === 'config-restart'}
         <RestartDue />
       {:else if code === 'config-waits'}
