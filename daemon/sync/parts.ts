@@ -109,6 +109,7 @@ function keepRecords({
   if (!isDeepStrictEqual(waiting, log.health.held ?? {})) changed();
   log.updateHealth({ held: waiting });
   if (heldReport.update()) changed();
+  decisions.paused(state.peers.pauses, state.peers.all.keys());
   decisions.held(held.waiting);
   if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
   // No event tells which natives go missing or return while the driver waits for proof.

@@ -50,7 +50,9 @@
   </summary>
   {#if isOpen}
     <div class="section">
-      <p>{renderSentence(incident.text, t, clock.todayMs)}</p>
+      {#if incident.kind !== 'configured'}<p>
+          {renderSentence(incident.text, t, clock.todayMs)}
+        </p>{/if}
       {#if log.error !== undefined}
         <Failed
           what={t('ui.activity.decisions')}

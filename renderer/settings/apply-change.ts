@@ -19,6 +19,8 @@ export async function applyChange(
     const [problem] = (await request).problems;
     if (problem === undefined) {
       changeWatch.begin(effects);
+      // The note with Undo is at the top of the page.
+      document.querySelector('main')?.scrollTo(0, 0);
       return true;
     }
     const { text, remedy } = describeProblem(problem, t);

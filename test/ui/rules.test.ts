@@ -125,7 +125,7 @@ it('keeps the sum of the plan in view in a narrow window, and undoes the change 
   await page.getByLabel('Type lab-1 to confirm.').fill('lab-1');
   await button(page, 'Apply 1 change').click();
   const effect = page.getByText('search is no longer shared with lab-1 (12 copies).');
-  await effect.waitFor();
+  expect((await effect.boundingBox())?.y).toBeGreaterThan(0);
   await button(page, 'Close').click();
 
   await visit('activity?service=search');

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { because } from '../../model/reason.ts';
+import { overrideKeys } from '../../store/overrides.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { Pauses } from '../peers/pauses.ts';
 import { DecisionLog } from './decision-log.ts';
 
 it('reads and writes incidents in the format of earlier versions', async () => {
@@ -43,4 +45,20 @@ it('hides a change of leader from earlier versions, and keeps it if they reuse i
   const log = open();
   await log.load(state);
   expect(log.incidents.map(({ kind }) => kind)).toEqual(['paused', 'leader']);
+});
+
+it.each([
+  [`${overrideKeys.paused}b`, 'b'],
+  [overrideKeys.pausedAll, ''],
+])('begins and ends an incident when another replica sets %s', (key, cluster) => {
+  const clock = new VirtualClock();
+  // Neither a log entry nor an override is written for it.
+  const [log, pauses] = [new DecisionLog({} as never, clock), new Pauses({} as never, clock)];
+  const after = (value: string | undefined) => {
+    pauses.take(key, value);
+    log.paused(pauses, ['b', 'c']);
+    return log.incidents.map((one) => [one.cluster, one.fromMs, one.toMs]);
+  };
+  expect(after('{"sinceMs":5}')).toEqual([[cluster, 5, undefined]]);
+  expect(after(undefined)).toEqual([[cluster, 5, clock.nowMs()]]);
 });

@@ -7,6 +7,7 @@ import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
 
@@ -144,6 +145,27 @@ export class DecisionLog {
       const entry = { timeMs: this.#clock.nowMs(), cluster, service: '', instance: '', reason };
       const changed = this.#incidents.setWaiting(cluster, waiting.get(cluster) ?? 0, entry);
       if (changed !== undefined) this.#changed.set(changed.id, changed);
+    }
+  }
+
+  /** Makes the incidents agree with the pauses. Only the replica that got a command has it in its log. */
+  paused(pauses: Pick<Pauses, 'all' | 'of'>, sites: Iterable<string>): void {
+    const open = this.#incidents.openOf('paused').map(({ cluster }) => cluster);
+    for (const cluster of new Set(['', ...open, ...sites])) {
+      const pause = cluster === '' ? pauses.all : pauses.of(cluster);
+      // `of` also returns the pause of all sites.
+      const own = cluster !== '' && pause === pauses.all ? undefined : pause;
+      if ((own !== undefined) === this.#incidents.isOpen('paused', cluster)) continue;
+      this.#take({
+        timeMs: own?.sinceMs ?? this.#clock.nowMs(),
+        action: own === undefined ? 'resumed' : 'paused',
+        cluster,
+        service: '',
+        instance: '',
+        reason: own?.stopsExport
+          ? because('both-directions', { direction: 'both' })
+          : because('one-peer', { cluster }),
+      });
     }
   }
 
