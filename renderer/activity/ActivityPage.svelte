@@ -14,6 +14,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import Conditions from '../overview/Conditions.svelte';
+  import { openConditions } from '../overview/open-incidents.ts';
   import { incidentColumns } from './entries.ts';
   import { countRecent, isOpen } from './incident-words.ts';
   import IncidentEntry from './IncidentEntry.svelte';
@@ -43,10 +45,16 @@
       .sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.fromMs - a.fromMs),
   );
   const isConnected = $derived(daemonState.connection.state === 'connected');
+  /** The same as on the overview. Not every condition has an entry in the history. */
+  const open = $derived(
+    (daemonState.state === undefined ? [] : openConditions(daemonState.state)).filter(
+      ({ subject }) => cluster === '' || subject.split(', ').includes(cluster),
+    ),
+  );
   const headline = $derived(
     all === undefined || !isConnected
       ? t('ui.page.activity')
-      : t('ui.activity.headline', { count: all.filter(isOpen).length }),
+      : t('ui.activity.headline', { count: open.length }),
   );
 
   $effect(() => {
@@ -65,6 +73,8 @@
       {/if}
     </p>
   {/snippet}
+
+  {#if isConnected && view !== 'log'}<Conditions conditions={open} />{/if}
 
   <div class="tools">
     <Segmented

@@ -39,9 +39,9 @@ export interface IncidentWords {
   readonly when: string;
 }
 
-/** A site that was retired or stopped on purpose may never return, and needs nobody's attention. */
+/** A site that was retired may never return, and needs nobody's attention. */
 export function isOpen({ toMs, kind, cluster }: Incident): boolean {
-  return toMs === undefined && kind !== 'away' && !(kind === 'closed' && cluster !== '');
+  return toMs === undefined && !(kind === 'closed' && cluster !== '');
 }
 
 /** Returns how many troubles have ended within a day. */

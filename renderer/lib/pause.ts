@@ -1,7 +1,8 @@
 // Pausing and resuming from wherever it is offered.
 
-import type { PauseDirection } from '../../proto/control/pause-choices.ts';
+import type { pauseChoices, PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { daemonState } from './daemon-state.svelte.ts';
 import { language } from './language.svelte.ts';
 import { carryOut } from './order.ts';
 
@@ -31,4 +32,14 @@ export function resume(daemon: Pauser, cluster: string): void {
   void carryOut(daemon.resume({ cluster }), t, () =>
     cluster === '' ? t('ui.pause.resumed-all') : t('ui.pause.resumed', { cluster }),
   );
+}
+
+/** Begins one of `pauseChoices`, whose ends are by this machine's clock. */
+export function pauseAsChosen(
+  daemon: Pauser,
+  cluster: string,
+  { direction, untilMs }: Omit<(typeof pauseChoices)[number], 'end'>,
+): void {
+  const endMs = untilMs();
+  pause(daemon, cluster, endMs === undefined ? undefined : endMs + daemonState.offsetMs, direction);
 }

@@ -7,10 +7,9 @@ import type { MessageKey } from '../../proto/text/translate.ts';
 import { englishCatalogue, translatorOf } from '../../proto/text/translator.ts';
 import { access } from '../lib/access.svelte.ts';
 import { canSend } from '../lib/can-send.ts';
-import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
-import { pause, resume } from '../lib/pause.ts';
+import { pauseAsChosen, resume } from '../lib/pause.ts';
 import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
 import type { Result } from './ranking.ts';
@@ -72,15 +71,7 @@ function pauses({ daemon }: Host, state: State | undefined): readonly Result[] {
         return action('resume', t('ui.search.do.resume', values), () => resume(daemon, site));
       return pauseChoices.map(({ direction, end, untilMs }) => {
         const choice = t('health.pause.choice', { direction, end });
-        const start = (): void => {
-          const endMs = untilMs();
-          pause(
-            daemon,
-            site,
-            endMs === undefined ? undefined : endMs + daemonState.offsetMs,
-            direction,
-          );
-        };
+        const start = (): void => pauseAsChosen(daemon, site, { direction, untilMs });
         const hint = t('health.pause.hint', { direction });
         return { ...action('pause', t('ui.search.do.pause', { ...values, choice }), start), hint };
       });
