@@ -3,8 +3,9 @@
 
 import type { PoolMember } from '../mesh/gossip/pool.ts';
 import { readTags } from '../mesh/directory/tags.ts';
+import type { Membership } from '../mesh/membership/membership.ts';
+import type { Replication } from '../mesh/replication/replication.ts';
 import { hostPort } from '../support/address.ts';
-import type { CoordinatorContext } from './coordinator.ts';
 import { probeTcp, type Liveness } from './failure-detector/tcp-probe.ts';
 
 export interface ReplicaIdentity {
@@ -13,7 +14,10 @@ export interface ReplicaIdentity {
   readonly registry: string;
 }
 
-type Mesh = Pick<CoordinatorContext, 'membership' | 'replication'>;
+interface Mesh {
+  readonly membership: Membership;
+  readonly replication: Replication;
+}
 
 export class ReplicaPeers {
   readonly #own: ReplicaIdentity;

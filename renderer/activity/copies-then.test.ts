@@ -40,7 +40,7 @@ describe('the copies of then', () => {
     expect(thereAt(550).sort()).toEqual(there(550));
   });
 
-  const daemonWith = (entries: readonly Activity[]) => ({
+  const daemonWith = (missingReplicas: [], entries: readonly Activity[]) => ({
     activity: ({ limit, beforeMs = Infinity }: { limit: number; beforeMs?: number | undefined }) =>
       Promise.resolve({
         entries: entries.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit),

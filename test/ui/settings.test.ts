@@ -112,7 +112,9 @@ it('leads from a failed check to its setting, and keeps the log at its newest li
 }) => {
   const { page, visit, complaints } = await open('loaded', 'diagnostics');
   await page.getByRole('heading', { level: 1, name: /failed|attention/ }).waitFor();
-  expect(await page.locator('main h2').first().innerText()).toBe('Needs attention');
+  const headings = await page.locator('main h2').allInnerTexts();
+  expect(headings[0]).toBe('At risk now without guangzhou');
+  expect(headings.find((text) => !text.startsWith('At risk'))).toBe('Needs attention');
   expect((await exportedJson(page))[0]?.status).toMatch(/fail|warn/);
   const row = page.getByRole('listitem').filter({ hasText: 'Advertised address' });
   await row.getByRole('link', { name: 'Open the setting' }).click();

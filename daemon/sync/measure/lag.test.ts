@@ -34,13 +34,13 @@ describe('the delay', () => {
     }
   });
 
-  it('keeps the last sample when the window has become empty', async () => {
+  it('keeps the last sample when the window has become empty', () => {
     const clock = new VirtualClock();
     const meter = new LagMeter(clock);
     const lastSampleMs = clock.nowMs();
     meter.add({ lagMs: 42, spreadMs: 0, clockErrorMs: 0 });
     expect(meter.figures().lastMs).toBeUndefined();
-    await clock.advance(600_000);
+    clock.advance(600_000);
     expect(meter.figures()).toMatchObject({ p50Ms: undefined, lastMs: 42, lastSampleMs });
   });
 
