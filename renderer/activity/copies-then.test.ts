@@ -40,9 +40,10 @@ describe('the copies of then', () => {
     expect(thereAt(550).sort()).toEqual(there(550));
   });
 
-  const daemonWith = (missingReplicas: [], entries: readonly Activity[]) => ({
+  const daemonWith = (entries: readonly Activity[]) => ({
     activity: ({ limit, beforeMs = Infinity }: { limit: number; beforeMs?: number | undefined }) =>
       Promise.resolve({
+        missingReplicas: [],
         entries: entries.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit),
       }),
     instances: () => {
