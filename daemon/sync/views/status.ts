@@ -125,7 +125,8 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const { view } = sources.state;
   // Whoever retires a site waits for its aliases, too.
   const copies = view.copiesOf(cluster) - (peer.isClosed ? 0 : view.aliasesOf(cluster));
-  const pause = sources.state.peers.pauseOf(cluster);
+  // A withdrawal overrides a pause, which is in force again afterwards.
+  const pause = peer.closed === 'retired' ? undefined : sources.state.peers.pauses.of(cluster);
   const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
   const { merged, unchecked, impairedExample, renamedExample } =
     sources.consumerViews.countsOf(cluster);

@@ -150,7 +150,13 @@ function unrecovered({ sites }: Model, view: View): readonly Finding[] {
     const isAboutOutsider = other
       ? other.standing !== 'member'
       : code === 'pool-key-mismatch' && !sites.every(isMember);
-    if (!isAboutOutsider) findings.push(findingAt(view, `stuck:${code}`, text, other));
+    // The last release has no other way to show a pause of both directions.
+    const isAboutPause =
+      site.isReleased &&
+      text.includes('has paused the export') &&
+      other?.decisions.some(({ pausedBoth = [] }) => pausedBoth.length > 0) === true;
+    if (!isAboutOutsider && !isAboutPause)
+      findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;
 }
