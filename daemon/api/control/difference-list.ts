@@ -72,7 +72,7 @@ export function compareSites(
     const expected = kinds.join(', ');
     throw wrongArgument('except', wrong, expected);
   }
-  const status = sites.status();
+  const status = sites.status(isStrict || cluster !== '');
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
   const { unexported = [] } = status;
   const isOwnAsked = cluster === '' || (cluster === status.cluster && unexported.length > 0);

@@ -29,7 +29,7 @@ export function closeSite(
 }
 
 function requireClosable({ engine, sites, identity }: ControlBackend, cluster: string): void {
-  const { peers, retired = [] } = sites.status();
+  const { peers, retired = [] } = sites.status(true);
   const peer = peers.find((each) => each.cluster === cluster);
   if (peer?.link === 'connected') throw new SyncerError('request.site-connected', { cluster });
   const isKnown =

@@ -10,6 +10,7 @@ import { directoryWith, type Sources } from '../../mesh/directory/directory.fixt
 import { withDialsOut } from '../../mesh/directory/tags.ts';
 import type { LinksStatus, Member } from '../../mesh/directory/types.ts';
 import type { Incident } from '../../model/incident.ts';
+import { because } from '../../model/reason.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
@@ -24,6 +25,7 @@ interface Situation {
   readonly expected?: readonly string[];
   readonly peers?: readonly Partial<PeerStatus>[];
   readonly retired?: readonly string[];
+  readonly awayUntilMs?: ReadonlyMap<string, number>;
   readonly members?: readonly Member[];
   readonly incidents?: readonly Partial<Incident>[];
   readonly links?: Partial<LinksStatus>;
@@ -46,6 +48,7 @@ function start(situation: Situation) {
       status: () =>
         syncStatus({
           retired,
+          awayUntilMs: situation.awayUntilMs ?? new Map(),
           peers: peers.map((one) => peerStatus({ lastHeardMs: clock.nowMs(), ...one })),
         }),
       incidents: (situation.incidents ?? []) as Incident[],
@@ -138,6 +141,37 @@ describe('a site in the member list that is not heard', () => {
     const { backend, clock } = start({ expected, ...situation });
     clock.advance(60_000);
     expect(viewState(backend).summary?.overall).toBe('in-sync');
+  });
+});
+
+describe('a stopped site without copies, after our restart', () => {
+  const expected = ['shanghai', 'lab'];
+  const sinceMs = new VirtualClock().nowMs() - 3_600_000;
+  const untilMs = sinceMs + 7_200_000;
+  const reason = because('said-goodbye');
+  const incidents = [
+    { kind: 'away', cluster: 'lab', fromMs: sinceMs, times: 1, reason, counters: {} } as const,
+  ];
+  const report = { cluster: 'lab', state: 'left', sinceMs } as const;
+  const absence = { sinceMs, untilMs };
+
+  it.each<[string, Situation, readonly string[]]>([
+    ['said goodbye to us', { incidents }, ['peer-stopped']],
+    ['said goodbye to another site', { peers: [{ links: [report] }] }, ['peer-stopped']],
+    ['told us its return', { incidents, awayUntilMs: new Map([['lab', untilMs]]) }, ['peer-away']],
+    [
+      'told another site its return',
+      { peers: [{ links: [{ ...report, absence }] }] },
+      ['peer-away'],
+    ],
+    ['was retired', { incidents, retired: ['lab'] }, []],
+  ])('keeps its condition if it %s', (_, situation, codes) => {
+    const { backend } = start({ expected, ...situation });
+    const { conditions } = viewState(backend, true).summary!;
+    expect(conditions.filter(({ subject }) => subject === 'lab')).toMatchObject(
+      codes.map((code) => ({ code, sinceMs })),
+    );
+    expect(viewState(backend, false).peers?.peers).toHaveLength(1);
   });
 });
 

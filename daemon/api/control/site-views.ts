@@ -7,13 +7,14 @@ import { privateNetworkOf } from '../../model/network.ts';
 import type { PrivateCopies } from '../../monitor/health/input.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
+import { byOurClock } from '../../sync/peers/reported-imports.ts';
 import { hostOf } from '../../sync/rules/address-scope.ts';
 import type { PeerStatus, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { networksOf, rewriteRuleLine } from './rewrite-proposal.ts';
 
 export interface SiteViews {
-  /** Returns the status of the engine, with the sites of a closed pool that it has not heard. */
-  status(): SyncStatus;
+  /** Returns the status of the engine, with the sites of a closed pool that it has not heard. Stopped ones need `withStopped`. */
+  status(withStopped?: boolean): SyncStatus;
   routes(): Routes;
   admissions: Directory['admissions'];
   privateCopies(sync?: SyncStatus, routes?: Routes): readonly PrivateCopies[];
@@ -56,7 +57,8 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   };
 
   const views: SiteViews = {
-    status: () => withUnheard(withExpelled(engine.status(), sources), sources),
+    status: (withStopped = false) =>
+      withUnheard(withExpelled(engine.status(), sources), sources, withStopped),
     routes: () => sources.directory.routes(),
     admissions: () => sources.directory.admissions(),
     privateCopies: (sync = engine.status(), routes = views.routes()) =>
@@ -84,24 +86,44 @@ function withExpelled(sync: SyncStatus, { directory }: SiteViewSources): SyncSta
   return { ...sync, peers };
 }
 
-/** These rows are for people only, so nothing is decided because of them. Sites that have left or were retired get none. */
-function withUnheard(sync: SyncStatus, { directory, engine }: SiteViewSources): SyncStatus {
+/** These rows are for people only, so nothing is decided because of them. Retired sites get none. */
+function withUnheard(
+  sync: SyncStatus,
+  { directory, engine }: SiteViewSources,
+  withStopped: boolean,
+): SyncStatus {
   const known = new Set([...sync.peers.map(({ cluster }) => cluster), ...(sync.retired ?? [])]);
   const unknown = directory.expected.filter((name) => !known.has(name));
   if (unknown.length === 0) return sync;
   const away = [
-    ...engine.incidents.filter(({ kind, toMs }) => kind === 'away' && toMs === undefined),
-    ...sync.peers.flatMap(({ link, links = [] }) =>
-      links.filter(({ state }) => link === 'connected' && state === 'left'),
-    ),
+    ...engine.incidents
+      .filter(({ kind, toMs }) => kind === 'away' && toMs === undefined)
+      .map(({ cluster, fromMs }) => ({
+        cluster,
+        sinceMs: fromMs,
+        untilMs: sync.awayUntilMs?.get(cluster),
+      })),
+    ...sync.peers
+      .flatMap(({ link, links, clockOffsetMs = 0 }) =>
+        link === 'connected' ? byOurClock(links, clockOffsetMs) : [],
+      )
+      .filter(({ state }) => state === 'left')
+      .map(({ cluster, sinceMs, absence }) => ({ cluster, sinceMs, untilMs: absence?.untilMs })),
   ];
   const hasLeft = ({ name, syncers }: SiteEntry): boolean =>
     syncers.length > 0
       ? syncers.every(({ status }) => status === 'left')
       : away.some(({ cluster }) => cluster === name);
   const unheard = [...directory.sites().values()]
-    .filter((site) => unknown.includes(site.name) && !hasLeft(site))
-    .map(({ name, admission }) => unheardPeer(name, admission.sinceMs));
+    .filter((site) => unknown.includes(site.name) && (withStopped || !hasLeft(site)))
+    .map((site): PeerStatus => {
+      const peer = unheardPeer(site.name, site.admission.sinceMs);
+      if (!hasLeft(site)) return peer;
+      const stops = away.filter(({ cluster }) => cluster === site.name);
+      const ends = stops.flatMap(({ untilMs }) => untilMs ?? []);
+      const awayUntilMs = ends.length === 0 ? undefined : Math.max(...ends);
+      return { ...peer, link: 'left', sinceMs: (stops[0] ?? peer).sinceMs, awayUntilMs };
+    });
   return { ...sync, peers: [...sync.peers, ...unheard] };
 }
 

@@ -32,7 +32,7 @@ import type { ControlBackend, ExportStatus } from './ports.ts';
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend, isStrict = backend.isStrict): State {
   const nowMs = backend.clock.nowMs();
-  const sync = backend.sites.status();
+  const sync = backend.sites.status(isStrict);
   const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
   return {
@@ -68,7 +68,7 @@ export function conditionsOf(
   backend: ControlBackend,
   {
     isStrict = backend.isStrict,
-    sync = backend.sites.status(),
+    sync = backend.sites.status(isStrict),
     nowMs = backend.clock.nowMs(),
     routes = backend.sites.routes(),
   } = {},

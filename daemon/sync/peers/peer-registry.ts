@@ -92,6 +92,10 @@ export class PeerRegistry {
     return this.#peers;
   }
 
+  get awayUntilMs(): ReadonlyMap<string, number> {
+    return this.#away;
+  }
+
   /** Returns the state of a peer, created on first use. */
   get(cluster: string): PeerState {
     let peer = this.#peers.get(cluster);

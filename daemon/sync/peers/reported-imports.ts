@@ -32,7 +32,8 @@ export function learnDepartures(peers: ReadonlyMap<string, PeerState>, nowMs: nu
     streamState === 'connected' ? 'heard' : 'unheard',
   );
   if (unheard.length === 0) return;
-  const bySubject = Map.groupBy(heard.flatMap(byOurClock), ({ cluster }) => cluster);
+  const all = heard.flatMap(({ health, clockOffsetMs }) => byOurClock(health.links, clockOffsetMs));
+  const bySubject = Map.groupBy(all, ({ cluster }) => cluster);
   for (const peer of unheard) {
     const reports = bySubject.get(peer.cluster) ?? [];
     const isRunning = reports.some(({ state }) => state === 'connected');
@@ -46,11 +47,11 @@ export function learnDepartures(peers: ReadonlyMap<string, PeerState>, nowMs: nu
   }
 }
 
-function byOurClock({
-  health: { links = [] },
-  clockOffsetMs,
-}: PeerState): readonly ReportedImport[] {
-  if (clockOffsetMs === undefined) return [];
+export function byOurClock(
+  links: readonly ReportedImport[] | undefined,
+  clockOffsetMs: number | undefined,
+): readonly ReportedImport[] {
+  if (links === undefined || clockOffsetMs === undefined) return [];
   // In whole seconds, so that a time does not change with each measurement.
   const ours = (theirMs: number): number => theirMs - Math.round(clockOffsetMs / 1_000) * 1_000;
   return links.map(({ absence, ...report }) => ({

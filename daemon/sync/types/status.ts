@@ -132,6 +132,8 @@ export interface SyncStatus {
   readonly withdrawn?: boolean;
   /** Sites that a person has closed and that have not connected since. */
   readonly retired?: readonly string[];
+  /** The stored ends of announced absences, also of sites that `peers` lacks after a restart. */
+  readonly awayUntilMs?: ReadonlyMap<string, number>;
   /** All services of the registry. Their versions count as one. */
   readonly serviceNames?: number;
   readonly nativeServices: number;

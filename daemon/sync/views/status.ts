@@ -73,6 +73,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     pausedUntilMs: peers.pauses.all?.untilMs,
     withdrawn: peers.withdrawn,
     retired: peers.retired,
+    awayUntilMs: peers.awayUntilMs,
     serviceNames: view.serviceNames,
     nativeServices,
     nativeInstances: view.nativeInstances,
