@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import * as wire from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { packBytes } from '../support/compact-strings.ts';
 import {
   decodeInstance,
@@ -9,6 +10,7 @@ import {
   RecordError,
 } from './record-codec.ts';
 import type { Instance, Service } from './service.ts';
+import { uncopiedKey } from './stamp.ts';
 
 const stringMap = fc.dictionary(fc.string(), fc.string(), { noNullPrototype: true });
 
@@ -98,6 +100,20 @@ describe('record codec', () => {
     fc.assert(
       fc.property(instance, (value) => {
         expect(decodeInstance(encodeInstance(value))).toEqual(value);
+      }),
+    );
+  });
+
+  it('keeps the names of uncopied fields out of the properties that older versions copy', () => {
+    const properties = { [uncopiedKey]: 'labels' };
+    fc.assert(
+      fc.property(service, instance, (oneService, oneInstance) => {
+        const ofService = encodeService({ ...oneService, properties });
+        const ofInstance = encodeInstance({ ...oneInstance, properties });
+        expect(wire.Service.decode(ofService).properties).toEqual([]);
+        expect(wire.Instance.decode(ofInstance).properties).toEqual([]);
+        expect(decodeService(ofService)).toEqual({ ...oneService, properties });
+        expect(decodeInstance(packBytes(ofInstance))).toEqual({ ...oneInstance, properties });
       }),
     );
   });

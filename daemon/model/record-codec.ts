@@ -9,6 +9,7 @@ import {
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { sharedText, textWithin, unpackBytes } from '../support/compact-strings.ts';
 import type { HealthCheck, Instance, InstanceStatus, Service, StringMap } from './service.ts';
+import { uncopiedKey, withoutUncopied } from './stamp.ts';
 
 /** Thrown for an invalid payload; `message` names the field and its value. */
 export class RecordError extends Error {
@@ -23,7 +24,8 @@ export function encodeService(service: Service): Uint8Array {
     ServiceMessage.fromPartial({
       ...service,
       framework: service.framework,
-      properties: pairs(service.properties),
+      properties: pairs(withoutUncopied(service.properties)),
+      notCopied: service.properties[uncopiedKey],
       tags: pairs(service.tags),
       schemas: [...service.schemas],
       paths: service.paths.map(({ path, property }) => ({ path, property: pairs(property) })),
@@ -33,13 +35,13 @@ export function encodeService(service: Service): Uint8Array {
 
 /** Returns the service in `payload`; throws `RecordError`. */
 export function decodeService(payload: Uint8Array): Service {
-  const message = parse('service', () => ServiceMessage.decode(payload));
+  const { notCopied, ...message } = parse('service', () => ServiceMessage.decode(payload));
   if (message.serviceId === '' || message.name === '') {
     throw new RecordError(`service record without ${message.serviceId === '' ? 'id' : 'name'}`);
   }
   return {
     ...message,
-    properties: map(message.properties),
+    properties: properties(message.properties, notCopied),
     tags: map(message.tags),
     schemas: message.schemas.map(({ id, summary, text }) => ({ id, summary, text })),
     paths: message.paths.map(({ path, property }) => ({ path, property: map(property) })),
@@ -58,7 +60,8 @@ export function encodeInstance(instance: Instance): Uint8Array {
     status,
     version,
     endpoints: endpoints as string[],
-    properties: pairs(instance.properties),
+    properties: pairs(withoutUncopied(instance.properties)),
+    notCopied: instance.properties[uncopiedKey],
     healthCheck: instance.healthCheck,
     dataCenterInfo: instance.dataCenterInfo,
   }).finish();
@@ -77,13 +80,15 @@ export function decodeInstance(payload: Uint8Array | string): Instance {
     );
   }
   return {
-    ...message,
     serviceId: sharedText(message.serviceId),
-    version: sharedText(message.version),
+    instanceId: message.instanceId,
+    endpoints: message.endpoints,
+    hostName: message.hostName,
     status: instanceStatus(message.status),
-    properties: map(message.properties),
+    properties: properties(message.properties, message.notCopied),
     healthCheck: message.healthCheck === undefined ? undefined : healthCheck(message.healthCheck),
     dataCenterInfo: message.dataCenterInfo,
+    version: sharedText(message.version),
   };
 }
 
@@ -132,6 +137,10 @@ function pairs(values: StringMap): Pair[] {
   return Object.keys(values)
     .sort()
     .map((key) => ({ key, value: values[key] ?? '' }));
+}
+
+function properties(list: readonly Pair[], notCopied: string | undefined): StringMap {
+  return map(notCopied === undefined ? list : [...list, { key: uncopiedKey, value: notCopied }]);
 }
 
 function map(list: readonly Pair[]): StringMap {

@@ -20,6 +20,9 @@ export const stampKeys = {
   canary: 'syncer-canary',
 } as const;
 
+/** Names the fields of an original that no copy gets (registry/codec/uncopied-fields.ts). It is written to no registry. */
+export const uncopiedKey = 'syncer-not-copied';
+
 const allKeys = new Set<string>(Object.values(stampKeys));
 
 /** Where a copy comes from. */
@@ -66,7 +69,7 @@ export function stampInstance(
   health: HealthCheck | undefined,
 ): StringMap {
   return {
-    ...properties,
+    ...withoutUncopied(properties),
     [stampKeys.originCluster]: stamp.originCluster,
     [stampKeys.originService]: stamp.originService,
     [stampKeys.originInstance]: stamp.originInstance,
@@ -93,7 +96,13 @@ export function stampAdopted(instance: Instance, origin: InstanceStamp): Instanc
 
 /** Returns the properties for a service that we create, marked as ours. */
 export function stampService(properties: StringMap, originCluster: string): StringMap {
-  return { ...properties, [stampKeys.originCluster]: originCluster };
+  return { ...withoutUncopied(properties), [stampKeys.originCluster]: originCluster };
+}
+
+export function withoutUncopied(properties: StringMap): StringMap {
+  if (properties[uncopiedKey] === undefined) return properties;
+  const { [uncopiedKey]: _fields, ...rest } = properties;
+  return rest;
 }
 
 /** Returns the properties without a stamp, as an application wrote them. */

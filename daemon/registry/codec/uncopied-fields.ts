@@ -3,27 +3,20 @@
 import type { ViewDifference } from '../../model/consumer-view.ts';
 import { because } from '../../model/reason.ts';
 import type { StringMap } from '../../model/service.ts';
+import { uncopiedKey } from '../../model/stamp.ts';
 
-const fieldsKey = 'syncer-not-copied';
 /** The named ports of a Consul instance besides its default one: `grpc:9090,admin:9901`. */
 export const namedPortsKey = 'consul-ports';
 
 /** Returns the property that names the fields in use, by their names in the registry; nothing if none is. */
 export function uncopiedProperty(inUse: Readonly<Record<string, boolean>>): StringMap {
   const fields = Object.keys(inUse).filter((field) => inUse[field]);
-  return fields.length === 0 ? {} : { [fieldsKey]: fields.join(',') };
-}
-
-/** The property is for the syncer, and its change is no reason to write a copy again. */
-export function withoutUncopied(properties: StringMap): StringMap {
-  if (properties[fieldsKey] === undefined) return properties;
-  const { [fieldsKey]: _fields, ...rest } = properties;
-  return rest;
+  return fields.length === 0 ? {} : { [uncopiedKey]: fields.join(',') };
 }
 
 /** Consumers of another kind of registry read none of these fields, but they lack the ports, too. */
 export function uncopiedDifferences(
-  { [fieldsKey]: fields, [namedPortsKey]: ports }: StringMap,
+  { [uncopiedKey]: fields, [namedPortsKey]: ports }: StringMap,
   isSameKind: boolean,
 ): readonly ViewDifference[] {
   const found: ViewDifference[] = [];

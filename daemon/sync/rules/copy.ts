@@ -4,8 +4,13 @@ import { hash } from 'node:crypto';
 import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
-import { stampInstance, stampKeys, withoutStamp, type InstanceStamp } from '../../model/stamp.ts';
-import { withoutUncopied } from '../../registry/codec/uncopied-fields.ts';
+import {
+  stampInstance,
+  stampKeys,
+  withoutStamp,
+  withoutUncopied,
+  type InstanceStamp,
+} from '../../model/stamp.ts';
 import { hash52 } from '../../support/hash.ts';
 import { ownText } from '../../support/compact-strings.ts';
 import { rewriteEndpoints } from './rewrites.ts';
@@ -66,7 +71,7 @@ export function buildCopy(original: Instance, options: CopyOptions): Instance {
       }),
     status: options.quarantined ? 'OUTOFSERVICE' : original.status,
     properties: stampInstance(
-      withoutUncopied(rewritten.properties),
+      rewritten.properties,
       {
         originCluster: options.cluster,
         originService: original.serviceId,
@@ -149,7 +154,7 @@ function hashService(service: Service): number {
   return hash52(
     encodeService({
       ...blankService,
-      properties: withoutStamp(service.properties),
+      properties: withoutStamp(withoutUncopied(service.properties)),
       tags: service.tags,
       schemas,
     }),

@@ -624,6 +624,8 @@ export interface Service {
   tags: Pair[];
   schemas: Schema[];
   paths: Path[];
+  /** As in `Instance`. */
+  notCopied?: string | undefined;
 }
 
 export interface Framework {
@@ -657,6 +659,11 @@ export interface Instance {
   healthCheck: HealthCheck | undefined;
   dataCenterInfo: DataCenterInfo | undefined;
   version: string;
+  /**
+   * The registry's names of fields that no copy gets, with commas. Not among the properties, because versions up to
+   * 0.2.0 would write it into their copies, and again with each change.
+   */
+  notCopied?: string | undefined;
 }
 
 export interface HealthCheck {
@@ -5609,6 +5616,7 @@ function createBaseService(): Service {
     tags: [],
     schemas: [],
     paths: [],
+    notCopied: undefined,
   };
 }
 
@@ -5664,6 +5672,9 @@ export const Service: MessageFns<Service> = {
     }
     for (const v of message.paths) {
       Path.encode(v!, writer.uint32(138).fork()).join();
+    }
+    if (message.notCopied !== undefined) {
+      writer.uint32(146).string(message.notCopied);
     }
     return writer;
   },
@@ -5817,6 +5828,14 @@ export const Service: MessageFns<Service> = {
             message.paths.push(Path.decode(reader, reader.uint32()));
             continue;
           }
+          case 18: {
+            if (tag !== 146) {
+              break;
+            }
+
+            message.notCopied = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5853,6 +5872,7 @@ export const Service: MessageFns<Service> = {
     message.tags = object.tags?.map((e) => Pair.fromPartial(e)) || [];
     message.schemas = object.schemas?.map((e) => Schema.fromPartial(e)) || [];
     message.paths = object.paths?.map((e) => Path.fromPartial(e)) || [];
+    message.notCopied = object.notCopied ?? undefined;
     return message;
   },
 };
@@ -6148,6 +6168,7 @@ function createBaseInstance(): Instance {
     healthCheck: undefined,
     dataCenterInfo: undefined,
     version: "",
+    notCopied: undefined,
   };
 }
 
@@ -6179,6 +6200,9 @@ export const Instance: MessageFns<Instance> = {
     }
     if (message.version !== "") {
       writer.uint32(74).string(message.version);
+    }
+    if (message.notCopied !== undefined) {
+      writer.uint32(82).string(message.notCopied);
     }
     return writer;
   },
@@ -6268,6 +6292,14 @@ export const Instance: MessageFns<Instance> = {
             message.version = reader.string();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.notCopied = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6298,6 +6330,7 @@ export const Instance: MessageFns<Instance> = {
       ? DataCenterInfo.fromPartial(object.dataCenterInfo)
       : undefined;
     message.version = object.version ?? "";
+    message.notCopied = object.notCopied ?? undefined;
     return message;
   },
 };
