@@ -239,6 +239,8 @@ export class ConsumerViews {
     const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
     const lost = [
       ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
+      // Access lists concern consumers of every kind.
+      ...uncopiedDifferences(contribution.exported.properties, true),
       ...(driver.ignoresCase === true || lowersCase(driver.kind) ? [] : lostSpelling(contribution)),
     ];
     const view = { name, differences: [...differences, ...lost].sort(bySeverity) };

@@ -166,6 +166,8 @@ export const sliceShape = z.object({
       hostname: z.string().nullish(),
       nodeName: z.string().nullish(),
       zone: z.string().nullish(),
+      /** Only their presence matters. */
+      hints: z.object({}).nullish(),
       targetRef: z.object({ kind: z.string().optional(), name: z.string().optional() }).nullish(),
     }),
   ),

@@ -31,6 +31,8 @@ export interface DumpedTenant {
   readonly summaries: ReadonlyMap<string, string>;
   /** `serviceId/instanceId` of every instance. */
   readonly instances: ReadonlySet<string>;
+  /** The ids of the services with a blacklist or a whitelist. */
+  readonly restricted: ReadonlySet<string>;
 }
 
 /**
@@ -55,7 +57,9 @@ export function readDump(cache: Readonly<Record<string, unknown>>, tenant: Tenan
   for (const { parts } of elements(cache.instances, 'files', tenant, 2)) {
     instances.add(parts.join('/'));
   }
-  return { tags, summaries, instances };
+  const rules = [...elements(cache.serviceRules, 'rules', tenant, 2)];
+  const restricted = new Set(rules.map(({ parts }) => parts[0] ?? ''));
+  return { tags, summaries, instances, restricted };
 }
 
 /**

@@ -3,7 +3,9 @@
 // dump or our own write shows that they may have changed, and in a slow sweep.
 
 import { isDeepStrictEqual } from 'node:util';
+import { uncopiedKey } from '../../../model/stamp.ts';
 import type { CacheView, Group, InformerContext, PageOutput, Page } from '../../assemble.ts';
+import { uncopiedProperty } from '../../codec/uncopied-fields.ts';
 import { eachLimited, untilError } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
@@ -65,6 +67,7 @@ export class ServiceCatalog {
   #sweep: Iterator<string, undefined> = this.#services.keys();
   #sweeps = 0;
   #summaries: DumpedTenant['summaries'] | undefined;
+  #restricted: DumpedTenant['restricted'] = new Set();
 
   constructor(
     tenant: Tenant,
@@ -193,9 +196,11 @@ export class ServiceCatalog {
     const { cache } = this;
     const before = this.#summaries ?? dumped.summaries;
     this.#summaries = dumped.summaries;
-    for (const serviceId of this.#services.keys()) {
-      const tags = cache.service(serviceId)?.tags ?? {};
+    this.#restricted = dumped.restricted;
+    for (const [serviceId, { listed }] of this.#services) {
+      const { tags = {}, properties = {} } = cache.service(serviceId) ?? {};
       const isSame =
+        properties[uncopiedKey] === this.#propertiesOf(listed)[uncopiedKey] &&
         before.get(serviceId) === dumped.summaries.get(serviceId) &&
         equalMaps(tags, dumped.tags.get(serviceId) ?? {});
       if (!isSame) this.#dirty.add(serviceId);
@@ -206,6 +211,11 @@ export class ServiceCatalog {
     for (const key of dumped.instances) {
       if (cache.get(key) === undefined) this.resetRevision(key.slice(0, key.indexOf('/')));
     }
+  }
+
+  #propertiesOf({ serviceId, properties }: ListedService): ListedService['properties'] {
+    if (!this.#restricted.has(serviceId)) return properties;
+    return { ...properties, ...uncopiedProperty({ 'blacklist/whitelist': true }) };
   }
 
   /** Whether a schema text of this service may change without a sign in the dump. */
@@ -290,7 +300,8 @@ export class ServiceCatalog {
     }
     this.#services.set(serviceId, { listed, name });
     if (!this.#listedIds.has(serviceId)) this.#equalsList = false;
-    const services = [restoreService({ ...fields, tags, schemas })];
+    const properties = this.#propertiesOf(listed);
+    const services = [restoreService({ ...fields, properties, tags, schemas })];
     output.emit({ database: { tenant }, requestedMs, services });
   }
 

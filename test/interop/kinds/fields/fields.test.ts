@@ -50,7 +50,8 @@ async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
 }
 
 for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]) {
-  const { kind, missing, named, exempt } = each;
+  const { kind, missing, named, limits = [], exempt } = each;
+  const absent = [...Object.keys(named), ...limits].sort();
   it.skipIf(missing !== undefined)(
     `every field at ${kind} arrives or is named${skipNote(missing)}`,
     { timeout: 900_000 },
@@ -73,10 +74,10 @@ for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]
         const lost = original.filter(([path, value]) => copy.get(path) !== value);
         return {
           unfilled: original.filter(([, value]) => (value ?? '') === '').map(([path]) => path),
-          lost: [...new Set(lost.map(([path]) => among(Object.keys(named), path) ?? path))].sort(),
+          lost: [...new Set(lost.map(([path]) => among(absent, path) ?? path))].sort(),
         };
       };
-      await expect.poll(compare, limit).toEqual({ unfilled: [], lost: Object.keys(named).sort() });
+      await expect.poll(compare, limit).toEqual({ unfilled: [], lost: absent });
       const diff = async () => (await askSyncer(dataDir, ['diff'])).out;
       const words = Object.values(named);
       for (const word of words.length === 0 ? ['equal'] : words)

@@ -34,8 +34,6 @@ const service = {
 const placement = {
   hostname: 'orders-0',
   nodeName: 'node',
-  zone: 'north-1',
-  hints: { forZones: [{ name: 'north-1' }] },
   targetRef: { kind: 'Pod', name: 'orders-0' },
 };
 const slice = {
@@ -45,6 +43,8 @@ const slice = {
   endpoints: [
     {
       ...placement,
+      zone: 'north-1',
+      hints: { forZones: [{ name: 'north-1' }] },
       addresses: ['192.0.2.7'],
       conditions: { ready: true, serving: true, terminating: false },
     },
@@ -65,7 +65,11 @@ const named = [
 export const kubernetes: FieldCase = {
   kind: 'kubernetes',
   missing: kubernetesMissing,
-  named: Object.fromEntries(named.map((field) => [field, field])),
+  named: {
+    ...Object.fromEntries(named.map((field) => [field, field])),
+    'slice.endpoints.0.zone': 'zone',
+    'slice.endpoints.0.hints': 'hints',
+  },
   exempt: {
     'identifies the entry': ['slice.metadata'],
     'belongs to its cluster': [

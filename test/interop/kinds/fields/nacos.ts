@@ -1,4 +1,4 @@
-// Every field of an instance at Nacos, as its clients get it.
+// Every field of an instance at Nacos, as its clients get it, and the settings of its service.
 
 import { fastLists, startNacos } from '../../nacos/nacos-server.ts';
 import { nacosMissing } from '../../servers/servers.ts';
@@ -27,11 +27,20 @@ const instance = {
   ephemeral: 'true',
   metadata: JSON.stringify(metadata),
 };
+const settings = {
+  ...service,
+  ephemeral: 'true',
+  protectThreshold: '0.5',
+  selector: JSON.stringify({ type: 'label', expression: 'CONSUMER.label.a = PROVIDER.label.a' }),
+  metadata: JSON.stringify({ owner: 'shop' }),
+};
 
 export const nacos: FieldCase = {
   kind: 'nacos',
   missing: nacosMissing,
   named: {},
+  // No list has the first two, so they would take a request for each service. No lookup returns the third.
+  limits: ['service.protectThreshold', 'service.selector', 'service.metadata'],
   exempt: {
     'the lease of a copy is the syncer’s': [
       ...['instanceHeartBeatInterval', 'instanceHeartBeatTimeOut', 'ipDeleteTimeout'],
@@ -49,15 +58,23 @@ export const nacos: FieldCase = {
           `${servers[0].url}/v3/client/ns/instance`,
           new URLSearchParams(instance),
         );
+        await send('PUT', `${servers[0].url}/v3/admin/ns/service`, new URLSearchParams(settings));
       },
       async read(side) {
         const query = new URLSearchParams({
           ...service,
           clusterName: instance.clusterName,
         }).toString();
-        return (
-          await get<{ data: unknown[] }>(`${servers[side].url}/v3/client/ns/instance/list?${query}`)
-        ).data[0];
+        const { url } = servers[side];
+        const found = await get<{ data: object[] }>(`${url}/v3/client/ns/instance/list?${query}`);
+        const { data } = await get<{ data: Record<string, unknown> }>(
+          `${url}/v3/admin/ns/service?${query}`,
+        );
+        const { protectThreshold, selector } = data;
+        return {
+          ...found.data[0],
+          service: { protectThreshold, selector, metadata: data.metadata },
+        };
       },
     };
   },

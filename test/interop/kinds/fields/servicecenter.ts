@@ -3,14 +3,17 @@
 import { fullInstance, fullService } from '../../../e2e/full-content.ts';
 import { startApplications } from '../../../support/application.ts';
 import { registryUnavailable, startRegistry } from '../../../support/registry.ts';
-import { get, type FieldCase } from './pair.ts';
+import { get, send, type FieldCase } from './pair.ts';
 
 const times = ['timestamp', 'modTimestamp'];
+/** The lab has no blacklists. */
+const isReal = registryUnavailable('servicecenter') === undefined;
+const rules = [{ ruleType: 'BLACK', attribute: 'ServiceName', pattern: 'stranger' }];
 
 export const servicecenter: FieldCase = {
   kind: 'servicecenter',
   missing: undefined,
-  named: { hidden: 'invisible' },
+  named: { hidden: 'invisible', ...(isReal && { rules: 'blacklist' }) },
   exempt: {
     'identifies the entry': [
       ...['serviceId', ...times].map((field) => `service.${field}`),
@@ -19,7 +22,7 @@ export const servicecenter: FieldCase = {
     'the lease of a copy is the syncer’s': ['instance.healthCheck'],
   },
   async start(own) {
-    const kind = registryUnavailable('servicecenter') === undefined ? 'servicecenter' : 'lab';
+    const kind = isReal ? 'servicecenter' : 'lab';
     const start = async (appId: string) => {
       const { url } = own(await startRegistry(kind));
       const applications = startApplications(url);
@@ -35,11 +38,13 @@ export const servicecenter: FieldCase = {
     return {
       sites: sites.map(({ url }) => ({ address: url })),
       async register() {
-        const { applications } = sites[0];
-        await applications.instance(await applications.service(fullService), {
-          ...fullInstance,
-          status: 'UP',
-        });
+        const { applications, url } = sites[0];
+        const payment = await applications.service(fullService);
+        if (isReal)
+          await send('POST', `${url}/v4/default/registry/microservices/${payment}/rules`, {
+            rules,
+          });
+        await applications.instance(payment, { ...fullInstance, status: 'UP' });
         const ledger = await applications.service({
           serviceName: 'ledger',
           appId: 'bank',
@@ -63,6 +68,7 @@ export const servicecenter: FieldCase = {
           ...(await get<object>(service)),
           ...(await get<object>(`${service}/tags`)),
           ...(await get<object>(`${service}/schemas?withSchema=1`)),
+          ...(isReal && (await get<object>(`${service}/rules`))),
           hidden: (await find('bank', 'ledger')) === undefined,
         };
       },

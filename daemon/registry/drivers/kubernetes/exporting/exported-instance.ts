@@ -173,7 +173,7 @@ function instanceWith(
     status,
     properties: {
       ...consul?.properties,
-      ...uncopiedOf(service),
+      ...uncopiedOf(service, pod),
       ...(text !== '' && { [serviceProperty]: text }),
     },
     healthCheck: undefined,
@@ -183,7 +183,7 @@ function instanceWith(
 
 const defaultAffinitySeconds = 10_800;
 
-function uncopiedOf({ metadata, spec }: ServiceObject): StringMap {
+function uncopiedOf({ metadata, spec }: ServiceObject, pod: SliceEndpoint | undefined): StringMap {
   const { timeoutSeconds = defaultAffinitySeconds } = spec.sessionAffinityConfig?.clientIP ?? {};
   return uncopiedProperty({
     // Most Services repeat their selector as a label.
@@ -194,6 +194,9 @@ function uncopiedOf({ metadata, spec }: ServiceObject): StringMap {
     sessionAffinityConfig: timeoutSeconds !== defaultAffinitySeconds,
     internalTrafficPolicy: spec.internalTrafficPolicy === 'Local',
     trafficDistribution: spec.trafficDistribution !== undefined,
+    // Proxies prefer near endpoints by these, but the same name may mean another zone in another cluster.
+    zone: pod?.zone != null,
+    hints: pod?.hints != null,
   });
 }
 
