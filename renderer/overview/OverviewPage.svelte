@@ -2,6 +2,7 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
+  import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
   import { verdictOf } from '../../proto/status/verdict.ts';
@@ -58,10 +59,13 @@
     if (holding.length !== 1) return undefined;
     return held.value?.sites.find(({ cluster }) => cluster === holding[0]?.name);
   });
+  /** The incidents stand directly below the verdict, which need not repeat them. */
+  const isListed = (text: Text): boolean =>
+    conditions.some((one) => JSON.stringify(one.text) === JSON.stringify(text));
   const detail = $derived(
     verdict?.tone === 'held' && heldSite !== undefined
       ? [causeText(heldSite)]
-      : (verdict?.detail ?? []),
+      : (verdict?.detail ?? []).filter((text) => !isListed(text)),
   );
 </script>
 

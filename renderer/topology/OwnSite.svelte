@@ -37,7 +37,8 @@
     const { dialsOut = false, uplink } = state.identity ?? {};
     if (uplink?.proxy !== undefined) return t('ui.topology.by-proxy');
     if (dialsOut) return t('ui.topology.dials-out');
-    return `${registryText(state.registry?.kind)} ${state.registry?.version ?? ''}`;
+    const { kind, version = '' } = state.registry ?? {};
+    return `${registryText(kind)} ${version === 'unknown' ? '' : version}`;
   });
 
   const count = (value: number | undefined): string =>

@@ -57,7 +57,7 @@ it.skipIf(missing !== undefined)(
     const page = await browser.newPage({ locale: 'en-GB' });
     page.setDefaultTimeout(flowPatienceMs);
     await page.goto(await syncer(daemon.dataDir, 'ui'));
-    await page.getByRole('heading', { name: 'Applications here cannot see work-orders' }).waitFor();
+    await page.getByRole('heading', { name: 'work-orders invisible here since' }).waitFor();
 
     const codeOf = async (line: string) => (await askSyncer(daemon.dataDir, line.split(' '))).code;
     for (const line of ['status --check', 'diff', 'why work-orders']) {

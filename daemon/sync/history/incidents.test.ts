@@ -34,6 +34,7 @@ const reasons: Readonly<Record<string, AuditEntry['reason']>> = {
   'removed:rule': because('excluded', { rule: 'no-lab' }),
   'started:stopped': because('ran-again', { time: { durationMs: 5_000 }, how: 'stopped' }),
   'started:restarted': because('ran-again', { time: { durationMs: 2_000 }, how: 'restarted' }),
+  'paused:both': because('both-directions', { direction: 'both' }),
   'origin-away': because('registry-away', { cause: 'unreachable', detail: 'none' }),
   silent: because('silent-for', { time: { durationMs: 5_000 } }),
   started: because('ran-again', { time: { durationMs: 40_000 }, how: 'ended' }),
@@ -257,4 +258,17 @@ describe('incidents', () => {
       'beijing silent from 04:50:00 to 04:51:00; 1 copy removed at 04:50:09; back at 04:51:01.',
     ]);
   });
+});
+
+it('does not tell a pause of both directions as one of the import', () => {
+  const incidents = new Incidents();
+  take(
+    incidents,
+    '0 paused -\n5 resumed -\n9 paused:both -\n12 resumed -\n15 paused -\n18 paused:both -',
+  );
+  expect(incidents.all.map(({ reason }) => reason.key === 'reason.both-directions')).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

@@ -202,9 +202,14 @@ export class Incidents {
     if (last !== undefined) {
       const { toMs, ...rest } = last;
       const { waits: waited, ...counters } = last.counters;
-      if (toMs === undefined && waited === undefined) return last;
+      if (toMs === undefined && waited === undefined) {
+        // A pause may be extended to both directions.
+        return textArgument(reason, 'direction') === undefined ? last : { ...last, reason };
+      }
       // Each start has its own story: a crash must not be told as the stop before it.
-      const isSame = textArgument(reason, 'how') === textArgument(last.reason, 'how');
+      const isSame = ['how', 'direction'].every(
+        (name) => textArgument(reason, name) === textArgument(last.reason, name),
+      );
       if (isSame && fromMs - (toMs ?? fromMs) < sameMs) {
         return { ...rest, counters, times: last.times + 1 };
       }
