@@ -4,7 +4,7 @@ import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replic
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
 import { createMoveFacts } from '../api/control/move/facts.ts';
 import { lookupSource } from '../api/control/peer-lookup.ts';
-import { consumerNames } from '../api/control/service-use.ts';
+import { consumerNames } from '../api/control/services/service-use.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
 import type { GuideParts } from '../ha/guide/parts.ts';

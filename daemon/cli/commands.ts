@@ -72,7 +72,7 @@ export const commands: readonly CommandEntry[] = [
   entry(
     'quarantine',
     '[options] <site>',
-    async () => (await import('./commands/quarantine.ts')).quarantineCommand,
+    async () => (await import('./commands/retire.ts')).quarantineCommand,
   ),
   entry(
     'activity',

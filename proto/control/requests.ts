@@ -2,11 +2,24 @@
 // the page also uses. The permission check, the contract of the page and the reference follow from this table.
 
 import * as z from 'zod';
-import type { ControlServiceService, HeldSelection } from '../gen/syncer/control/v1/control.ts';
+import type { ControlServiceService } from '../gen/syncer/control/v1/control.ts';
 import { parametersOf } from '../status/health.ts';
 import type { ProbeResult } from '../probes/result.ts';
 import { controlApi } from './api-version.ts';
 import { pauseDirections } from './pause-choices.ts';
+import {
+  body,
+  changes,
+  empty,
+  heldPage,
+  mapped,
+  name,
+  page,
+  rulesText,
+  selection,
+  selectionMessage,
+  sharing,
+} from './request-schemas.ts';
 import type { Role } from './roles.ts';
 
 type Methods = typeof ControlServiceService;
@@ -51,54 +64,6 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
 
 type MappedRoute<Request, Response> = Route<unknown, Request, Response> &
   Required<Pick<Route<unknown, Request>, 'toRequest'>>;
-
-const mapped = <Body, Request>(
-  schema: z.ZodType<Body>,
-  toRequest: (body: Body, version: string) => Request,
-) => ({ schema, toRequest });
-const body = <Shape extends z.ZodRawShape>(shape: Shape) => ({ schema: z.strictObject(shape) });
-
-const name = z.string().max(1024);
-const rulesText = z.string().max(1_048_576);
-const empty = body({});
-const page = z.strictObject({
-  offset: z.int().min(0),
-  limit: z.int().min(1).max(10_000),
-  sortBy: name,
-  descending: z.boolean(),
-});
-const changes = z
-  .array(z.strictObject({ key: name, valueJson: z.string().max(65_536).optional() }))
-  .max(1000);
-const sharing = z.strictObject({
-  direction: z.enum(['export', 'import']),
-  site: name,
-  share: z.boolean(),
-  name,
-  app: name.optional(),
-  environment: name.optional(),
-  version: name.optional(),
-});
-const heldPage = { cluster: name, text: name, offset: page.shape.offset, limit: page.shape.limit };
-const selection = z.union([
-  z.strictObject({ ids: z.array(name).max(100_000) }),
-  z.strictObject({ cluster: name }),
-  z.strictObject({ all: z.literal(true) }),
-  z.strictObject({
-    group: z.strictObject({
-      cluster: name,
-      originServiceIds: z.array(name).max(100_000),
-      heldUntilMs: z.number(),
-    }),
-  }),
-]);
-
-function selectionMessage(selected: z.infer<typeof selection>): HeldSelection {
-  if ('ids' in selected) return { which: { $case: 'ids', ids: { ids: selected.ids } } };
-  if ('cluster' in selected) return { which: { $case: 'cluster', cluster: selected.cluster } };
-  if ('group' in selected) return { which: { $case: 'group', group: selected.group } };
-  return { which: { $case: 'all', all: true } };
-}
 
 const probe = (kind: string) => ({
   ...mapped(z.strictObject({ address: name }), ({ address }) => ({ kind, address })),

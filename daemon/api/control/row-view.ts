@@ -25,7 +25,7 @@ import type {
   ServiceRow as ServiceRowMessage,
   Token as TokenMessage,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { ListedService } from './service-list.ts';
+import type { ListedService } from './services/service-list.ts';
 
 export function viewService(row: ListedService): ServiceRowMessage {
   return {

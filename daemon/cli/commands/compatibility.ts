@@ -11,7 +11,7 @@ import { errorsJson, printErrors } from '../problem-list.ts';
 import { printEffects } from '../rule-effects.ts';
 import { verdictOf } from '../running-config.ts';
 import type { Session } from '../session.ts';
-import { applyConfirmed } from './config-change.ts';
+import { applyConfirmed } from '../config/config-change.ts';
 
 export const compatibilityCommand: CommandSpec = {
   name: 'compatibility',

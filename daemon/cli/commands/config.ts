@@ -23,7 +23,7 @@ import { problemsJson, printNotices, printConfigProblems, refused } from '../pro
 import { runningConfig, runningValue, verdictOf, type RunningConfig } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
-import { accessTo, applyCommand, backCommand, setCommand } from './config-change.ts';
+import { accessTo, applyCommand, backCommand, setCommand } from '../config/config-change.ts';
 
 const checkCommand: CommandSpec = {
   name: 'check',

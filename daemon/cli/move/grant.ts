@@ -4,7 +4,7 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { exportKey, parseRuleValues } from '../../config/rule-values.ts';
 import { awaitsGrant } from '../../sync/rules/audience.ts';
 import type { OptionValues } from '../command.ts';
-import { applyConfirmed } from '../commands/config-change.ts';
+import { applyConfirmed } from '../config/config-change.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 

@@ -3,12 +3,12 @@
 import type {
   MatrixCell,
   MatrixSource,
-} from '../../../proto/gen/syncer/control/v1/service_matrix.ts';
-import type { HeldOfService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
-import type { OriginCounts, Presence } from '../../model/service-presence.ts';
-import { isOfferedTo } from '../../sync/rules/rules.ts';
-import type { ExportStatus } from './ports.ts';
+} from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
+import type { HeldOfService } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import { serviceDigest, type ImportReport } from '../../../model/import-report.ts';
+import type { OriginCounts, Presence } from '../../../model/service-presence.ts';
+import { isOfferedTo } from '../../../sync/rules/rules.ts';
+import type { ExportStatus } from '../ports.ts';
 
 type Gaps = Readonly<Record<'leftOut' | 'incomplete', readonly number[]>>;
 

@@ -1,9 +1,9 @@
 // The list of services, filtered, sorted and paged by the daemon.
 
-import { foundHere, serviceHealths, type Found } from '../../model/service-presence.ts';
-import type { ServiceRow, SyncEngine } from '../../sync/types.ts';
-import type { TakenPage } from './page.ts';
-import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
+import { foundHere, serviceHealths, type Found } from '../../../model/service-presence.ts';
+import type { ServiceRow, SyncEngine } from '../../../sync/types.ts';
+import type { TakenPage } from '../page.ts';
+import { takeSortedPage, type Columns, type PageRequest } from '../page-request.ts';
 
 export interface ListedService extends ServiceRow {
   readonly found: Found;

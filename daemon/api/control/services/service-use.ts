@@ -1,17 +1,17 @@
 // Who calls a service here, and under which name consumers find it at each site. Only a site knows its own names,
 // because its import rules and its kind of registry decide them.
 
-import type { ServiceUse, SiteNames } from '../../../proto/gen/syncer/control/v1/service.ts';
+import type { ServiceUse, SiteNames } from '../../../../proto/gen/syncer/control/v1/service.ts';
 import type {
   ConsumerNames,
   ConsumerNamesRequest,
-} from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
-import type { OriginCounts, Presence } from '../../model/service-presence.ts';
-import { isOfferedTo } from '../../sync/rules/rules.ts';
-import type { SyncEngine } from '../../sync/types.ts';
-import { askCallers, callersAmong } from './callers.ts';
-import type { ControlBackend } from './ports.ts';
+} from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
+import type { OriginCounts, Presence } from '../../../model/service-presence.ts';
+import { isOfferedTo } from '../../../sync/rules/rules.ts';
+import type { SyncEngine } from '../../../sync/types.ts';
+import { askCallers, callersAmong } from '../callers.ts';
+import type { ControlBackend } from '../ports.ts';
 
 interface UseSources extends Pick<ControlBackend, 'consumersOf' | 'consumerNames'> {
   readonly engine: Pick<SyncEngine, 'presence' | 'services' | 'siteServices'>;

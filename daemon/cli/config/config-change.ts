@@ -23,7 +23,7 @@ import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
-import { planUndo } from '../plan-undo.ts';
+import { planUndo } from './plan-undo.ts';
 import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
 import { changesOf, errorsFrom, runningConfig, verdictOf } from '../running-config.ts';

@@ -1,8 +1,8 @@
 // What the rules of this site decide about one service, from the same counts as its cells in the matrix.
 
-import type { RuleDecision } from '../../../proto/gen/syncer/control/v1/service_matrix.ts';
-import type { Presence, ServicePresence } from '../../model/service-presence.ts';
-import { isOfferedTo } from '../../sync/rules/rules.ts';
+import type { RuleDecision } from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
+import type { Presence, ServicePresence } from '../../../model/service-presence.ts';
+import { isOfferedTo } from '../../../sync/rules/rules.ts';
 
 /** Returns one decision for each direction and rule, the export first. */
 export function ruleDecisions(

@@ -1,11 +1,11 @@
 // The plan of `syncer config back --change`.
 
-import { SyncerError } from '../../proto/errors.ts';
-import { reversed, undoOf } from '../../proto/rules/undo.ts';
-import { printLosses } from './losses.ts';
-import { printValues, warnOfMissing } from './recorded-change.ts';
-import { printEffects } from './rule-effects.ts';
-import type { Session } from './session.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { reversed, undoOf } from '../../../proto/rules/undo.ts';
+import { printLosses } from '../losses.ts';
+import { printValues, warnOfMissing } from '../recorded-change.ts';
+import { printEffects } from '../rule-effects.ts';
+import type { Session } from '../session.ts';
 
 /** Returns what taking the change back would do, and prints it unless JSON is wanted. Rejects with `config.no-undo`. */
 export async function planUndo(session: Session, id: string) {

@@ -1,17 +1,17 @@
 // The matrix of services by site: filtered, sorted and paged by the daemon. Only the rows of the page get their cells.
 
 import { isDeepStrictEqual } from 'node:util';
-import { compactCells } from '../../../proto/control/compact-matrix.ts';
-import { compareNames } from '../../../proto/status/site-state.ts';
-import { wrongArgument } from '../../../proto/errors.ts';
+import { compactCells } from '../../../../proto/control/compact-matrix.ts';
+import { compareNames } from '../../../../proto/status/site-state.ts';
+import { wrongArgument } from '../../../../proto/errors.ts';
 import type {
   HealthCount,
   MatrixCell,
   MatrixRow,
   ServiceMatrix,
   ServiceMatrixRequest,
-} from '../../../proto/gen/syncer/control/v1/service_matrix.ts';
-import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
+} from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
+import { serviceKeyText, withoutVersion, type ServiceKey } from '../../../model/service.ts';
 import {
   foundHere,
   serviceHealths,
@@ -19,10 +19,10 @@ import {
   type OriginCounts,
   type Presence,
   type ServicePresence,
-} from '../../model/service-presence.ts';
-import { compareStrings } from '../../support/compare-strings.ts';
-import { takePage } from './page.ts';
-import { pageOf } from './page-request.ts';
+} from '../../../model/service-presence.ts';
+import { compareStrings } from '../../../support/compare-strings.ts';
+import { takePage } from '../page.ts';
+import { pageOf } from '../page-request.ts';
 import { ServiceCells } from './service-cells.ts';
 import { ruleDecisions } from './service-rules.ts';
 

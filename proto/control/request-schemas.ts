@@ -1,0 +1,59 @@
+// The parts from which requests.ts builds the bodies of the HTTP API.
+
+import * as z from 'zod';
+import type { HeldSelection } from '../gen/syncer/control/v1/control.ts';
+
+export const mapped = <Body, Request>(
+  schema: z.ZodType<Body>,
+  toRequest: (body: Body, version: string) => Request,
+) => ({ schema, toRequest });
+export const body = <Shape extends z.ZodRawShape>(shape: Shape) => ({
+  schema: z.strictObject(shape),
+});
+
+export const name = z.string().max(1024);
+export const rulesText = z.string().max(1_048_576);
+export const empty = body({});
+export const page = z.strictObject({
+  offset: z.int().min(0),
+  limit: z.int().min(1).max(10_000),
+  sortBy: name,
+  descending: z.boolean(),
+});
+export const changes = z
+  .array(z.strictObject({ key: name, valueJson: z.string().max(65_536).optional() }))
+  .max(1000);
+export const sharing = z.strictObject({
+  direction: z.enum(['export', 'import']),
+  site: name,
+  share: z.boolean(),
+  name,
+  app: name.optional(),
+  environment: name.optional(),
+  version: name.optional(),
+});
+export const heldPage = {
+  cluster: name,
+  text: name,
+  offset: page.shape.offset,
+  limit: page.shape.limit,
+};
+export const selection = z.union([
+  z.strictObject({ ids: z.array(name).max(100_000) }),
+  z.strictObject({ cluster: name }),
+  z.strictObject({ all: z.literal(true) }),
+  z.strictObject({
+    group: z.strictObject({
+      cluster: name,
+      originServiceIds: z.array(name).max(100_000),
+      heldUntilMs: z.number(),
+    }),
+  }),
+]);
+
+export function selectionMessage(selected: z.infer<typeof selection>): HeldSelection {
+  if ('ids' in selected) return { which: { $case: 'ids', ids: { ids: selected.ids } } };
+  if ('cluster' in selected) return { which: { $case: 'cluster', cluster: selected.cluster } };
+  if ('group' in selected) return { which: { $case: 'group', group: selected.group } };
+  return { which: { $case: 'all', all: true } };
+}
