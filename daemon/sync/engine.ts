@@ -81,6 +81,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     asked() {
       if (state.viewed) driver.awaited?.(state.peers.all.size > 0);
     },
+    get memberSinceMs() {
+      return parts.decisions.memberSinceMs;
+    },
     get incidents() {
       return parts.decisions.incidents;
     },

@@ -151,6 +151,8 @@ export interface SyncEngine extends Queries, Commands {
   readonly exportSource: ExportSource;
   /** What happened here, newest first. */
   readonly incidents: readonly Incident[];
+  /** The history up to this time is that of a machine which had not joined this site yet. */
+  readonly memberSinceMs?: number;
   /** Loads the store, starts the driver, and keeps the registry in sync from then on. */
   start(): Promise<void>;
   /** Drains the write queue for up to `drainMs`, then stops. Removes nothing. */

@@ -152,6 +152,13 @@ describe('a site of three', () => {
         '--json',
       ]);
       expect(JSON.parse(out)).toMatchObject({ to: node });
+      // The other site reports to one replica, which cannot be both of these leaders.
+      const copiesThere = async () =>
+        (await daemonState(replicas[2]![1].dataDir)).links?.links.find(
+          ({ to }) => to === farSite.cluster,
+        )?.instances;
+      await isWhole(site);
+      await expect.poll(copiesThere).toBeGreaterThan(0);
     }
     await goesOn(guide, 'after-the-hand-over');
     for (const [node, replica] of replicas) {

@@ -33,6 +33,7 @@ it('lists the same at each replica, and names one that does not answer', async (
   const at = (node: string) => {
     const parts = {
       audit,
+      engine: {},
       identity: { node },
       replicas: { view: () => ({ replicas }) },
       replicaCalls: { call },
@@ -47,4 +48,11 @@ it('lists the same at each replica, and names one that does not answer', async (
   ]);
   expect(answer.missingReplicas).toEqual(['c']);
   expect(await at('b')).toEqual(answer);
+});
+
+it('leaves out what a machine has recorded before it joined the site', async () => {
+  const request = { cluster: '', service: '', instance: '', action: 'created', limit: 9 };
+  const parts = { audit, engine: { memberSinceMs: 2 } };
+  const { entries } = await listActivity(parts as unknown as ControlBackend, request);
+  expect(entries.map(({ timeMs }) => timeMs)).toEqual([4, 3]);
 });

@@ -35,7 +35,7 @@ export async function listActivity(
     ...(replicas === undefined ? {} : { ofSite: true }),
     limit,
   });
-  const own = read.map(viewActivity);
+  const own = read.filter(({ timeMs }) => isOfSite(sources, timeMs)).map(viewActivity);
   if (replicaCalls === undefined) return { entries: own, missingReplicas: [] };
   const { parts, missingReplicas } = await gather(sources, own, async (node) => {
     const { entries } = await replicaCalls.call(node, 'listActivity', request, replicaTimeoutMs);
@@ -58,7 +58,10 @@ export async function listIncidents(
     ...(allKinds ? [] : ['leader', 'configured']),
   ]);
   const own = engine.incidents.filter(
-    (incident) => !leftOut.has(incident.kind) && (cluster === '' || incident.cluster === cluster),
+    (incident) =>
+      isOfSite(sources, incident.fromMs) &&
+      !leftOut.has(incident.kind) &&
+      (cluster === '' || incident.cluster === cluster),
   );
   if (ownPart) return { incidents: [], missingReplicas: [], ownPartJson: JSON.stringify(own) };
   const view = (all: readonly Incident[]) =>
@@ -75,6 +78,10 @@ export async function listIncidents(
     return JSON.parse(ownPartJson) as Incident[];
   });
   return { incidents: view(siteIncidents(parts, replicas?.view().leader?.node)), missingReplicas };
+}
+
+function isOfSite({ engine: { memberSinceMs = -Infinity } }: Sources, timeMs: number): boolean {
+  return timeMs > memberSinceMs;
 }
 
 /** Returns the parts in the order of the replicas' names, so that every replica and every page breaks ties alike. */

@@ -1,4 +1,4 @@
-// The state at a follower. Only the leader writes, measures delays and gets the reports of other sites, so the site's
+// The state at a follower. Only the leader writes, measures delays and has the reports of all other sites, so the site's
 // part comes from there, and the machine's part from here.
 
 import { asSyncerError } from '../../../proto/errors.ts';

@@ -60,7 +60,7 @@ export interface ExportStatus {
   readonly sinceMs: number;
   readonly transport: 'subscribe' | 'push';
   /** The site that passes our export on to the peer from its own copy of it. */
-  readonly mirror?: string;
+  readonly mirror?: string | undefined;
   /** The last revision that the peer has acknowledged, if any. */
   readonly acknowledgedRevision: number | undefined;
   /** When digests last proved that the peer has the same content. */

@@ -15,6 +15,7 @@ import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
+import { memberSinceKey } from '../../sync/history/decision-log.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
 import { isSingleSyncer } from '../replica-peers.ts';
 import { importedSites, restartSoon, type GuideParts } from './parts.ts';
@@ -66,6 +67,8 @@ export async function joinSite(
           ({ key }) => config.mode === 'single' || !isOfRules(key),
         );
         await applyEdits(configAccess, [...identity, ...edits]);
+        if (config.clusterName !== site)
+          parts.coordinator.store.putState(memberSinceKey, String(parts.clock.nowMs()));
         const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;
         if (Array.isArray(addresses)) adoptSite(dataDir, site, addresses, registryIdentity);
         rmSync(dataPath(dataDir, 'etcd'), { recursive: true, force: true });

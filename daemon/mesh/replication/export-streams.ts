@@ -9,6 +9,7 @@ import type { ExporterPort } from './exporter-session.ts';
 import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
 import type {
   ExporterFrame,
+  Follower,
   ImporterFrame,
   ImporterHello,
   PredecessorDirectory,
@@ -86,12 +87,23 @@ export class ExportStreams {
         const followers = session === undefined ? [] : figures.followers;
         const through = followers.map((follower) => {
           const pausedSinceMs = follower.report?.pausedSinceMs;
-          const way = { relay: status.cluster, mirror: status.cluster };
+          const mirror = this.#isReplica(status) ? follower.mirror : status.cluster;
+          const way = { relay: mirror, mirror };
           return { ...status, ...newFigures(), ...follower, pausedSinceMs, ...way };
         });
         return [status, ...through];
       },
     );
+  }
+
+  /** Another site reads from any one of our replicas, and reports only to that one. A follower passes this on to its leader. */
+  get readers(): readonly Follower[] {
+    return [...this.#streams.values()]
+      .filter((stream) => stream.session !== undefined && !this.#isReplica(stream))
+      .flatMap(({ cluster, node, figures: { report, provenEqualMs, roundTripMs, followers } }) => [
+        { cluster, node, report, provenEqualMs, roundTripMs },
+        ...followers.map((follower) => ({ ...follower, mirror: cluster })),
+      ]);
   }
 
   /** Returns whether a member of `cluster` receives our export now without a tunnel, from us or through another site. */
@@ -111,9 +123,15 @@ export class ExportStreams {
 
   /** The clusters that receive our export through another site. */
   get #followers(): readonly string[] {
-    return [...this.#streams.values()].flatMap(({ session, figures: { followers } }) =>
-      session === undefined ? [] : followers.map(({ cluster }) => cluster),
+    return [...this.#streams.values()].flatMap((stream) =>
+      stream.session === undefined || this.#isReplica(stream)
+        ? []
+        : stream.figures.followers.map(({ cluster }) => cluster),
     );
+  }
+
+  #isReplica({ cluster }: Pick<Stream, 'cluster'>): boolean {
+    return cluster === this.#options.source.cluster;
   }
 
   /** Opens a session on a new stream. The caller must then call `start` and pass frames to it. */

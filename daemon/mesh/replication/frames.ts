@@ -56,13 +56,16 @@ export interface Echo {
   readonly intervalMs?: number | undefined;
 }
 
-/** A site that follows an export through another one. */
+/** A site that follows an export through a mirror, or through another replica of its site. */
 export interface Follower {
   readonly cluster: string;
   readonly node: string;
   readonly report: ImportReport | undefined;
   /** When digests last proved that it has the same content. */
   readonly provenEqualMs: number | undefined;
+  /** Only a replica reports these. */
+  readonly mirror?: string | undefined;
+  readonly roundTripMs?: number | undefined;
 }
 
 /** A part of another stream, which runs inside this one (mirrored-streams.ts). */

@@ -209,7 +209,8 @@ export function createReplication(options: ReplicationOptions): Replication {
         mirror?.lost(peer.cluster, end);
         puller.resume();
       },
-      followers: () => mirror?.followersOf(peer.cluster) ?? [],
+      followers: () =>
+        peer.cluster === cluster ? exports.readers : (mirror?.followersOf(peer.cluster) ?? []),
     });
     const dial = { addresses: peer.addresses, clock, random: options.random };
     const mode = peer.push ?? options.push ?? 'auto';

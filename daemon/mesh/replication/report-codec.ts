@@ -86,6 +86,8 @@ export function follower(message: FollowerMessage): Follower {
     node: name('node', message.node),
     report: importReport(message.report),
     provenEqualMs: optionalTime('proven_equal_ms', message.provenEqualMs),
+    mirror: message.mirror && name('mirror', message.mirror),
+    roundTripMs: optionalTime('round_trip_ms', message.roundTripMs),
   };
 }
 

@@ -14,7 +14,7 @@ export interface StreamStatus extends Readonly<StreamFigures> {
   /** The nearest site through which the last stream ran. Missing if there was none. */
   readonly relay?: string | undefined;
   /** The site that passes our export on to the peer from its own copy of it. */
-  readonly mirror?: string;
+  readonly mirror?: string | undefined;
   /** Whether the last stream ran in a tunnel, with or without a relay. */
   readonly isTunnelled?: boolean;
   /** `pull` if the importing side opened the stream, `push` if the exporting side did. */

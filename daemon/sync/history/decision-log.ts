@@ -20,6 +20,8 @@ const laterKinds: Readonly<Partial<Record<Incident['kind'], 1 | 2>>> = {
   leader: 2,
   configured: 2,
 };
+/** State key: when this machine became a replica of its site. What it has recorded before is not about that site. */
+export const memberSinceKey = 'replica-since';
 /** What only this replica records, even while it follows. */
 const ownActions: ReadonlySet<string> = new Set([
   'started',
@@ -41,6 +43,8 @@ const aliveIntervalMs = 10_000;
 const longestPast = 10_000;
 
 export class DecisionLog {
+  /** See `memberSinceKey`. */
+  memberSinceMs = 0;
   readonly #store: Pick<Store, 'audit' | 'putState' | 'deleteState'>;
   readonly #clock: Clock;
   #incidents = new Incidents();
@@ -61,6 +65,7 @@ export class DecisionLog {
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
   async load(state: ReadonlyMap<string, string>): Promise<void> {
     this.#incidents = new Incidents(this.#stored(state));
+    this.memberSinceMs = Number(state.get(memberSinceKey) ?? 0);
     const alive = state.get(aliveKey)?.split(' ');
     if (alive === undefined || (alive[1] === 'restarted' && (await this.#hasJustJoined()))) {
       this.#newUntilMs = this.#clock.monotonicMs() + arrivalMs;

@@ -135,7 +135,7 @@ export interface Echo {
   intervalMs?: number | undefined;
 }
 
-/** A site that follows an export through another one. */
+/** A site that follows an export through a mirror, or through another replica of its site. */
 export interface Follower {
   cluster: string;
   node: string;
@@ -143,7 +143,12 @@ export interface Follower {
     | ImportReport
     | undefined;
   /** By the clock of the one that relays, milliseconds since 1970. */
-  provenEqualMs?: number | undefined;
+  provenEqualMs?:
+    | number
+    | undefined;
+  /** Only a replica reports these. */
+  mirror?: string | undefined;
+  roundTripMs?: number | undefined;
 }
 
 /** What became of the export at the importer: only there can it be measured. */
@@ -1467,7 +1472,14 @@ export const Echo: MessageFns<Echo> = {
 };
 
 function createBaseFollower(): Follower {
-  return { cluster: "", node: "", report: undefined, provenEqualMs: undefined };
+  return {
+    cluster: "",
+    node: "",
+    report: undefined,
+    provenEqualMs: undefined,
+    mirror: undefined,
+    roundTripMs: undefined,
+  };
 }
 
 export const Follower: MessageFns<Follower> = {
@@ -1483,6 +1495,12 @@ export const Follower: MessageFns<Follower> = {
     }
     if (message.provenEqualMs !== undefined) {
       writer.uint32(33).double(message.provenEqualMs);
+    }
+    if (message.mirror !== undefined) {
+      writer.uint32(42).string(message.mirror);
+    }
+    if (message.roundTripMs !== undefined) {
+      writer.uint32(49).double(message.roundTripMs);
     }
     return writer;
   },
@@ -1532,6 +1550,22 @@ export const Follower: MessageFns<Follower> = {
             message.provenEqualMs = reader.double();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.mirror = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 49) {
+              break;
+            }
+
+            message.roundTripMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1555,6 +1589,8 @@ export const Follower: MessageFns<Follower> = {
       ? ImportReport.fromPartial(object.report)
       : undefined;
     message.provenEqualMs = object.provenEqualMs ?? undefined;
+    message.mirror = object.mirror ?? undefined;
+    message.roundTripMs = object.roundTripMs ?? undefined;
     return message;
   },
 };
