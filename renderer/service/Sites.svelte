@@ -194,6 +194,7 @@
   }
   .site {
     gap: 10px;
+    min-width: 130px;
     padding-block: 2px;
   }
   .from {

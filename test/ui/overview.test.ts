@@ -36,7 +36,7 @@ it('shows trouble on its site, moves nothing when it ends, and has the same fact
   expect(await picture.locator('path.dashed').count()).toBe(1);
   // Read at one moment: one silence has one length.
   const lengths = (await page.locator('main').innerText()).match(
-    /(?<=ilent for )\d+ min( \d+ s)?/g,
+    /(?<=ilent for )\d+\smin( \d+\ss)?/g,
   );
   expect(lengths).toEqual([lengths?.[0], lengths?.[0]]);
   await eventually(() => overflowing(page)).toEqual([]);

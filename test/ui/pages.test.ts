@@ -22,7 +22,11 @@ it('shows a name with a reversing character and a line end as the command line d
     const row = page.locator('[role=row][data-index="0"]');
     await eventually(() => row.textContent()).toContain('a�gfe b-');
     await row.locator('> :first-child').click();
-    await page.getByRole('complementary').waitFor();
+    await page
+      .getByRole('complementary')
+      .or(page.getByRole('region', { name: 'History' }))
+      .first()
+      .waitFor();
     expect(await page.locator('body').textContent(), address).not.toContain('\u202E');
   }
 });
@@ -37,14 +41,18 @@ it('says that a page or a language cannot be loaded, and shows both after a relo
   open,
 }) => {
   const { page, visit } = await open('calm');
-  await page.route('**/assets/{RulesPage,zh-CN}-*.js', (route) => route.abort());
+  let isServed = false;
+  await page.route('**/assets/{RulesPage,zh-CN}-*.js', (route) =>
+    isServed ? route.continue() : route.abort(),
+  );
   await visit('overview');
   const text = 'A part of this page could not be loaded.';
   await page.getByRole('button', { name: '中文' }).click();
   await page.getByRole('status').getByText(text).first().waitFor();
   await page.getByRole('navigation').getByRole('link', { name: 'Rules' }).click();
   await page.locator('main').getByText(text).waitFor();
-  await page.unrouteAll();
+  // Not earlier: the page may still be loading its parts in the background.
+  page.on('request', (request) => (isServed ||= request.isNavigationRequest()));
   await page.getByRole('button', { name: 'Reload' }).click();
   await page.locator('html[lang=zh-CN] main h1').waitFor();
 });

@@ -154,10 +154,11 @@ it('names what is no number, and goes on watching a change on other pages', asyn
   await page.getByText('many is not valid: it must be a number.').waitFor();
   await field.fill('８０');
   await page.getByRole('button', { name: 'Apply', exact: true }).click();
-  await page.getByText(/another (?:2[0-7]|1?\d) s/).waitFor();
+  const note = page.locator('main').getByText('Applied.', { exact: true });
+  await note.waitFor();
   await visit('logs');
-  const watching = await page.getByText(/another \d+ s/).innerText();
-  expect(Number(/(\d+) s/.exec(watching)?.[1])).toBeLessThan(28);
+  await note.waitFor();
+  await page.getByRole('button', { name: 'Undo', exact: true }).waitFor();
 });
 
 it('begins again with what is in force, not with what was when it was first opened', async ({

@@ -11,7 +11,7 @@ it('lists trouble first, and leads to the page that says what to do', async ({ o
   await page.getByRole('heading', { level: 1, name: /other sites need attention$/ }).waitFor();
   expect((await names.allInnerTexts()).at(-1)).toBe('shanghai');
   const own = page.getByRole('region', { name: 'This site' });
-  await own.getByRole('button', { name: 'Leave the pool …' }).waitFor();
+  await own.getByRole('button', { name: 'Stop for maintenance …' }).waitFor();
 
   await page.locator('[data-filter]').fill('SILENT');
   await eventually(() => names.allInnerTexts()).toEqual(['guangzhou']);
@@ -52,7 +52,7 @@ it('shows the history of a site in strips, charts and words', async ({ open }) =
   expect(await day.innerText()).toMatch(/1 silence, 1 pause.*99\.74%/s);
   await day
     .getByRole('listitem')
-    .getByText(/: Silent 3 min 40 s$/)
+    .getByText(/: Silent 3\smin 40\ss$/)
     .waitFor({ state: 'attached' });
 
   const delay = page.getByRole('region', { name: 'Delay', exact: true });

@@ -37,6 +37,8 @@ export async function followAnInstance(
   await page.keyboard.type('billing');
   await eventually(() => page.url()).toContain('text=billing');
   const serviceId = await elsewhere.service({ serviceName: 'billing' });
+  // It stays, because a service without instances would change the verdict.
+  await elsewhere.instance(serviceId, { endpoints: ['rest://10.9.8.6:6543'] });
   const instanceId = await elsewhere.instance(serviceId, { endpoints: ['rest://10.9.8.7:6543'] });
   const row = rowsWith(page, 'rest://10.9.8.7:6543');
   await row.filter({ hasText: cluster }).filter({ hasText: 'In sync' }).waitFor();
