@@ -74,7 +74,7 @@ it('shows the history of a site in strips, charts and words', async ({ open }) =
   await visit('site?name=beijing');
   await page.getByText('Copies here').waitFor();
   await page.getByRole('button', { name: 'More actions for beijing' }).click();
-  await page.getByRole('menuitem', { name: /^Leave the pool …/ }).waitFor();
+  await page.getByRole('menuitem', { name: /^Stop for maintenance …/ }).waitFor();
   await page.keyboard.press('Escape');
   await visit('site?name=shangai');
   await page.getByText('No site of this name is in the pool.').waitFor();

@@ -37,6 +37,10 @@ async function end({ syncer }: RealTarget, verb: 'finish' | 'cancel'): Promise<O
   throw new Inconclusive(`move ${verb} stopped halfway: ${error}`);
 }
 
+/** The end of a move is refused during a pause of both directions. */
+const isExporting = ({ decisions }: Site): boolean =>
+  decisions.every(({ pausedBoth = [] }) => pausedBoth.length === 0);
+
 export const moves: Operations = {
   'start-move': {
     requests: ['startMove'],
@@ -87,7 +91,8 @@ export const moves: Operations = {
   'finish-move': {
     requests: ['finishMove'],
     weight: 12,
-    choices: ({ model, site }) => when(isAllAt(site, site.movingTo) && canFollowChanges(model)),
+    choices: ({ model, site }) =>
+      when(isAllAt(site, site.movingTo) && isExporting(site) && canFollowChanges(model)),
     run: (target) => end(target, 'finish'),
     apply({ site }) {
       Object.assign(site, { name: site.movingTo, movingTo: undefined });
@@ -98,7 +103,7 @@ export const moves: Operations = {
   },
   'cancel-move': {
     requests: ['cancelMove'],
-    choices: ({ site }) => when(isAllAt(site, site.name)),
+    choices: ({ site }) => when(isAllAt(site, site.name) && isExporting(site)),
     run: (target) => end(target, 'cancel'),
     apply({ site }) {
       site.movingTo = undefined;
