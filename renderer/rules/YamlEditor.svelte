@@ -40,10 +40,8 @@
     field?.focus();
     field?.setSelectionRange(start, start + (lines[line - 1]?.length ?? 0));
     field?.scrollTo({ top: line * lineHeight - height / 2, left: 0 });
-    if (grows)
-      field?.parentElement
-        ?.querySelectorAll('.line')
-        [line - 1 - first]?.scrollIntoView({ block: 'center' });
+    const drawn = grows ? field?.parentElement?.querySelectorAll('.line') : undefined;
+    drawn?.[line - 1 - first]?.scrollIntoView({ block: 'center' });
   }
 
   /** A new line is indented like the keys of the one before. */

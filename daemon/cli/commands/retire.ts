@@ -1,4 +1,5 @@
 // `syncer retire` removes the copies of a closed site from the registry, `syncer withdraw` all copies.
+// `syncer quarantine` only takes those of a silent site out of service.
 
 import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
@@ -122,7 +123,6 @@ async function watch(
   return left;
 }
 
-/** Unlike the two others it removes nothing, and ends when the site is back. */
 export const quarantineCommand: CommandSpec = {
   name: 'quarantine',
   arguments: '<site>',
