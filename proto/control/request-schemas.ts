@@ -32,6 +32,12 @@ export const sharing = z.strictObject({
   environment: name.optional(),
   version: name.optional(),
 });
+export const callsChange = z.strictObject({
+  action: z.enum(['request', 'cancel', 'allow', 'revoke']),
+  site: name,
+  services: z.array(name).max(1000),
+  serve: z.array(name).max(1000),
+});
 export const heldPage = {
   cluster: name,
   text: name,

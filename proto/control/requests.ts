@@ -9,6 +9,7 @@ import { controlApi } from './api-version.ts';
 import { pauseDirections } from './pause-choices.ts';
 import {
   body,
+  callsChange,
   changes,
   empty,
   heldPage,
@@ -180,6 +181,11 @@ export const requests = {
   applyRules: {
     role: 'administrator',
     routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
+  },
+  planCalls: { role: 'viewer', routes: { planCalls: { schema: callsChange } } },
+  changeCalls: {
+    role: 'administrator',
+    routes: { changeCalls: body({ change: callsChange, expectedVersion: name }) },
   },
   planCompatibility: { role: 'viewer', routes: { compatibility: body({ level: name }) } },
   listDifferences: {

@@ -20,6 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
+import { CallChain, Calls, CallsChange, CallsPlan, ChangeCallsRequest } from "./calls.ts";
 import { RecordedChange } from "./changes.ts";
 import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
@@ -425,6 +426,8 @@ export interface Lag {
 
 export interface Peers {
   peers: Peer[];
+  /** Absent: this site has no part in calls through the pool, and nobody asks it for any. */
+  calls?: Calls | undefined;
 }
 
 export interface Peer {
@@ -861,7 +864,11 @@ export interface WhyAnswer {
     | ConsumerView
     | undefined;
   /** Absent if no instance that fits is in the registry. */
-  probe?: Probe | undefined;
+  probe?:
+    | Probe
+    | undefined;
+  /** For a copy that is called through the pool. `probe.text` has it as a sentence. */
+  chain?: CallChain | undefined;
 }
 
 /** Whether this syncer has tried to connect to the address, and with what result. */
@@ -4828,13 +4835,16 @@ export const Lag: MessageFns<Lag> = {
 };
 
 function createBasePeers(): Peers {
-  return { peers: [] };
+  return { peers: [], calls: undefined };
 }
 
 export const Peers: MessageFns<Peers> = {
   encode(message: Peers, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.peers) {
       Peer.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.calls !== undefined) {
+      Calls.encode(message.calls, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -4860,6 +4870,14 @@ export const Peers: MessageFns<Peers> = {
             message.peers.push(Peer.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.calls = Calls.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4878,6 +4896,7 @@ export const Peers: MessageFns<Peers> = {
   fromPartial(object: DeepPartial<Peers>): Peers {
     const message = createBasePeers();
     message.peers = object.peers?.map((e) => Peer.fromPartial(e)) || [];
+    message.calls = (object.calls !== undefined && object.calls !== null) ? Calls.fromPartial(object.calls) : undefined;
     return message;
   },
 };
@@ -8623,6 +8642,7 @@ function createBaseWhyAnswer(): WhyAnswer {
     history: [],
     view: undefined,
     probe: undefined,
+    chain: undefined,
   };
 }
 
@@ -8660,6 +8680,9 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     }
     if (message.probe !== undefined) {
       Probe.encode(message.probe, writer.uint32(90).fork()).join();
+    }
+    if (message.chain !== undefined) {
+      CallChain.encode(message.chain, writer.uint32(98).fork()).join();
     }
     return writer;
   },
@@ -8765,6 +8788,14 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
             message.probe = Probe.decode(reader, reader.uint32());
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.chain = CallChain.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8799,6 +8830,9 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
       ? ConsumerView.fromPartial(object.view)
       : undefined;
     message.probe = (object.probe !== undefined && object.probe !== null) ? Probe.fromPartial(object.probe) : undefined;
+    message.chain = (object.chain !== undefined && object.chain !== null)
+      ? CallChain.fromPartial(object.chain)
+      : undefined;
     return message;
   },
 };
@@ -17195,6 +17229,26 @@ export const ControlServiceService = {
     responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
+  /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
+  planCalls: {
+    path: "/syncer.control.v1.ControlService/PlanCalls" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CallsChange): Buffer => Buffer.from(CallsChange.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CallsChange => CallsChange.decode(value),
+    responseSerialize: (value: CallsPlan): Buffer => Buffer.from(CallsPlan.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CallsPlan => CallsPlan.decode(value),
+  },
+  /** Edits the rules and `calls.serve`. Refused with ABORTED when the plan is no longer the one that was seen. */
+  changeCalls: {
+    path: "/syncer.control.v1.ControlService/ChangeCalls" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ChangeCallsRequest): Buffer => Buffer.from(ChangeCallsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ChangeCallsRequest => ChangeCallsRequest.decode(value),
+    responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
+  },
   /** Where consumers here find something else than those at the origin. */
   listDifferences: {
     path: "/syncer.control.v1.ControlService/ListDifferences" as const,
@@ -17749,6 +17803,10 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   previewRules: handleUnaryCall<PreviewRulesRequest, PreviewRulesResponse>;
   /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
   applyRules: handleUnaryCall<ApplyRulesRequest, ApplyConfigResponse>;
+  /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
+  planCalls: handleUnaryCall<CallsChange, CallsPlan>;
+  /** Edits the rules and `calls.serve`. Refused with ABORTED when the plan is no longer the one that was seen. */
+  changeCalls: handleUnaryCall<ChangeCallsRequest, ApplyConfigResponse>;
   /** Where consumers here find something else than those at the origin. */
   listDifferences: handleUnaryCall<DifferencesRequest, DifferencesResponse>;
   listHeld: handleUnaryCall<ListHeldRequest, ListHeldResponse>;
@@ -18131,6 +18189,35 @@ export interface ControlServiceClient extends Client {
   ): ClientUnaryCall;
   applyRules(
     request: ApplyRulesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
+  planCalls(request: CallsChange, callback: (error: ServiceError | null, response: CallsPlan) => void): ClientUnaryCall;
+  planCalls(
+    request: CallsChange,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CallsPlan) => void,
+  ): ClientUnaryCall;
+  planCalls(
+    request: CallsChange,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CallsPlan) => void,
+  ): ClientUnaryCall;
+  /** Edits the rules and `calls.serve`. Refused with ABORTED when the plan is no longer the one that was seen. */
+  changeCalls(
+    request: ChangeCallsRequest,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  changeCalls(
+    request: ChangeCallsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  changeCalls(
+    request: ChangeCallsRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,

@@ -30,6 +30,8 @@ export interface Impact {
   versionsLost: number;
   uncertain: number;
   unaffected: number;
+  /** Open connections through the pool that would end; absent: this site has no part in such calls. */
+  openCalls?: number | undefined;
 }
 
 /** A service with all its versions. */
@@ -138,6 +140,7 @@ function createBaseImpact(): Impact {
     versionsLost: 0,
     uncertain: 0,
     unaffected: 0,
+    openCalls: undefined,
   };
 }
 
@@ -166,6 +169,9 @@ export const Impact: MessageFns<Impact> = {
     }
     if (message.unaffected !== 0) {
       writer.uint32(64).uint32(message.unaffected);
+    }
+    if (message.openCalls !== undefined) {
+      writer.uint32(72).uint32(message.openCalls);
     }
     return writer;
   },
@@ -247,6 +253,14 @@ export const Impact: MessageFns<Impact> = {
             message.unaffected = reader.uint32();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.openCalls = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -272,6 +286,7 @@ export const Impact: MessageFns<Impact> = {
     message.versionsLost = object.versionsLost ?? 0;
     message.uncertain = object.uncertain ?? 0;
     message.unaffected = object.unaffected ?? 0;
+    message.openCalls = object.openCalls ?? undefined;
     return message;
   },
 };
