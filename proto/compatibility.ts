@@ -109,6 +109,21 @@ export const changes = {
       'zh-CN': '如果本注册中心区分大小写，名称全为大写的 Eureka 应用还会以该写法获得同步实例。',
     },
   },
+  'further-addresses': {
+    since: '0.3.0',
+    about: {
+      en: 'Consul’s tagged addresses, Kratos’ HTTP port and Eureka’s secure health URL are exported, and rules also rewrite addresses in metadata. A copy with a missing or outdated port counts as different.',
+      'zh-CN':
+        '导出 Consul 的 tagged addresses、Kratos 的 HTTP 端口和 Eureka 的安全健康检查 URL，规则也会改写元数据中的地址。端口缺失或过时的同步实例算作差异。',
+    },
+  },
+  'return-at-address': {
+    since: '0.3.0',
+    about: {
+      en: 'If a lost instance registers again at its address with a new id, its old copy is removed without a wait or an approval.',
+      'zh-CN': '丢失的实例以新 ID 在原地址重新注册后，其旧的同步实例会被移除，无需等待或确认。',
+    },
+  },
   'desktop-uses-service': {
     since: '0.2.0',
     about: {
@@ -120,9 +135,9 @@ export const changes = {
   'strict-health': {
     since: '0.3.0',
     about: {
-      en: 'Webhooks, metrics, status --check and status --json also warn of services with nothing up, sites that stay stopped, and copies that no consumer can see.',
+      en: 'Webhooks, metrics, status --check and status --json also warn of services with nothing up, sites that stay stopped, and copies that no consumer can see. Scripts get the same status and impact as the window, also at a follower.',
       'zh-CN':
-        'Webhook、指标、status --check 和 status --json 也会对无可用实例的服务、持续停止的站点以及消费者看不到的同步实例发出警告。',
+        'Webhook、指标、status --check 和 status --json 也会对无可用实例的服务、持续停止的站点以及消费者看不到的同步实例发出警告。脚本得到的 status 和 impact 与窗口一致，在从节点上也是如此。',
     },
     formerDefaults: { 'notify.strict': false },
   },
@@ -136,8 +151,8 @@ export function isLevel(value: unknown): value is Level {
 }
 
 /** Whether a site at this level has the changed behaviour. */
-export function hasChange(level: Level, name: ChangeName): boolean {
-  return levels.indexOf(level) >= levels.indexOf(changes[name].since);
+export function hasChange(level: Level | undefined, name: ChangeName): boolean {
+  return levels.indexOf(level ?? defaultLevel) >= levels.indexOf(changes[name].since);
 }
 
 /** Returns the changes that one of the two levels has and the other has not. */

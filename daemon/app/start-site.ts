@@ -167,10 +167,10 @@ export function createSync(
   { cluster, directory, isMirror, goSyncer }: Site,
   coordinator: Coordinator,
 ) {
-  const { registry, dataDir } = config;
+  const { registry, dataDir, compatibility } = config;
   const settings = { registry: registryAccess(registry, cluster), options: registry.options };
   const parts = { dataDir, clock, logger: loggerOf('registry') };
-  const created = createDriver(registry.kind, settings, { clock, random, logger });
+  const created = createDriver(registry.kind, settings, { clock, random, logger, compatibility });
   const sameRegistry = requireSameRegistry(
     adoptGoSyncerCopies(created, goSyncer, parts),
     registry,

@@ -86,7 +86,16 @@ export function assembleDriver<Raw, Data = undefined>(
   let parts!: DriverParts<Raw, Data>;
   let engine: RegistryObserver | undefined;
   const informer = new Informer<Data>(
-    { clock, random, logger, pollMinMs, ownersWaitMs, readShare: maxReadShare, tools },
+    {
+      clock,
+      random,
+      logger,
+      pollMinMs,
+      ownersWaitMs,
+      readShare: maxReadShare,
+      tools,
+      compatibility: environment.compatibility,
+    },
     (context) => {
       parts = createParts({
         informer: context,

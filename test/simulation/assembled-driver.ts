@@ -1,5 +1,6 @@
 // The real informer and writer over the simulated registry.
 
+import type { Level } from '../../proto/compatibility.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import { assembleDriver } from '../../daemon/registry/assemble.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
@@ -15,8 +16,12 @@ import { ModelSource } from './model-source.ts';
 const settings = { kind: 'model', pollMinMs: 100, ownersWaitMs: 30_000 };
 
 /** Returns the driver of one process, which runs on `clock`. */
-export function driverOver(registry: ModelRegistry, clock: Clock): RegistryDriver {
-  const environment = { clock, random: seededRandom(1), logger: silentLogger };
+export function driverOver(
+  registry: ModelRegistry,
+  clock: Clock,
+  compatibility?: Level,
+): RegistryDriver {
+  const environment = { clock, random: seededRandom(1), logger: silentLogger, compatibility };
   const driver = assembleDriver<Instance>(environment, settings, ({ informer, lacks }) => {
     const client = new ModelClient(registry, clock, informer);
     return {

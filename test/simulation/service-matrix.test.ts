@@ -4,6 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { missingHere } from '../../daemon/api/control/missing-here.ts';
 import { listServices } from '../../daemon/api/control/services/service-list.ts';
 import { serviceMatrix } from '../../daemon/api/control/services/service-matrix.ts';
+import { defaultLevel } from '../../proto/compatibility.ts';
 import { expandCells } from '../../proto/control/compact-matrix.ts';
 import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
@@ -27,7 +28,10 @@ type Site = (typeof names)[number];
 const links = new Map<string, MemoryStream>();
 afterEach(() => links.forEach((link) => link.stop()));
 
-async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
+async function startSites(
+  rules: Partial<Record<Site, Partial<Rules>>> = {},
+  compatibility = defaultLevel,
+) {
   const clock = new VirtualClock();
   const registries = {} as Record<Site, ModelRegistry>;
   const engines = {} as Record<Site, ReplicaEngine>;
@@ -36,9 +40,9 @@ async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
     engines[cluster] = createSyncEngine({
       cluster,
       clock,
-      rules: { ...defaultRules, ...rules[cluster] },
+      rules: { ...defaultRules, compatibility, ...rules[cluster] },
       limits: defaultGuardLimits,
-      driver: driverOver(registry, clock),
+      driver: driverOver(registry, clock, compatibility),
       coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
@@ -228,7 +232,7 @@ it('knows nothing of a site that leaves out more services than it may name', asy
 });
 
 it('counts a return at the same address, and shows what else a wiped registry has lost', async () => {
-  const { run, settle, lines, engines, registries } = await startSites();
+  const { run, settle, lines, engines, registries } = await startSites({}, '0.3.0');
   const orders = (index: number) => run('a', 'orders', { host: `10.1.0.${index}` });
   const lost = Array.from({ length: 30 }, (_, index) =>
     index < 27 ? orders(index) : run('a', 'invoices'),
@@ -273,4 +277,18 @@ it('counts a return at the same address, and shows what else a wiped registry ha
     await Promise.all([engines[site].approve({ all: true }), settle()]);
   expect(missing()).toBeUndefined();
   expect(invoices(lines())).toBe('none, none, none');
+});
+
+it('still waits and asks after a return at the same address at level 0.2.0', async () => {
+  const { run, settle, engines, registries } = await startSites({}, '0.2.0');
+  const orders = (index: number) => run('a', 'orders', { host: `10.1.0.${index}` });
+  const lost = Array.from({ length: 30 }, (_, index) => orders(index));
+  await settle(30_000);
+  for (const application of lost) application.crash();
+  registries.a.restart(false);
+  orders(0);
+  await settle(4_000);
+  expect(engines.a.condition).toMatchObject({ missing: { instances: 30 } });
+  await Promise.all([engines.a.stopWaiting(), settle(15_000)]);
+  expect(engines.b.status().peers[0]).toMatchObject({ cluster: 'a', copies: 31, held: 30 });
 });

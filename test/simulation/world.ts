@@ -153,7 +153,7 @@ export class World implements WorldState {
     site.store = new MemoryStore(site.disk, process);
     const engine = createSyncEngine({
       cluster: site.name,
-      driver: driverOver(site.registry, process),
+      driver: driverOver(site.registry, process, newestLevel),
       coordinator: createStandalone(site.store),
       rules: this.#rules,
       limits: this.story.guarded ? defaultGuardLimits : noLimits,

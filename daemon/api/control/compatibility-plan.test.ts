@@ -168,3 +168,18 @@ it('names the Dubbo services that would be read under another name, whose copies
     unknown: ['beijing'],
   });
 });
+
+it('names the services whose further addresses would be exported or rewritten', () => {
+  const yaml =
+    'rules: { export: [{ match: {}, action: include, endpoints: [{ from: 10.0.0.0/8, to: gate }] }] }';
+  const subjects = Object.entries<Instance['properties']>({
+    plain: { 'syncer-not-copied': 'Locality' },
+    quotes: { 'syncer-not-copied': 'Locality,TaggedAddresses.http' },
+    tax: { 'eureka-home-page': 'http://10.1.0.3/' },
+  }).map(([name, properties]) =>
+    withFirst(subjectAt('', `bank/${name}`, '10.1.0.3'), { properties }),
+  );
+  expect(plan(yaml, ['0.2.0', '0.3.0'], subjects).concerns).toEqual({
+    'further-addresses': [expect.stringContaining('quotes'), expect.stringContaining('tax')],
+  });
+});

@@ -1,6 +1,7 @@
 // What another compatibility level would change at this site: which rows of the table (proto/compatibility.ts) concern it,
 // and who gains and who loses which copies. Pure.
 
+import { isDeepStrictEqual } from 'node:util';
 import {
   changes,
   changesBetween,
@@ -15,12 +16,14 @@ import type { Config } from '../../config/schema.ts';
 import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import { serviceTitle } from '../../model/service.ts';
+import { uncopiedKey } from '../../model/stamp.ts';
 import { receiversOf } from '../../monitor/notify/receivers.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { Steps } from '../../support/steps.ts';
 import { lowersCase, namingOf } from '../../sync/plan/lookup-names.ts';
 import { capitalsOf } from '../../sync/plan/spellings.ts';
+import { rewriteEndpoints } from '../../sync/rules/rewrites.ts';
 import { choiceFor, compileRules, verdictOn } from '../../sync/rules/rules.ts';
 import type { RuleVerdict } from '../../sync/rules/verdict.ts';
 import { reviewRules } from '../../sync/views/rule-review.ts';
@@ -55,6 +58,10 @@ interface Judged {
 }
 
 const maxNamed = 100;
+/** The properties of further addresses, and the names of their fields while they are not copied. */
+const exportedFurther =
+  /^(consul-(addresses|ports)|eureka-secure-health-check|(TaggedAddresses|Ports)\..+|secureHealthCheckUrl)$/;
+const importedFurther = /^(consul|syncer-dubbo)-ports$/;
 
 /** For each change, what it concerns at this site now. */
 const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]> | string[]>> = {
@@ -88,6 +95,9 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
           const [first] = subject.instances();
           return first !== undefined && capitalsOf(subject.service, () => first) !== undefined;
         }),
+  'further-addresses': (site) => servicesWhere(site, hasFurtherAddresses),
+  // It only matters after a registry has lost data.
+  'return-at-address': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>
@@ -200,6 +210,20 @@ function hasDubboDefaults(subject: RuleSubject): boolean {
   return [...subject.instances()].some(
     ({ properties }) => 'default.version' in properties || 'default.group' in properties,
   );
+}
+
+/** Whether an instance has addresses besides its endpoints that only one of the levels exports, rewrites or warns of. */
+function hasFurtherAddresses({ subject, before, after }: Judged): boolean {
+  if (!after.included) return false;
+  const pattern = subject.cluster === '' ? exportedFurther : importedFurther;
+  return [...subject.instances()].some((instance) => {
+    const { properties } = instance;
+    const names = [...Object.keys(properties), ...(properties[uncopiedKey]?.split(',') ?? [])];
+    const [one, other] = [before, after].map(
+      ({ level }) => rewriteEndpoints(instance, after.endpoints, level).properties,
+    );
+    return names.some((name) => pattern.test(name)) || !isDeepStrictEqual(one, other);
+  });
 }
 
 function hasSameRules({ before, after }: Judged): boolean {

@@ -98,7 +98,7 @@ const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspiciou
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
 export async function probeRegistryOnce(
-  { registry, clusterName: cluster, dataDir }: Config,
+  { registry, clusterName: cluster, dataDir, compatibility }: Config,
   clock: Clock,
   signal: AbortSignal,
   changed: RegistryObserver['changed'] = () => undefined,
@@ -106,7 +106,7 @@ export async function probeRegistryOnce(
   const bare = createDriver(
     registry.kind,
     { registry: registryAccess(registry, cluster), options: registry.options },
-    { clock, random: systemRandom, logger: silentLogger },
+    { clock, random: systemRandom, logger: silentLogger, compatibility },
   );
   const { driver } = requireSameRegistry(bare, registry, {
     dataDir,

@@ -1,6 +1,7 @@
 // Frameworks repeat hosts and ports in metadata, where consumers read them. These must follow a rule that changes the
 // endpoints. Pure.
 
+import { hasChange, newestLevel } from '../../../proto/compatibility.ts';
 import type { StringMap } from '../../model/service.ts';
 import { hostPort, readAddress } from '../../support/address.ts';
 import { announcedPorts, dubboRewrittenPortsKey } from './dubbo/metadata.ts';
@@ -37,6 +38,12 @@ const asTaggedAddresses: Rewriter = (text, { rewrite, changesEndpoints }) => {
   return JSON.stringify(Object.fromEntries(rewritten));
 };
 
+/** Only a site with `further-addresses` exports these. At every level, they must not lead callers past a rule. */
+const furtherAddresses = Object.entries({
+  'eureka-secure-health-check': asUrl,
+  [taggedAddressesKey]: asTaggedAddresses,
+});
+
 const rewriters = Object.entries({
   // Spring Boot Admin, and the two starters for gRPC.
   'management.port': asPort,
@@ -47,14 +54,17 @@ const rewriters = Object.entries({
   'eureka-home-page': asUrl,
   'eureka-status-page': asUrl,
   'eureka-health-check': asUrl,
-  'eureka-secure-health-check': asUrl,
-  [taggedAddressesKey]: asTaggedAddresses,
-});
+}).concat(furtherAddresses);
 
 /** Returns the same object if it has no address that changes. */
-export function rewriteMetadata(properties: StringMap, change: AddressChange): StringMap {
+export function rewriteMetadata(
+  properties: StringMap,
+  change: AddressChange,
+  level = newestLevel,
+): StringMap {
+  const rewritesAll = hasChange(level, 'further-addresses');
   const changed: Record<string, string> = {};
-  for (const [key, rewriter] of rewriters) {
+  for (const [key, rewriter] of rewritesAll ? rewriters : furtherAddresses) {
     const before = properties[key];
     const after = before === undefined ? undefined : rewriter(before, change);
     if (after !== undefined && after !== before) changed[key] = after;
@@ -62,6 +72,6 @@ export function rewriteMetadata(properties: StringMap, change: AddressChange): S
   // Dubbo's own keys stay. A consumer that reached the provider's metadata service would learn the old ports from it,
   // and one that does not falls back to the interface level, which works.
   const ports = announcedPorts(properties).filter((port) => asPort(port, change) !== port);
-  if (ports.length > 0) changed[dubboRewrittenPortsKey] = ports.join(',');
+  if (rewritesAll && ports.length > 0) changed[dubboRewrittenPortsKey] = ports.join(',');
   return Object.keys(changed).length === 0 ? properties : { ...properties, ...changed };
 }

@@ -8,6 +8,9 @@ import { uncopiedKey } from '../../model/stamp.ts';
 /** The named ports of a Consul instance besides its default one: `grpc:9090,admin:9901`. */
 export const namedPortsKey = 'consul-ports';
 
+/** Consul's fields with further ports, as a site without `further-addresses` names them. */
+const portField = /^(Ports\.|TaggedAddresses\.(http|grpc)s?$)/;
+
 /** Returns the property that names the fields in use, by their names in the registry; nothing if none is. */
 export function uncopiedProperty(inUse: Readonly<Record<string, boolean>>): StringMap {
   const fields = Object.keys(inUse).filter((field) => inUse[field]);
@@ -24,8 +27,9 @@ export function uncopiedDifferences(
     const reason = because('view-named-ports', { ports: ports.replaceAll(',', ', ') });
     found.push({ kind: isSameKind ? 'changed' : 'incomplete', reason });
   }
-  if (fields !== undefined && isSameKind) {
-    const reason = because('view-fields-missing', { fields: fields.replaceAll(',', ', ') });
+  const missed = fields?.split(',').filter((field) => isSameKind || portField.test(field)) ?? [];
+  if (missed.length > 0) {
+    const reason = because('view-fields-missing', { fields: missed.join(', ') });
     found.push({ kind: 'incomplete', reason });
   }
   return found;

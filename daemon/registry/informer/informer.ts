@@ -88,7 +88,7 @@ export class Informer<Data = undefined> {
     this.context = this.#createContext(cache, logger);
     this.source = createSource(this.context);
     const address = (): string => this.source.status().address;
-    this.#traits = deriveTraits(this.source);
+    this.#traits = deriveTraits(this.source, options.compatibility);
     this.#store = new Store({ clock, logger, ownersWaitMs, address }, this.#traits, cache);
   }
 

@@ -53,6 +53,7 @@ async function createDriver(): Promise<PluginDriver> {
     random: systemRandom,
     logger: createLogger(),
     registry: settings.registry,
+    compatibility: settings.compatibility,
     errorText: errorTextOf(description),
   });
 }

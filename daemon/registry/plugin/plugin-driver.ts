@@ -56,7 +56,7 @@ export function createPluginDriver(
 ): RegistryDriver {
   const { location, description, options, registry = noRegistry } = given;
   const { kind } = description;
-  const { clock } = environment;
+  const { clock, compatibility } = environment;
   const limits = { ...defaultLimits, ...given.limits };
   const logger = environment.logger.child({ part: kind });
   const guard = createRemovalGuard();
@@ -117,7 +117,13 @@ export function createPluginDriver(
   const spawn = (): DriverThread => {
     spawnedMs = clock.monotonicMs();
     unknownSinceMs = spawnedMs;
-    const settings = { url: location.url, options, registry, clockModule: clock.module };
+    const settings = {
+      url: location.url,
+      options,
+      registry,
+      compatibility,
+      clockModule: clock.module,
+    };
     const spawned = new DriverThread(settings, {
       clock,
       logger,

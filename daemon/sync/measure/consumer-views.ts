@@ -2,6 +2,7 @@
 // asks, once for each record, and in portions if there are many.
 
 import { isDeepStrictEqual } from 'node:util';
+import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import {
   affectsCalls,
@@ -243,7 +244,8 @@ export class ConsumerViews {
       ...uncopiedDifferences(contribution.exported.properties, true),
       ...(driver.ignoresCase === true || lowersCase(driver.kind) ? [] : lostSpelling(contribution)),
     ];
-    const view = { name, differences: [...differences, ...lost].sort(bySeverity) };
+    const all = [...differences, ...lost].map((each) => atLevel(each, contribution.verdict.level));
+    const view = { name, differences: all.sort(bySeverity) };
     const generation = this.#generations.get(contribution) ?? { last: undefined };
     this.#generations.set(contribution, generation);
     if (generation.last === undefined || !isSame(generation.last.view, view)) {
@@ -252,6 +254,19 @@ export class ConsumerViews {
     source.viewed = generation.last;
     return generation.last.view;
   }
+}
+
+const ofFurtherAddresses: ReadonlySet<string> = new Set([
+  'reason.view-named-ports',
+  'reason.view-dubbo-ports',
+  'reason.view-tagged-dropped',
+]);
+
+/** Below their level, differences are named, but cause no warning and no exit code. */
+function atLevel(difference: ViewDifference, level: Level): ViewDifference {
+  return ofFurtherAddresses.has(difference.reason.key) && !hasChange(level, 'further-addresses')
+    ? { ...difference, kind: 'incomplete' }
+    : difference;
 }
 
 /** A fault of the driver with one copy must not end the status, or the heartbeats that carry the counts. */

@@ -187,6 +187,7 @@ export function copyOf(
     ...options,
     cluster: peer.cluster,
     endpoints: verdict.endpoints,
+    level: verdict.level,
     leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
   });
   if (aliasOf === undefined) return copy;

@@ -1,5 +1,6 @@
 // Gathers what is known about an unwanted copy; guard.ts weighs it.
 
+import { hasChange } from '../../../proto/compatibility.ts';
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle, addressText } from '../../model/service.ts';
@@ -70,6 +71,7 @@ export function removalCauseOf(
     absence,
     policy: policy.kind,
   });
+  if (!hasChange(desiredState.rules.source.compatibility, 'return-at-address')) return cause;
   // A rule may give many instances the address of one gateway.
   const isRewritten = (contribution?.verdict.endpoints.length ?? 0) > 0;
   return cause.kind === 'absence' && !isRewritten && hasReturned(copy, local, desired)

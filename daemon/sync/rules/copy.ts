@@ -1,6 +1,7 @@
 // Turns an instance of a peer into a copy for the local registry, and compares copies. Pure.
 
 import { hash } from 'node:crypto';
+import type { Level } from '../../../proto/compatibility.ts';
 import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
@@ -46,6 +47,8 @@ export function copyIdOf({ properties }: Instance, stamp: InstanceStamp): string
 export interface CopyOptions {
   readonly cluster: string;
   readonly endpoints: readonly EndpointRewrite[];
+  /** That of the rule with these `endpoints`; by default the newest. */
+  readonly level?: Level;
   readonly leaseSeconds: number;
   readonly quarantined: boolean;
   /** The writer's epoch. */
@@ -58,7 +61,7 @@ export interface CopyOptions {
 
 /** Returns the copy of `original`, stamped, with our lease. */
 export function buildCopy(original: Instance, options: CopyOptions): Instance {
-  const rewritten = rewriteEndpoints(original, options.endpoints);
+  const rewritten = rewriteEndpoints(original, options.endpoints, options.level);
   return {
     ...rewritten,
     serviceId: options.localServiceId,

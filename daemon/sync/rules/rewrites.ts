@@ -1,11 +1,12 @@
 // Applies the `endpoints` of a rule: other addresses for other networks, such as behind a NAT or a gateway. Pure.
 
 import { isIPv6 } from 'node:net';
+import type { Level } from '../../../proto/compatibility.ts';
 import { inNetworks, isNetworkText, readNetwork } from '../../model/network.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import { sameEndpoints } from '../../registry/codec/endpoints.ts';
-import { rewriteMetadata } from '../../registry/codec/metadata-addresses.ts';
+import { rewriteMetadata, type AddressChange } from '../../registry/codec/metadata-addresses.ts';
 import { bracketed, readAddress, type AddressParts } from '../../support/address.ts';
 import { compilePattern } from './patterns.ts';
 
@@ -16,6 +17,7 @@ type Rewrite = (address: AddressParts) => string | undefined;
 export function rewriteEndpoints(
   instance: Instance,
   rewrites: readonly EndpointRewrite[],
+  level?: Level,
 ): Instance {
   if (rewrites.length === 0) return instance;
   const apply = (endpoint: string): string => {
@@ -27,7 +29,7 @@ export function rewriteEndpoints(
     return endpoint;
   };
   const endpoints = instance.endpoints.map(apply);
-  const properties = rewriteMetadata(instance.properties, {
+  const change: AddressChange = {
     host: readAddress(instance.endpoints[0] ?? '').host,
     changesEndpoints: !sameEndpoints(endpoints, instance.endpoints),
     rewrite(address) {
@@ -38,7 +40,8 @@ export function rewriteEndpoints(
       const { port } = readAddress(address);
       return `${scheme}${bracketed(host)}${port === '' ? '' : `:${port}`}${rest}`;
     },
-  });
+  };
+  const properties = rewriteMetadata(instance.properties, change, level);
   return { ...instance, endpoints, properties };
 }
 

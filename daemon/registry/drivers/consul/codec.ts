@@ -1,5 +1,6 @@
 // Converts instances between Consul and the common model (field-table.ts).
 
+import type { Level } from '../../../../proto/compatibility.ts';
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
 import type { Entry, Tools } from '../../assemble.ts';
@@ -158,6 +159,7 @@ export function encodeInstance(
   instance: Instance,
   identity: Identity,
   serviceContent: string | undefined,
+  level?: Level,
 ): Registration {
   const { properties, endpoints, hostName } = instance;
   const view = visibleFieldsOf(instance);
@@ -187,7 +189,7 @@ export function encodeInstance(
     name: identity.name,
     address,
     port,
-    tagged: taggedFrom(properties, view),
+    tagged: taggedFrom(properties, view, level),
     // Without these pairs, a property `version` would be read as the version of the service.
     meta: pairsOf(properties, { ...own, ...versionMetadata(identity, properties) }),
     status,

@@ -34,7 +34,7 @@ export const driver = defineDriver({
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = consulSettings({ ...options, ...environment.registry });
-  const { clock, random, logger } = environment;
+  const { clock, random, logger, compatibility } = environment;
   const { fullReadMs } = settings;
   const assembly = { ...settings, kind: consul.kind };
 
@@ -64,10 +64,11 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       clock,
       random,
       logger,
+      compatibility,
     });
     return {
       source,
-      sink: createSink({ api, transactions, node, informer, tools }),
+      sink: createSink({ api, transactions, node, informer, tools, compatibility }),
       traits: { writesPerCall: writesPerTransaction, ignoresCase: true },
       normalise: normaliseInstance,
       losses: createLosses(fieldRows, {

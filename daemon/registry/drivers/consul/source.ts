@@ -28,6 +28,7 @@ import { decodeEntries, type EntryData } from './codec.ts';
 import { ContinuityCheck } from './continuity-check.ts';
 import type { DroppedAddresses } from './dropped-addresses.ts';
 import { Listings } from './listings.ts';
+import { atLevel } from './native-fields.ts';
 import type { ServerCheck } from './server-check.ts';
 import { parseServiceId, serversName } from './service-id.ts';
 import { isPlain, type ConsulInstance } from './wire.ts';
@@ -258,7 +259,8 @@ export class ConsulSource implements Source<EntryData> {
         this.#indexWentBack(`the index of ${name} went from ${lastIndex} to ${index}`);
       }
       const instances = value.filter(isPlain);
-      const entries = decodeEntries(instances, this.#options.tools);
+      const visible = instances.map((each) => atLevel(each, this.#options.compatibility));
+      const entries = decodeEntries(visible, this.#options.tools);
       // Nothing expires in Consul. While it is the same Consul, whatever is missing was deregistered.
       output.emit({
         group: name,

@@ -1,5 +1,6 @@
 // Converts instances between Eureka and the common model (registry/fields.md).
 
+import type { Level } from '../../../../proto/compatibility.ts';
 import type {
   DataCenterInfo,
   Instance,
@@ -57,7 +58,11 @@ export function formerRefOf(instance: EurekaInstance): InstanceRef | undefined {
   return { domain, project, serviceId: serviceIdOf({ app, key: former }), instanceId };
 }
 
-export function decodeInstance(from: EurekaInstance, identity = identityIn(from)): Instance {
+export function decodeInstance(
+  from: EurekaInstance,
+  identity = identityIn(from),
+  level?: Level,
+): Instance {
   const { metadata } = from;
   const modelled = metadata[contentKeys.model] !== undefined;
   const properties = metadataToProperties(metadata);
@@ -69,7 +74,7 @@ export function decodeInstance(from: EurekaInstance, identity = identityIn(from)
     status: statusFrom(from.status, modelled ? metadata[contentKeys.status] : undefined),
     properties: modelled
       ? properties
-      : { ...nativeProperties(from, identity.key.name), ...properties },
+      : { ...nativeProperties(from, identity.key.name, level), ...properties },
     healthCheck:
       healthFrom(metadata[contentKeys.health]) ??
       healthOfLease(from.renewalSeconds, from.durationSeconds),

@@ -31,14 +31,23 @@ export const driver = defineDriver({
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = eurekaSettings({ ...options, ...environment.registry });
-  const { clock, logger } = environment;
+  const { clock, logger, compatibility } = environment;
   const assembly = { ...settings, kind: eureka.kind };
   return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer, tools }) => {
     const client = createClient(settings, informer);
     const api = createApi(client, settings);
     const monitor = createServerMonitor(api, settings, clock, logger);
     return {
-      source: createSource({ api, settings, informer, tools, monitor, clock, logger }),
+      source: createSource({
+        api,
+        settings,
+        informer,
+        tools,
+        monitor,
+        clock,
+        logger,
+        compatibility,
+      }),
       sink: createSink({ api, informer, monitor, clock }),
       traits: {
         // A server that gets too few renewals no longer evicts anything, so long leases would keep dead natives listed.

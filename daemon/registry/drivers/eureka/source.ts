@@ -39,7 +39,10 @@ const maxCostMs = { answer: 10, instance: 0.06 };
 /** What the cache keeps of an instance besides the usual: the name of its application. */
 export type App = string;
 
-export interface SourceOptions extends Pick<DriverEnvironment, 'clock' | 'logger'> {
+export interface SourceOptions extends Pick<
+  DriverEnvironment,
+  'clock' | 'logger' | 'compatibility'
+> {
   readonly api: EurekaApi;
   readonly settings: EurekaSettings;
   readonly informer: InformerContext<App>;
@@ -72,7 +75,7 @@ export function createSource(options: SourceOptions): Source<App> {
       return { ok: false, error: badAnswer(detail) };
     }
     cursor.reset(instances);
-    output.emit({ entries: entriesOf(instances, tools), complete: true });
+    output.emit({ entries: entriesOf(instances, options), complete: true });
     const renamed = informer.synced ? [] : instances.flatMap((each) => formerRefOf(each) ?? []);
     const remoteInCache = remote.flatMap((each) => cache.get(keyOf(each)) ?? []);
     output.emit({
@@ -94,7 +97,7 @@ export function createSource(options: SourceOptions): Source<App> {
     }
     answerSize = delta.value.entries.length;
     const { present, deleted } = cursor.advance(delta.value.entries);
-    output.emit({ entries: entriesOf(present, tools), deleted });
+    output.emit({ entries: entriesOf(present, options), deleted });
     if (cursor.hash === delta.value.hash) return { ok: true };
     repairs += 1;
     read.requestAll(repairLimit);
@@ -117,7 +120,7 @@ export function createSource(options: SourceOptions): Source<App> {
     lookUp: createLookUp({
       api,
       isLoadBalanced: () => settings.addresses.length === 1 && monitor.mayHavePeers,
-      entryOf: (raw) => entryOf(raw, tools),
+      entryOf: (raw) => entryOf(raw, options),
     }),
     afterRead: (read) => monitor.afterRead(read, cache, cursor.size),
     pacing: () => ({
@@ -142,13 +145,16 @@ export function createSource(options: SourceOptions): Source<App> {
   };
 }
 
-function* entriesOf(instances: readonly EurekaInstance[], tools: Tools): Generator<Entry<App>> {
-  for (const each of instances) yield entryOf(each, tools);
+function* entriesOf(
+  instances: readonly EurekaInstance[],
+  options: SourceOptions,
+): Generator<Entry<App>> {
+  for (const each of instances) yield entryOf(each, options);
 }
 
-function entryOf(raw: EurekaInstance, tools: Tools): Entry<App> {
+function entryOf(raw: EurekaInstance, { tools, compatibility }: SourceOptions): Entry<App> {
   const identity = identityIn(raw);
-  const instance = decodeInstance(raw, identity);
+  const instance = decodeInstance(raw, identity, compatibility);
   // nacos-sync may copy a stamp. Our copies never have its marks.
   const isOurs = (): boolean =>
     !isOfNacosSync(raw.metadata) && readInstanceStamp(instance.properties) !== undefined;

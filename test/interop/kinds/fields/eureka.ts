@@ -36,6 +36,7 @@ export const eureka: FieldCase = {
   kind: 'eureka',
   missing: eurekaMissing,
   named: { dataCenterInfo: 'dataCenterInfo' },
+  namedByDefault: { secureHealthCheckUrl: 'secureHealthCheckUrl' },
   exempt: {
     'identifies the entry': [
       'instanceId',

@@ -5,6 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { defaultLevel, newestLevel, type Level } from '../../../../proto/compatibility.ts';
 import { startDaemon, type TestDaemon } from '../../../support/daemon.ts';
 import { skipNote } from '../../../support/missing.ts';
 import { askSyncer } from '../../../support/run-syncer.ts';
@@ -27,7 +28,7 @@ function leavesOf(value: unknown, path = ''): [string, unknown][] {
 }
 
 /** Returns the data directory of the second syncer. */
-async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
+async function startSyncers(kind: string, { sites }: Pair, level: Level): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'syncer-fields-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const daemons: TestDaemon[] = [];
@@ -38,7 +39,7 @@ async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
     const daemon = await startDaemon({
       cluster: `site-${side}`,
       registries: [address],
-      flags: ['--config', file],
+      flags: ['--config', file, '--compatibility', level],
       ...(side > 0 && { join: daemons.map(({ gossip }) => gossip) }),
     });
     onTestFinished(async () => {
@@ -49,11 +50,18 @@ async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
   return daemons[1]!.dataDir;
 }
 
-for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]) {
-  const { kind, missing, named, limits = [], exempt } = each;
+const cases = [servicecenter, eureka, consul, nacos, zookeeper, kubernetes].flatMap((each) => [
+  { ...each, level: newestLevel },
+  ...(each.namedByDefault
+    ? [{ ...each, level: defaultLevel, named: { ...each.named, ...each.namedByDefault } }]
+    : []),
+]);
+
+for (const each of cases) {
+  const { kind, level, missing, named, limits = [], exempt } = each;
   const absent = [...Object.keys(named), ...limits].sort();
   it.skipIf(missing !== undefined)(
-    `every field at ${kind} arrives or is named${skipNote(missing)}`,
+    `every field at ${kind} arrives or is named at level ${level}${skipNote(missing)}`,
     { timeout: 900_000 },
     async () => {
       const pair = await each.start((server) => {
@@ -63,7 +71,7 @@ for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]
         return server;
       });
       await pair.register();
-      const dataDir = await startSyncers(kind, pair);
+      const dataDir = await startSyncers(kind, pair, level);
       const among = (paths: readonly string[], path: string) =>
         paths.find((one) => `${path}.`.startsWith(`${one}.`));
       const compare = async () => {
