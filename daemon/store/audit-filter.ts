@@ -1,5 +1,6 @@
 // The filter of the audit log, for entries in memory. sqlite/rows.ts has the same in SQL.
 
+import { shownAction } from '../../proto/text/shown-action.ts';
 import type { AuditEntry, AuditFilter } from './ports.ts';
 
 export function matchesFilter(entry: AuditEntry, filter: AuditFilter): boolean {
@@ -10,7 +11,7 @@ export function matchesFilter(entry: AuditEntry, filter: AuditFilter): boolean {
       entry.services?.includes(filter.service) === true) &&
     (filter.ofSite === undefined || entry.following === undefined) &&
     (filter.instance === undefined || filter.instance === entry.instance) &&
-    (filter.action === undefined || filter.action === entry.action) &&
+    (filter.action === undefined || [entry.action, shownAction(entry)].includes(filter.action)) &&
     (filter.beforeMs === undefined || entry.timeMs < filter.beforeMs)
   );
 }

@@ -139,6 +139,8 @@ export interface AuditEntry {
   readonly services?: readonly string[] | undefined;
   /** A follower has observed it. The leader records the same, if it is true of the site. */
   readonly following?: true | undefined;
+  /** Of `removed`: consumers have lost nothing. The filter for the action `replaced` finds only these. */
+  readonly replaced?: true | undefined;
 }
 
 /** Append-only and limited in size: the oldest entries are dropped first. */

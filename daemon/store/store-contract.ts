@@ -308,6 +308,15 @@ export function describeStoreContract(name: string, open: OpenStore): void {
       expect(await audit.read({ ofSite: true, limit: 9 })).toEqual([change]);
     });
 
+    it('finds a replaced copy among the removed ones, and alone', async () => {
+      const { audit } = await openHere();
+      const lost = { ...sampleAudit(0), action: 'removed' };
+      const replaced = { ...sampleAudit(1), action: 'removed', replaced: true } as const;
+      for (const entry of [lost, replaced]) audit.append(entry);
+      expect(await audit.read({ action: 'removed', limit: 9 })).toEqual([replaced, lost]);
+      expect(await audit.read({ action: 'replaced', limit: 9 })).toEqual([replaced]);
+    });
+
     it('finishes all writes before it closes, and closes only once', async () => {
       const store = await openHere();
       for (let number = 0; number < 2500; number += 1) store.putMapping(sampleMapping(number));

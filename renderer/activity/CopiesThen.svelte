@@ -1,5 +1,6 @@
 <!-- The copies of a service at an earlier time, as far as the log proves them. -->
 <script lang="ts">
+  import { shownAction } from '../../proto/text/shown-action.ts';
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
@@ -75,7 +76,7 @@
                   </a>
                 </td>
                 <td>{from}</td>
-                <td>{actionLabel(proof.action)} <Time timeMs={proof.timeMs} /></td>
+                <td>{actionLabel(shownAction(proof))} <Time timeMs={proof.timeMs} /></td>
               </tr>
             {/each}
           </tbody>

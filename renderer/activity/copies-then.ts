@@ -65,7 +65,7 @@ async function readAll(
 /** Returns the copies that existed at `atMs`. `entries` are sorted from new to old. */
 export function provenThere(entries: readonly Activity[], atMs: number): readonly CopyThen[] {
   return proofsOf(entries, atMs)
-    .filter(({ action, timeMs }) => (timeMs <= atMs ? !ends.has(action) : action !== 'created'))
+    .filter(({ action, timeMs }) => (timeMs <= atMs ? action !== 'removed' : action !== 'created'))
     .map((proof) => ({ instance: proof.instance, cluster: proof.cluster, proof }));
 }
 
@@ -84,13 +84,12 @@ function proofsOf(entries: readonly Activity[], atMs: number): readonly Activity
     imports.some((each) => {
       if (each.cluster !== cluster) return false;
       if (timeMs > atMs) return each.timeMs > atMs;
-      return ends.has(action) && each.timeMs > timeMs && each.timeMs <= atMs;
+      return action === 'removed' && each.timeMs > timeMs && each.timeMs <= atMs;
     });
   return [...proofs.values()].filter((proof) => !isInDoubt(proof));
 }
 
-const ends: ReadonlySet<string> = new Set(['replaced', 'removed']);
-const changes: ReadonlySet<string> = new Set(['created', 'updated', ...ends]);
+const changes: ReadonlySet<string> = new Set(['created', 'updated', 'removed']);
 
 function isCopyOf({ key, state }: InstanceRow, service: string): boolean {
   return key?.name === service && !['native', 'pending', 'left-out'].includes(state);

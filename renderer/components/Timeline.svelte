@@ -1,5 +1,6 @@
 <!-- Entries of the activity log, newest first. -->
 <script lang="ts">
+  import { shownAction } from '../../proto/text/shown-action.ts';
   import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
   import { authorText, changeClauses } from '../../proto/rules/change-text.ts';
   import { renderSentence } from '../../proto/status/health.ts';
@@ -55,9 +56,9 @@
   {#each entries as entry, index (keyOf(entry, index))}
     <li>
       <span class="time quiet num"><Time timeMs={entry.timeMs} /></span>
-      <span class="action {entry.action}">
-        <span class="sign" aria-hidden="true">{signs[entry.action] ?? '·'}</span>
-        {actionLabel(entry.action)}
+      <span class="action {shownAction(entry)}">
+        <span class="sign" aria-hidden="true">{signs[shownAction(entry)] ?? '·'}</span>
+        {actionLabel(shownAction(entry))}
       </span>
       <div class="what">
         {#if entry.service !== ''}

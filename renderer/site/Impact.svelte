@@ -40,7 +40,11 @@
 
   let limit = $state(firstRows);
   const impact = new Resource(() =>
-    daemon.impact({ cluster: site, limit: isCutOff ? Math.max(limit, maxTriedServices) : limit }),
+    daemon.impact({
+      cluster: site,
+      limit: isCutOff ? Math.max(limit, maxTriedServices) : limit,
+      strict: true,
+    }),
   );
   $effect(() => {
     dependOn(limit);

@@ -24,7 +24,7 @@ export async function viewSiteState(
   const leader = replicaCalls?.otherLeader();
   if (replicaCalls === undefined || leader === undefined) return own;
   return replicaCalls.call(leader, 'getState', { strict }, leaderTimeoutMs).then(
-    (leading) => mergeStates(own, leading),
+    (leading) => mergeStates(own, leading, strict),
     (error: unknown) =>
       withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),
   );
@@ -39,11 +39,13 @@ function withoutLeader(own: State, subject: string, isOlder: boolean): State {
   return { ...own, summary: own.summary && { ...own.summary, conditions } };
 }
 
-function mergeStates(own: State, leading: State): State {
+function mergeStates(own: State, leading: State, strict: boolean): State {
   const { identity, members, pool } = own;
   // The address of the registry may differ between the machines.
   const registry = leading.registry?.state === 'answering' ? own.registry : leading.registry;
-  return { ...leading, identity, members, pool, registry, summary: mergeSummaries(own, leading) };
+  // The summary decides the exit code of `status --check`, which up to 0.2.0 is about this replica alone.
+  const summary = strict ? mergeSummaries(own, leading) : own.summary;
+  return { ...leading, identity, members, pool, registry, summary };
 }
 
 /** Adds the problems that only this replica has, because it may have to take over. */

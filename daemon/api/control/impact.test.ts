@@ -87,14 +87,17 @@ describe('if shanghai fails', () => {
           c: [{ name: 'x', serviceId: 'ended' }],
         })[serviceId],
     });
-    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([['cart'], undefined, []]);
+    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([undefined, ['cart'], []]);
   });
 
-  it('a called service comes first, also from beyond the limit', async () => {
+  it('a called service comes first if strict, also from beyond the limit', async () => {
     const consumersOf: ImpactSources['consumersOf'] = async ({ serviceId }) =>
       serviceId === 'stock' ? [{ name: 'cart' }] : [];
     const sources = { ...sourcesOf(['a shanghai', 'a shanghai', 'stock shanghai']), consumersOf };
-    expect((await ask(sources, 'shanghai', 1)).services).toMatchObject([{ name: 'stock' }]);
+    const first = async (isStrict: boolean) =>
+      (await ask({ ...sources, isStrict }, 'shanghai', 1)).services;
+    expect(await first(true)).toMatchObject([{ name: 'stock' }]);
+    expect(await first(false)).toMatchObject([{ name: 'a' }]);
   });
 
   it('the answer is not current while the registry is unknown', async () => {
@@ -112,6 +115,8 @@ it('rejects an unknown site', async () => {
   await expect(ask(sourcesOf([]), 'shangai')).rejects.toMatchObject({ code: 'request.not-found' });
 });
 
-it('still lists the services of a silent site whose copies are out of service', async () => {
-  expect(await ask(sourcesOf(['orders silent quarantined']), 'silent')).toMatchObject({ lost: 1 });
+it('if strict, still lists the services of a silent site whose copies are out of service', async () => {
+  const sources = sourcesOf(['orders silent quarantined']);
+  expect(await ask({ ...sources, isStrict: true }, 'silent')).toMatchObject({ lost: 1 });
+  expect(await ask(sources, 'silent')).toMatchObject({ lost: 0 });
 });

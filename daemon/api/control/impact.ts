@@ -19,6 +19,7 @@ import type { SiteViews } from './site-views.ts';
 export interface ImpactSources extends CallerSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
   readonly sites: Pick<SiteViews, 'routes'>;
+  readonly isStrict?: boolean;
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
@@ -43,7 +44,7 @@ interface Supply {
 /** Throws if the site is unknown. */
 export async function impactOf(
   sources: ImpactSources,
-  { cluster, limit }: ImpactRequest,
+  { cluster, limit, strict = sources.isStrict === true }: ImpactRequest,
   signal: AbortSignal,
 ): Promise<Impact> {
   const status = sources.engine.status();
@@ -51,7 +52,7 @@ export async function impactOf(
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const supplies = suppliesOf(sources, status, cluster);
+  const supplies = suppliesOf(sources, status, cluster, strict);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -61,9 +62,11 @@ export async function impactOf(
   const current = status.condition.state === 'answering';
   const asked = current ? affected.slice(0, maxAskedServices).map(({ supply }) => supply) : [];
   const callers = await callersOf(sources, asked, signal);
-  const services = affected
-    .map(({ supply, service }) => ({ ...service, callers: callers.get(supply) }))
-    .sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
+  const services = affected.map(({ supply, service }) => ({
+    ...service,
+    callers: callers.get(supply),
+  }));
+  if (strict) services.sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
   const count = (outcome: string): number =>
     affected.filter(({ service }) => service.outcome === outcome).length;
   return {
@@ -79,7 +82,12 @@ export async function impactOf(
 }
 
 /** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
-function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
+function suppliesOf(
+  sources: ImpactSources,
+  status: SyncStatus,
+  failing: string,
+  strict: boolean,
+): Supply[] {
   const { through, only } = reachedThrough(sources.sites.routes(), failing);
   const unreliable = new Set([
     ...through,
@@ -87,9 +95,8 @@ function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string)
       .filter((peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused)
       .map(({ cluster }) => cluster),
   ]);
-  const isCutOff = status.peers.some(
-    ({ cluster, link }) => cluster === failing && link !== 'connected',
-  );
+  const isCutOff =
+    strict && status.peers.some(({ cluster, link }) => cluster === failing && link !== 'connected');
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
     const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);

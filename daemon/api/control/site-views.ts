@@ -13,8 +13,11 @@ import type { PeerStatus, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { networksOf, rewriteRuleLine } from './rewrite-proposal.ts';
 
 export interface SiteViews {
-  /** Returns the status of the engine, with the sites of a closed pool that it has not heard. Stopped ones need `withStopped`. */
-  status(withStopped?: boolean): SyncStatus;
+  /**
+   * Returns the status of the engine, with the sites of a closed pool that it has not heard. Stopped ones need `isStrict`,
+   * and so do pauses during a withdrawal.
+   */
+  status(isStrict?: boolean): SyncStatus;
   routes(): Routes;
   admissions: Directory['admissions'];
   privateCopies(sync?: SyncStatus, routes?: Routes): readonly PrivateCopies[];
@@ -57,8 +60,12 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   };
 
   const views: SiteViews = {
-    status: (withStopped = false) =>
-      withUnheard(withExpelled(engine.status(), sources), sources, withStopped),
+    status(isStrict = false) {
+      const sync = withUnheard(withExpelled(engine.status(), sources), sources, isStrict);
+      return isStrict && sync.withdrawn === true
+        ? { ...sync, peers: sync.peers.map(withSuspendedPause) }
+        : sync;
+    },
     routes: () => sources.directory.routes(),
     admissions: () => sources.directory.admissions(),
     privateCopies: (sync = engine.status(), routes = views.routes()) =>
@@ -72,6 +79,12 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
       }),
   };
   return views;
+}
+
+function withSuspendedPause(peer: PeerStatus): PeerStatus {
+  const { suspendedPause: pause } = peer;
+  if (pause === undefined) return peer;
+  return { ...peer, paused: true, pausedSinceMs: pause.sinceMs, pausedUntilMs: pause.untilMs };
 }
 
 /** Nobody waits for an expelled site, even if that happened before this syncer has heard it. */

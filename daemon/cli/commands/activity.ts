@@ -1,5 +1,6 @@
 // `syncer activity`: the audit log, newest first.
 
+import { shownAction } from '../../../proto/text/shown-action.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { changeClauses } from '../../../proto/rules/change-text.ts';
@@ -111,7 +112,7 @@ export function printActivity(session: Session, entries: readonly Activity[]): v
   const { t, words } = session;
   session.table(entries, [
     { title: t('cli.column.time'), cell: (entry) => words.time(entry.timeMs) },
-    { title: t('cli.column.action'), cell: (entry) => entry.action },
+    { title: t('cli.column.action'), cell: shownAction },
     { title: t('cli.column.cluster'), cell: (entry) => entry.cluster },
     { title: t('cli.column.service'), cell: (entry) => entry.service },
     { title: t('cli.column.instance-id'), wide: true, cell: (entry) => entry.instance },

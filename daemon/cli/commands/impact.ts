@@ -26,7 +26,8 @@ export const impactCommand: CommandSpec = {
   exits: ['notFound', 'failure', 'temporary'],
   async run(session, [cluster = ''], options) {
     const client = await session.connect();
-    const impact = await client.call('getImpact', { cluster, limit: 0 });
+    const strict = session.json || options.check === true ? undefined : true;
+    const impact = await client.call('getImpact', { cluster, limit: 0, strict });
     if (session.json) session.printJson(impact);
     else printImpact(session, impact);
     if (options.check !== true) return exitCodes.ok;

@@ -97,7 +97,7 @@ function otherVersion({ question }: WhyFacts, named: readonly KnownService[]): A
 
 /** Explains what happened to the copies that were here. */
 function fromRecord({ question, decisions, sites, services }: WhyFacts): Answer | undefined {
-  const last = decisions.find(({ action }) => action === 'removed' || action === 'replaced');
+  const last = decisions.find(({ action }) => action === 'removed');
   if (last === undefined) return undefined;
   const { cluster: site, timeMs, reason } = last;
   const service = last.service === '' ? question.name : last.service;

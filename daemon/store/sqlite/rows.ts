@@ -212,8 +212,10 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
   for (const column of ['cluster', 'instance', 'action'] as const) {
     const wanted = filter[column];
     if (wanted === undefined) continue;
+    const isReplaced = column === 'action' && wanted === 'replaced';
+    if (isReplaced) conditions.push(`instr(reason, '"replaced":true') > 0`);
     conditions.push(`${column} = ?`);
-    cells.push(wanted);
+    cells.push(isReplaced ? 'removed' : wanted);
   }
   if (filter.service !== undefined) {
     // The reasons of the first version are sentences.
@@ -239,7 +241,8 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
   }
 }
 
-type AttributedReason = Reason & Pick<AuditEntry, 'by' | 'change' | 'services' | 'following'>;
+type AttributedReason = Reason &
+  Pick<AuditEntry, 'by' | 'change' | 'services' | 'following' | 'replaced'>;
 
 /**
  * The actions that an import writes by the thousand. They are limited separately, so that they do

@@ -38,7 +38,8 @@ export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
   if (event.wasDuplicate) return;
   const why = event.wasApproved === true ? because('person-approved') : event.cause.reason;
   decisions.add({
-    action: event.wasReplaced === true ? 'replaced' : 'removed',
+    action: 'removed',
+    ...(event.wasReplaced === true && { replaced: true }),
     ...names,
     reason: addressed(why, event.copy.instance.endpoints),
   });

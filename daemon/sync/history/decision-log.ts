@@ -30,7 +30,6 @@ const ownActions: ReadonlySet<string> = new Set([
   'created',
   'imported',
   'updated',
-  'replaced',
   'removed',
 ]);
 /** Sites that connect this soon after we came into the pool were there before us. */

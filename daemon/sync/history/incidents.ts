@@ -1,6 +1,7 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
+import { shownAction } from '../../../proto/text/shown-action.ts';
 import { changeClauses } from '../../../proto/rules/change-text.ts';
 import { textArgument } from '../../../proto/status/health.ts';
 import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
@@ -176,7 +177,7 @@ export class Incidents {
           yield { ...open, toMs: timeMs };
       }
     }
-    const counter = counterOfAction[action];
+    const counter = counterOfAction[shownAction(entry)];
     if (counter !== undefined) yield this.#count(counter, entry);
     if (action === 'imported') yield* this.#countImport(entry);
   }

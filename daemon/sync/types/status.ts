@@ -89,6 +89,10 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly pausedSinceMs?: number | undefined;
   /** When the pause ends by itself; missing if it lasts until somebody resumes. */
   readonly pausedUntilMs?: number | undefined;
+  /** A pause that a withdrawal overrides, and that is in force again afterwards. */
+  readonly suspendedPause?:
+    | { readonly sinceMs?: number | undefined; readonly untilMs?: number | undefined }
+    | undefined;
   /** From a change in the origin's registry until consumers here can read it. */
   readonly lag: LagFigures;
   /** Instances of its registry that its rules do not export; missing if it does not report this. */

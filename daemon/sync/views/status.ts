@@ -126,8 +126,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const { view } = sources.state;
   // Whoever retires a site waits for its aliases, too.
   const copies = view.copiesOf(cluster) - (peer.isClosed ? 0 : view.aliasesOf(cluster));
-  // A withdrawal overrides a pause, which is in force again afterwards.
-  const pause = peer.closed === 'retired' ? undefined : sources.state.peers.pauses.of(cluster);
+  const pause = sources.state.peers.pauseOf(cluster);
   const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
   const { merged, unchecked, impairedExample, renamedExample } =
     sources.consumerViews.countsOf(cluster);
@@ -163,6 +162,8 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     quarantined: peer.isQuarantined || undefined,
     pausedSinceMs: pause?.sinceMs,
     pausedUntilMs: pause?.untilMs,
+    suspendedPause:
+      peer.closed === 'withdrawn' ? sources.state.peers.pauses.of(cluster) : undefined,
     lag: sources.readBack.meter(cluster).figures(peer.quietMs),
     withheld: peer.health.withheld,
     unexported: wantedOf(peer.health.unexported, sources.state.rules, cluster),

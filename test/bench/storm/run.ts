@@ -164,7 +164,7 @@ async function writesSince({ control }: MeasuredDaemon, sinceMs: number): Promis
     const request = { cluster: '', service: serviceName, instance: '', action: '', limit: 1_000 };
     const { entries } = await control.call('listActivity', request);
     writes += entries.filter(({ timeMs, instance, action }) => {
-      const isWrite = ['created', 'updated', 'replaced', 'removed'].includes(action);
+      const isWrite = ['created', 'updated', 'removed'].includes(action);
       return timeMs >= sinceMs && instance !== '' && isWrite;
     }).length;
   }

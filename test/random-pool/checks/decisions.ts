@@ -17,16 +17,17 @@ import {
 import { findingAt, type View } from './view.ts';
 
 export async function lostDecisions(model: Model, view: View): Promise<readonly Finding[]> {
-  const { site, registry, state, syncer } = view;
+  const { site, registry, syncer } = view;
   // A replica learns from the others, and commands only go to the first daemon of a move.
   const isInformed = hasReplicas(site) ? isHealthy(site) && isMember(site) : registry === site.name;
-  if (state === undefined || !isInformed) return [];
+  if (view.state === undefined || !isInformed) return [];
   if (site.hasReleasedMove === true && registry !== site.id) return [];
-  const [rules, tokens] = await Promise.all([
+  const [state, rules, tokens] = await Promise.all([
+    syncer.read('getState', { strict: true }),
     syncer.read('getRules', {}),
     syncer.read('listTokens', {}),
   ]);
-  if (rules === undefined || tokens === undefined) return [];
+  if (state === undefined || rules === undefined || tokens === undefined) return [];
 
   const findings: Finding[] = [];
   const expect = (topic: string, shown: unknown, decided: (one: Decisions) => unknown): void => {

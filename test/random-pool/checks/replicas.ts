@@ -8,13 +8,18 @@ const wholeMatrix = { offset: 0, limit: 100, text: '', app: '', site: '', view: 
 
 /** Each leaves out times and other figures that a replica measures for itself. */
 const questions: Readonly<Record<string, (view: View) => unknown>> = {
-  status: ({ isGreen, state }) => [
-    isGreen,
-    state?.peers?.peers
-      .filter(({ link }) => link === 'connected')
-      .map(({ cluster, copies, held, paused }) => `${cluster} ${copies} ${held} ${paused}`)
-      .sort(),
-  ],
+  async status({ syncer }) {
+    // Otherwise, each replica has only its own warnings.
+    const state = await syncer.read('getState', { strict: true });
+    return [
+      state?.summary?.overall === 'starting',
+      state?.summary?.conditions.every(({ severity }) => severity === 'info'),
+      state?.peers?.peers
+        .filter(({ link }) => link === 'connected')
+        .map(({ cluster, copies, held, paused }) => `${cluster} ${copies} ${held} ${paused}`)
+        .sort(),
+    ];
+  },
   diff: async ({ syncer }) => (await syncer.ask('diff')).code,
   why: async ({ syncer }) => (await syncer.ask(`why ${commonService}`)).json?.code,
   async matrix({ syncer }) {

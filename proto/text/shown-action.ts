@@ -1,0 +1,8 @@
+// The word for an entry of the activity log, shared by the page and the command line.
+
+import type { Activity } from '../gen/syncer/control/v1/control.ts';
+
+/** For scripts and earlier versions, the action of a replaced copy is `removed`. */
+export function shownAction({ action, replaced }: Pick<Activity, 'action' | 'replaced'>): string {
+  return replaced === true ? 'replaced' : action;
+}
