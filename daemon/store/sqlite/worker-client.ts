@@ -17,6 +17,8 @@ const workerUrl = new URL(
   import.meta.url,
 );
 
+const exitTimeoutMs = 2_000;
+
 export class WorkerClient {
   readonly origin: Store['origin'];
   readonly #worker: Worker;
@@ -42,7 +44,7 @@ export class WorkerClient {
       worker.once('exit', (code) => reject(new Error(`the store's worker ended (${code})`)));
     });
     if (first.type === 'opened') return new WorkerClient(worker, first.origin);
-    await worker.terminate();
+    await ended(worker);
     if (first.type === 'not-opened' && isErrorCode(first.failure.code)) {
       throw new SyncerError(first.failure.code, first.failure.parameters);
     }
@@ -72,7 +74,7 @@ export class WorkerClient {
   async close(): Promise<void> {
     if (this.#dead !== undefined) return;
     await this.request({ type: 'close' });
-    await this.#worker.terminate();
+    await ended(this.#worker);
   }
 
   #take(reply: Reply): void {
@@ -92,6 +94,16 @@ export class WorkerClient {
     this.#dead ??= error;
     for (const pending of this.#pending.splice(0)) pending.reject(error);
   }
+}
+
+/** Waits for a worker that ends by itself. Terminating it while it releases SQLite's native objects might crash the process. */
+async function ended(worker: Worker): Promise<void> {
+  if (worker.threadId === -1) return;
+  const fallback = setTimeout(() => void worker.terminate(), exitTimeoutMs);
+  await new Promise((resolve) => {
+    worker.once('exit', resolve);
+  });
+  clearTimeout(fallback);
 }
 
 function asError(failure: Failure): Error {
