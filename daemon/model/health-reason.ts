@@ -18,7 +18,3 @@ export function decodeHealthReason(reason: string): HealthReason {
 
 /** The reason while a person has paused the export. Earlier versions show its detail, and keep their copies too. */
 export const pausedReason = encodeHealthReason('paused', 'an operator there has paused the export');
-
-export function isPausedReason(reason: string): boolean {
-  return reason.startsWith('paused:');
-}

@@ -354,3 +354,8 @@ export function formatMeasured(
   if (errorMs === undefined) return `≥ ${format(ms)}`;
   return errorMs < 1 ? format(ms) : `${format(ms)} ± ${format(errorMs)}`;
 }
+
+/** Whether the reason in the health of an export says that a person has paused it. */
+export function isPausedReason(reason: string): boolean {
+  return reason.startsWith('paused:');
+}

@@ -9,7 +9,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
-import { stopsWriting, textOf, type TextValue } from './health.ts';
+import { isPausedReason, stopsWriting, textOf, type TextValue } from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */
 const tones = {
@@ -306,7 +306,7 @@ export function hasPausedExport({
   link,
   originReason,
 }: Pick<Peer, 'link' | 'originReason'>): boolean {
-  return link === 'connected' && originReason.startsWith('paused:');
+  return link === 'connected' && isPausedReason(originReason);
 }
 
 /** `reason` is `code: detail`. A registry that answers is never said not to. */

@@ -2,8 +2,8 @@
 // answers heartbeats and notices silence. The content goes to incoming-export.ts.
 
 import { isDeepStrictEqual } from 'node:util';
+import { isPausedReason } from '../../../proto/status/health.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { isPausedReason } from '../../model/health-reason.ts';
 import type { ImportSink, PeerHeartbeat } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';

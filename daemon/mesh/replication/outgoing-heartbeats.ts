@@ -1,8 +1,9 @@
 // The heartbeats of an exporter after the Hello: when they are sent, what they carry, and what their echoes tell about
 // the importer and its clock.
 
+import { isPausedReason } from '../../../proto/status/health.ts';
 import { bucketOf } from '../../model/digest.ts';
-import { isPausedReason, pausedReason } from '../../model/health-reason.ts';
+import { pausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';

@@ -1,6 +1,6 @@
 // What the history of the sites records of the present: one state and four figures for each site.
 
-import { isPausedReason } from '../../model/health-reason.ts';
+import { isPausedReason } from '../../../proto/status/health.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { Observation, ObservedSite } from '../../sync/measure/site-history.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';

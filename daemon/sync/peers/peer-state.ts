@@ -2,7 +2,8 @@
 // has been silent. Replication fills it through `ImportSink`; `sync/plan/desired-state.ts` and `sync/plan/evidence.ts` read it.
 
 import { isDeepStrictEqual } from 'node:util';
-import { decodeHealthReason, isPausedReason } from '../../model/health-reason.ts';
+import { isPausedReason } from '../../../proto/status/health.ts';
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type {
   CanaryChange,

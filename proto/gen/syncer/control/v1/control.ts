@@ -1294,7 +1294,11 @@ export interface Activity {
     | RecordedChange
     | undefined;
   /** The replica that recorded it. Absent at a single syncer. */
-  node?: string | undefined;
+  node?:
+    | string
+    | undefined;
+  /** Of `removed`: another instance serves its address, or the copy has moved. The filter `replaced` finds only these. */
+  replaced?: boolean | undefined;
 }
 
 export interface ListIncidentsRequest {
@@ -13079,6 +13083,7 @@ function createBaseActivity(): Activity {
     by: undefined,
     change: undefined,
     node: undefined,
+    replaced: undefined,
   };
 }
 
@@ -13110,6 +13115,9 @@ export const Activity: MessageFns<Activity> = {
     }
     if (message.node !== undefined) {
       writer.uint32(82).string(message.node);
+    }
+    if (message.replaced !== undefined) {
+      writer.uint32(88).bool(message.replaced);
     }
     return writer;
   },
@@ -13199,6 +13207,14 @@ export const Activity: MessageFns<Activity> = {
             message.node = reader.string();
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.replaced = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13229,6 +13245,7 @@ export const Activity: MessageFns<Activity> = {
       ? RecordedChange.fromPartial(object.change)
       : undefined;
     message.node = object.node ?? undefined;
+    message.replaced = object.replaced ?? undefined;
     return message;
   },
 };

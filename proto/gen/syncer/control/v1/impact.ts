@@ -15,6 +15,8 @@ export interface ImpactRequest {
   cluster: string;
   /** How many services to list. 0: all. */
   limit: number;
+  /** Lists called services first, and includes those that a silent site has lost already. Absent: as `notify.strict`. */
+  strict?: boolean | undefined;
 }
 
 export interface Impact {
@@ -64,7 +66,7 @@ export interface Callers {
 }
 
 function createBaseImpactRequest(): ImpactRequest {
-  return { cluster: "", limit: 0 };
+  return { cluster: "", limit: 0, strict: undefined };
 }
 
 export const ImpactRequest: MessageFns<ImpactRequest> = {
@@ -74,6 +76,9 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
     }
     if (message.limit !== 0) {
       writer.uint32(16).uint32(message.limit);
+    }
+    if (message.strict !== undefined) {
+      writer.uint32(24).bool(message.strict);
     }
     return writer;
   },
@@ -107,6 +112,14 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
             message.limit = reader.uint32();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.strict = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -126,6 +139,7 @@ export const ImpactRequest: MessageFns<ImpactRequest> = {
     const message = createBaseImpactRequest();
     message.cluster = object.cluster ?? "";
     message.limit = object.limit ?? 0;
+    message.strict = object.strict ?? undefined;
     return message;
   },
 };
