@@ -15,6 +15,7 @@ import type { Successions } from '../model/succession.ts';
 import type { ToolCopy } from '../registry/other-writers.ts';
 import type { Steps } from '../support/steps.ts';
 import type { Difference, Explanation } from './types/differences.ts';
+import type { CallChain, ImportedCalls } from './types/imported-calls.ts';
 import type { PlanView } from './types/plan.ts';
 import type {
   ClosingService,
@@ -32,6 +33,7 @@ import type {
 import type { SyncStatus } from './types/status.ts';
 
 export type * from './types/differences.ts';
+export type * from './types/imported-calls.ts';
 export type * from './types/plan.ts';
 export type * from './types/rows.ts';
 export type * from './types/status.ts';
@@ -68,6 +70,10 @@ export interface Queries {
   prepareDifferences(): boolean;
   explain(subject: string): Promise<Explanation>;
   trace(row: InstanceRow): Trace;
+  /** `undefined` if no import rule has `via: pool`. Cheap enough for every state push. */
+  importedCalls(): ImportedCalls | undefined;
+  /** One for each endpoint; none if the instance is not called through the pool. */
+  callChains(row: InstanceRow): readonly CallChain[];
   /** Connects to the addresses that these services have, at one site or at all. They are named as in `InstanceFilter`. */
   tryAddresses(
     services: readonly string[],

@@ -104,6 +104,8 @@ export function createQueries(deps: QueryDependencies): Queries {
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => traceOf(state, deps.driver, row),
+    importedCalls: () => undefined,
+    callChains: () => [],
     tryAddresses: createAddressTrial(deps.prober, reachability, (filter) =>
       instanceRows(rows, filter),
     ),
