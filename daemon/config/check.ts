@@ -102,7 +102,10 @@ function expectation(issue: z.core.$ZodIssue): Message {
         parameters: { maximum: Number(issue.maximum) },
       };
     case 'invalid_union':
-      return { key: 'config.expects.group', parameters: {} };
+      return {
+        key: issue.message === 'config.expects.callers' ? issue.message : 'config.expects.group',
+        parameters: {},
+      };
     case 'invalid_type':
       return { key: typeExpectation(issue.expected), parameters: {} };
     default:

@@ -14,6 +14,7 @@ import {
 } from '../../proto/text/typed-text.ts';
 import { bareSchema } from './keys.ts';
 import { quantityOf } from './quantity.ts';
+import { callers } from './rule-schema.ts';
 import { textForms, type TextForm } from './values.ts';
 
 /** The variables that a path may begin with, and the function to call for every correction. */
@@ -28,6 +29,10 @@ export interface Reader {
  */
 export function asMeant(schema: z.ZodType, typed: unknown, reader: Reader, name = ''): unknown {
   const bare = bareSchema(schema);
+  if (bare === callers) {
+    // Sites need a list: a misspelt `true` must not pass as the name of one.
+    return asMeant(callers.options[Array.isArray(typed) ? 1 : 0], typed, reader);
+  }
   if (bare instanceof z.ZodArray) {
     const element = bare.element as z.ZodType;
     const list = typeof typed === 'string' ? listOf(typed, element, reader) : typed;

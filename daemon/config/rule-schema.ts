@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { nameFields, parseNameTemplate, type NameField } from '../model/name-template.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import { isNetworkText, readNetwork } from '../model/network.ts';
-import type { EndpointRewrite } from '../model/rules.ts';
+import type { EndpointRewrite, Rule } from '../model/rules.ts';
 import { absencePolicy } from './values.ts';
 
 const text = z.string().min(1);
@@ -16,6 +16,11 @@ const siteName = text.refine((name) => !/[*?]/.test(name), {
 
 /** What happens to unreachable copies. */
 export const unreachablePolicy = z.enum(['show', 'leave-out', 'mark']);
+
+/** All sites that get a service, none, or some. */
+export const callers = z.union([z.boolean(), z.array(text).min(1).max(1000)], {
+  error: 'config.expects.callers' satisfies MessageKey,
+});
 
 const matchSchema = z.strictObject({
   service: text.exactOptional(),
@@ -62,9 +67,11 @@ export const exportRule = ruleSchema
   .extend({
     to: z.array(text).min(1).max(1000).exactOptional(),
     except: z.array(siteName).min(1).max(1000).exactOptional(),
+    calls: callers.exactOptional(),
   })
   .superRefine(checkNames(nameFields.filter((field) => field !== 'cluster')))
-  .superRefine(checkChoice);
+  .superRefine(checkChoice)
+  .superRefine(checkCalls);
 
 export const importRule = ruleSchema
   .extend({
@@ -73,9 +80,26 @@ export const importRule = ruleSchema
     unreachable: unreachablePolicy.exactOptional(),
     reserve: z.int().min(1).max(10_000).exactOptional(),
     merge: z.boolean().exactOptional(),
+    via: z.enum(['pool']).exactOptional(),
   })
   .superRefine(checkNames(nameFields))
-  .superRefine(checkChoice);
+  .superRefine(checkChoice)
+  .superRefine(checkCalls);
+
+/** Rejects calls of services that do not cross, and two sources for the address of a copy. */
+function checkCalls(
+  rule: Pick<Rule, 'action' | 'calls' | 'via' | 'endpoints'>,
+  context: z.RefinementCtx,
+): void {
+  const key = rule.via === undefined ? 'calls' : 'via';
+  const input = rule[key] ?? false;
+  const report = (expects: MessageKey): void =>
+    context.addIssue({ code: 'custom', path: [key], params: { expects }, input });
+  if (input === false) return;
+  if (rule.action === 'exclude') report('config.expects.including-rule');
+  else if (key === 'via' && (rule.endpoints ?? []).length > 0)
+    report('config.expects.no-endpoints');
+}
 
 /**
  * Rejects effects that need whole services if the rule matches only some instances. Also rejects

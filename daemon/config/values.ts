@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import * as z from 'zod';
 import { durationMs } from '../../proto/text/duration.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import { readPortRange, readServeEntry } from '../model/dial-policy.ts';
 import { readNetwork } from '../model/network.ts';
 import { parseObjective } from '../model/objective.ts';
 import type { AbsencePolicy } from '../model/rules.ts';
@@ -212,6 +213,22 @@ export const gossipKey = readAs('config.expects.gossip-key', (text) =>
 export const triedNetwork = readAs('config.expects.tried-network', (text) => {
   const word = text.trim().toLowerCase();
   return word === 'near' || word === 'off' || readNetwork(word) !== undefined ? word : undefined;
+});
+
+export const network = readAs('config.expects.network', (text) => readNetwork(text) && text);
+
+export const portRange = readAs('config.expects.port-range', readPortRange);
+
+/** A network with the ports that other sites may call there. */
+export const serveEntry = readAs(
+  'config.expects.serve-entry',
+  (text) => readServeEntry(text) && text,
+);
+
+/** An address or a name that others can dial, without a port. */
+export const advertisedHost = readAs('config.expects.advertised-host', (text) => {
+  const host = text.replace(/^\[(.*)\]$/, '$1');
+  return isHost(host) && !isWildcard(host) && !host.includes('%') ? host : undefined;
 });
 
 const longestAbsenceMs = 365 * 86_400_000;

@@ -53,3 +53,27 @@ const privateNetworks = [
 export function privateNetworkOf(host: string): string | undefined {
   return privateNetworks.find(({ has }) => has(host))?.network;
 }
+
+/**
+ * Addresses that no peer may make us connect to: loopback, unspecified, link-local, multicast and reserved ones, those
+ * that embed an IPv4 address, and the metadata services of clouds, which hand out secrets.
+ */
+export const isForbiddenAddress = inNetworks([
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  '192.0.0.0/24',
+  '224.0.0.0/3',
+  '100.100.100.200/32',
+  '100.96.0.96/32',
+  '168.63.129.16/32',
+  '::/8',
+  '64:ff9b::/16',
+  '2001::/32',
+  '2002::/16',
+  'fe80::/10',
+  'ff00::/8',
+  'fd00:42::/32',
+  'fd00:ec2::/32',
+  'fd20:ce::/32',
+]);

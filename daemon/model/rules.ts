@@ -76,6 +76,10 @@ export interface Rule {
   readonly to?: readonly Pattern[];
   /** Export rules only: the names of sites that it is not offered to, even if `to` matches them. */
   readonly except?: readonly string[];
+  /** Export rules only: which of the sites that get the service may call it through the pool. `true`: all of them. */
+  readonly calls?: boolean | readonly Pattern[];
+  /** Import rules only: the copies get ports of this syncer, which carries their calls through the pool. */
+  readonly via?: 'pool';
   /** Import rules only. */
   readonly absence?: AbsencePolicy;
   /** Import rules only. */
@@ -97,6 +101,8 @@ export interface Rules {
   readonly absence: AbsencePolicy;
   /** Likewise. If missing, they stay. */
   readonly unreachable?: UnreachablePolicy;
+  /** `calls.serve`. */
+  readonly serve?: readonly string[];
   /** Decides what the rules mean. */
   readonly compatibility: Level;
   /** Added by the engine. */

@@ -70,6 +70,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       parts.decisions.note(entry);
       changes.emit();
     },
+    callRequests: () => [],
     ruleInventory: () => ruleInventory(state),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {

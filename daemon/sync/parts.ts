@@ -2,6 +2,7 @@
 // back up is through `Events`.
 
 import { isDeepStrictEqual } from 'node:util';
+import type { CallGateway } from '../model/calls.ts';
 import type { Objective } from '../model/objective.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
@@ -64,6 +65,8 @@ export interface SyncEngineOptions extends ProbeOptions {
   readonly canaryMs?: number;
   /** How many records there is memory for (peers/capacity.ts). Default: any number. */
   readonly capacity?: number;
+  /** Missing where calls through the pool are impossible: without a closed pool with links. */
+  readonly gateway?: CallGateway | undefined;
 }
 
 type Planning = ReturnType<typeof createPlanning>;

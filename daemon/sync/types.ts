@@ -3,6 +3,7 @@
 
 import type { PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { QuarantineResponse } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { CallRequest } from '../model/call-consent.ts';
 import type { Incident } from '../model/incident.ts';
 import type { CopiedService, Move, SiteService } from '../model/move.ts';
 import type { Outage } from '../model/outage.ts';
@@ -152,6 +153,8 @@ export interface Commands {
 }
 
 export interface SyncEngine extends Queries, Commands {
+  /** The sites that request calls of services here, or may make them. Costs nothing if there are none. */
+  callRequests(): readonly CallRequest[];
   /** What rules apply to now, for working out the effects of other rules (views/rule-review.ts). */
   ruleInventory(): RuleInventory;
   readonly exportSource: ExportSource;

@@ -27,6 +27,10 @@ const layout = {
       'peers.relay',
       'peers.relayThrough',
     ],
+    calls: [
+      ...under('calls', 'serve', 'advertise', 'ports', 'from', 'maxConnections'),
+      'peers.relayCalls',
+    ],
   },
   sync: {
     rules: under('rules', 'export', 'import'),

@@ -323,6 +323,7 @@ function engineOf(
     trace: () => ({}),
     rewrittenAt: () => [],
     knowsMove: () => false,
+    callRequests: () => [],
     toolCopies: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(

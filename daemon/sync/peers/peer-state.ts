@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPausedReason } from '../../../proto/status/health.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
+import type { CallConsent } from '../../model/call-consent.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type {
   CanaryChange,
@@ -214,6 +215,11 @@ export class PeerState implements ImportSink {
   /** Notes that the copy of a removed record is gone. */
   removalDone(key: string): void {
     this.#records.removalDone(key);
+  }
+
+  /** Whether it lets this site call an instance through the pool. The observer hears of each change. */
+  callConsent(_serviceId: string, _instanceId: string): CallConsent {
+    return 'unknown';
   }
 
   admit(announced?: number): boolean {

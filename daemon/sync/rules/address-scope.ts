@@ -2,7 +2,7 @@
 // that a peer has named must pass this guard.
 
 import { isIP, isIPv6 } from 'node:net';
-import { inNetworks, privateNetworkOf } from '../../model/network.ts';
+import { inNetworks, isForbiddenAddress, privateNetworkOf } from '../../model/network.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { readAddress } from '../../support/address.ts';
 
@@ -15,30 +15,6 @@ const isHostLocalIPv6 = inNetworks([
   '::ffff:127.0.0.0/104',
   '::ffff:169.254.0.0/112',
   'fe80::/10',
-]);
-
-/**
- * Never tried, even if a peer reports them: the above, multicast and reserved addresses, those that embed an IPv4
- * address, and the metadata services of clouds, which hand out secrets.
- */
-const isForbidden = inNetworks([
-  '0.0.0.0/8',
-  '127.0.0.0/8',
-  '169.254.0.0/16',
-  '192.0.0.0/24',
-  '224.0.0.0/3',
-  '100.100.100.200/32',
-  '100.96.0.96/32',
-  '168.63.129.16/32',
-  '::/8',
-  '64:ff9b::/16',
-  '2001::/32',
-  '2002::/16',
-  'fe80::/10',
-  'ff00::/8',
-  'fd00:42::/32',
-  'fd00:ec2::/32',
-  'fd20:ce::/32',
 ]);
 
 export interface ProbeTarget {
@@ -63,7 +39,7 @@ export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
   // A probe is a TCP connection, which says nothing about these.
   if (/^(?:udp|sctp):/i.test(endpoint)) return undefined;
   if (isIP(host) === 0 || host.includes('%') || port < 1 || port > 65_535) return undefined;
-  return isForbidden(host) ? undefined : { host, port, endpoint };
+  return isForbiddenAddress(host) ? undefined : { host, port, endpoint };
 }
 
 /** Whether this host means a different machine, or none, everywhere. */
@@ -84,7 +60,7 @@ export function mayProbe(
   policy: readonly string[],
   syncers: readonly string[],
 ): boolean {
-  if (isIP(host) === 0 || host.includes('%') || isForbidden(host)) return false;
+  if (isIP(host) === 0 || host.includes('%') || isForbiddenAddress(host)) return false;
   if (policy.includes('off')) return false;
   const isNear = policy.includes('near') && syncers.some((syncer) => areNear(host, syncer));
   return isNear || inNetworks(policy)(host);

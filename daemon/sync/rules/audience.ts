@@ -12,6 +12,12 @@ export function offeredToOf({ to, except }: Pick<Rule, 'to' | 'except'>): Rule['
   return except === undefined ? to : [...(to ?? ['*']), ...except.map((site) => notPrefix + site)];
 }
 
+/** Returns the patterns of the sites that a rule lets call its services; `undefined` if there are none. */
+export function callersOf({ calls = false }: Pick<Rule, 'calls'>): Rule['to'] {
+  if (typeof calls !== 'boolean') return calls;
+  return calls ? ['*'] : undefined;
+}
+
 /** The reverse of `offeredToOf`. */
 export function audienceOf(offeredTo: Rule['to']): { to: Rule['to']; except: readonly string[] } {
   const to = offeredTo?.filter((entry) => !entry.startsWith(notPrefix));

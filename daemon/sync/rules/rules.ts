@@ -13,7 +13,7 @@ import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import type { Successions } from '../../model/succession.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
-import { admits, offeredToOf, withoutSuccessors } from './audience.ts';
+import { admits, callersOf, offeredToOf, withoutSuccessors } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { FormerIndex } from './former-names.ts';
 import { exportingMoved, importingMoved } from './moved-services.ts';
@@ -56,6 +56,8 @@ export function compileRules(rules: Rules): CompiledRules {
     reserve: undefined,
     merge: false,
     offeredTo: undefined,
+    calls: undefined,
+    via: undefined,
     position: undefined,
     sources: [],
     choose: undefined,
@@ -183,6 +185,8 @@ function compileRule(
       reserve: rule.reserve,
       merge: rule.merge === true,
       offeredTo: withoutSuccessors(offeredToOf(rule), successions),
+      calls: withoutSuccessors(callersOf(rule), successions),
+      via: rule.via,
       position: index,
       sources: [rule],
       choose: undefined,

@@ -24,6 +24,10 @@ export interface RuleVerdict {
   readonly merge: boolean;
   /** The clusters that it is offered to (audience.ts); `undefined` if it is offered to all. */
   readonly offeredTo: readonly string[] | undefined;
+  /** Those of them that may call it through the pool, in the same form; `undefined` if none may. */
+  readonly calls: readonly string[] | undefined;
+  /** Set if its copies are called through the pool. */
+  readonly via: Rule['via'];
   /** The position of the rule that decided in its list; `undefined` if none matched. */
   readonly position: number | undefined;
   /** All rules that apply: those on single instances, then the one that decided. */

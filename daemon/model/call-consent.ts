@@ -1,0 +1,46 @@
+// How two sites agree on calls through the pool: the importer requests services, and the exporter says which it allows.
+
+import type { DialRefusal } from './dial-policy.ts';
+import type { ServiceKey } from './service.ts';
+
+/**
+ * What the exporter says about calls of one instance.
+ * - `unknown`: it has not said anything to this process yet.
+ * - `unsupported`: its version has no calls.
+ * - `mirrored`: its export arrives through a mirror (`peers.through`), which passes on no consent.
+ * - The others are as in `CallFailureCode`.
+ */
+export type CallConsent =
+  | 'allowed'
+  | 'unknown'
+  | 'unsupported'
+  | 'mirrored'
+  | 'not-allowed'
+  | DialRefusal;
+
+/** A service that is exported to a site, and that this site requests or may call. */
+export interface CalledService {
+  /** As it is registered here, which is what export rules match. */
+  readonly service: ServiceKey & { readonly serviceId: string };
+  /** The position of the export rule that decides on it; `undefined` if none matches. */
+  readonly rule: number | undefined;
+  readonly isRequested: boolean;
+  /** By its rule. Its addresses may still be refused. */
+  readonly isAllowed: boolean;
+  /** `host:port` as registered. */
+  readonly addresses: readonly {
+    readonly address: string;
+    readonly refusal: DialRefusal | 'unresolved' | undefined;
+  }[];
+  /** The narrowest entries that `calls.serve` lacks for it. */
+  readonly missingServe: readonly string[];
+}
+
+export interface CallRequest {
+  readonly site: string;
+  readonly services: readonly CalledService[];
+  /** The narrowest entries that `calls.serve` lacks for all these services. */
+  readonly missingServe: readonly string[];
+  /** Those of their addresses that no setting can allow. */
+  readonly forbidden: readonly string[];
+}
