@@ -24,6 +24,7 @@ import { why } from './why.ts';
 interface Situation {
   readonly expected?: readonly string[];
   readonly peers?: readonly Partial<PeerStatus>[];
+  readonly withdrawn?: boolean;
   readonly retired?: readonly string[];
   readonly awayUntilMs?: ReadonlyMap<string, number>;
   readonly members?: readonly Member[];
@@ -48,6 +49,7 @@ function start(situation: Situation) {
       status: () =>
         syncStatus({
           retired,
+          withdrawn: situation.withdrawn === true,
           awayUntilMs: situation.awayUntilMs ?? new Map(),
           peers: peers.map((one) => peerStatus({ lastHeardMs: clock.nowMs(), ...one })),
         }),
@@ -253,4 +255,10 @@ describe('a site that dials out', () => {
       expect.stringMatching(/^Copies from a and 3 other sites/),
     ]);
   });
+});
+
+it('shows a pause during a withdrawal only if it is strict', () => {
+  const { sites } = start({ withdrawn: true, peers: [{ suspendedPause: { sinceMs: 7 } }] }).backend;
+  expect(sites.status(true).peers).toMatchObject([{ paused: true, pausedSinceMs: 7 }]);
+  expect(sites.status().peers).toMatchObject([{ paused: false }]);
 });
