@@ -5,7 +5,7 @@ import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.t
 import type { ConfigInput } from '../config/input.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
-import { differingKeys, rulesOf } from '../config/rule-values.ts';
+import { differingKeys, rulesOf, withRules } from '../config/rule-values.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
 import type { Config } from '../config/schema.ts';
 import { createLogger } from '../monitor/observability/logger.ts';
@@ -75,7 +75,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   );
   const run = atLevel(given, inForce.config.compatibility);
   const { clock, interrupt, failure } = run;
-  const config = { ...run.config, ...inForce.config };
+  const config = withRules(run.config, inForce.config);
   const ring = new LogRing();
   const logger = createLogger({
     level: config.log.level,

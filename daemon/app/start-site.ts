@@ -29,6 +29,7 @@ import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
+import { MachineScope } from './dial-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
@@ -177,12 +178,14 @@ export function createSync(
     parts,
   );
   const driver = coordinator.fence(sameRegistry.driver);
+  const dialScope = new MachineScope(clock);
   const engine = createSyncEngine({
     cluster,
     driver,
     coordinator,
     rules: rulesOf(config),
     limits: config.guard,
+    dialScope,
     capacity: capacityOf(heapLimitBytes(), isMirror),
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
@@ -195,5 +198,5 @@ export function createSync(
   const { successors } = directory;
   engine.setSuccessions(successors.all);
   successors.onChange(() => engine.setSuccessions(successors.all));
-  return { engine, registryKind: driver.kind, sameRegistry };
+  return { engine, dialScope, registryKind: driver.kind, sameRegistry };
 }

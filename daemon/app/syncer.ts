@@ -11,6 +11,7 @@ import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { exportedTools } from '../sync/views/tool-subjects.ts';
 import { shareWithFirst } from './move/shared-decisions.ts';
+import { runningSyncer } from './running-syncer.ts';
 import { startApi } from './start-api.ts';
 import type { ExitReason, StartContext, SyncerDependencies } from './start-context.ts';
 import {
@@ -102,6 +103,8 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       // A waiting replica leads as soon as this syncer has left.
       leave: (forMs) => guide.stop().then(() => mesh.leave(forMs)),
     });
+    const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
+    sync.dialScope.started(runningSyncer(context, mesh, ports));
 
     return {
       gossip: hostPort(mesh.gossipAddress.host, mesh.gossipAddress.port),

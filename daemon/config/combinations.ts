@@ -1,5 +1,6 @@
 // Finds values that are wrong only in combination, such as incomplete pairs, or two listeners on one port.
 
+import { hasPort, readPortRange } from '../model/dial-policy.ts';
 import { isLoopback, isWildcard } from '../support/address.ts';
 import type { RawValue } from './layers.ts';
 import { showValue, sourceName } from './problems.ts';
@@ -92,8 +93,29 @@ export function combinationProblems(
       expects: { key: 'config.expects.other-site', parameters: { other: 'move.from' } },
     });
   }
-  problems.push(...clusterProblems(values));
+  problems.push(...clusterProblems(values), ...callPortProblems(values));
   return problems;
+}
+
+/** The default range is not checked, because a site without calls may have its listeners there. */
+function callPortProblems(values: ReadonlyMap<string, RawValue>): readonly ConfigProblem[] {
+  const raw = values.get('calls.ports');
+  const range = readPortRange(String(raw?.value));
+  if (raw === undefined || range === undefined) return [];
+  const ports = listeners.map(
+    ([key, preset]) =>
+      [key, parseHostPort(String(values.get(key)?.value ?? preset))?.port ?? 0] as const,
+  );
+  if (values.get('mode')?.value === 'cluster')
+    ports.push(['cluster.port', Number(values.get('cluster.port')?.value ?? memberPort)]);
+  const [value, source] = [showValue(raw.value), sourceName(raw.source)];
+  return ports
+    .filter(([, port]) => hasPort(range, port))
+    .map(([other, port]) => ({
+      code: 'config.wrong-value',
+      parameters: { key: 'calls.ports', value, source, nearest: 'none' },
+      expects: { key: 'config.expects.other-range', parameters: { other, port: String(port) } },
+    }));
 }
 
 /** Problems of cluster mode: the port of the etcd member, and addresses with both schemes. */

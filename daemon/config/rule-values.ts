@@ -1,5 +1,5 @@
-// `compatibility` and the keys under `rules`, `guard` and `move`, as people write them. They take effect at once, and belong
-// to the whole site.
+// `compatibility`, `calls.serve` and the keys under `rules`, `guard` and `move`, as people write them. They take effect at
+// once, and belong to the whole site.
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
@@ -11,12 +11,15 @@ import { configSchema, type Config } from './schema.ts';
 
 /** Plain data by key, such as `rules.export`. */
 export type RuleValues = Readonly<Record<string, unknown>>;
-export type RuleConfig = Pick<Config, 'compatibility' | 'rules' | 'guard' | 'move'>;
+export type RuleConfig = Pick<Config, 'compatibility' | 'rules' | 'guard' | 'move'> & {
+  readonly calls: Pick<Config['calls'], 'serve'>;
+};
 
 export const exportKey = 'rules.export';
+export const serveKey = 'calls.serve';
 
 export function isOfRules(key: string): boolean {
-  return /^(?:compatibility|rules|guard|move)(?:\.|$)/.test(key);
+  return /^(?:compatibility|rules|guard|move|calls\.serve)(?:\.|$)|^calls\.?$/.test(key);
 }
 
 export const ruleKeys: readonly string[] = configKeys.map(({ path }) => path).filter(isOfRules);
@@ -32,6 +35,7 @@ const ruleConfigSchema = z.object({
   rules: configSchema.shape.rules,
   guard: configSchema.shape.guard,
   move: configSchema.shape.move,
+  calls: configSchema.shape.calls.pick({ serve: true }).prefault({}),
 });
 
 export const defaultRuleConfig: RuleConfig = ruleConfigSchema.parse({
@@ -59,8 +63,14 @@ export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
 }
 
 /** Returns the rules as the engine reads them: what they mean depends on the level. */
-export function rulesOf({ rules, compatibility }: RuleConfig): Rules {
-  return { ...rules, compatibility };
+export function rulesOf({ rules, compatibility, calls: { serve } }: RuleConfig): Rules {
+  return { ...rules, compatibility, ...(serve && { serve }) };
+}
+
+/** Returns the settings of a syncer with the rules of its site in place of their own. */
+export function withRules(config: Config, rules: RuleConfig): Config {
+  const { serve: _own, ...calls } = config.calls;
+  return { ...config, ...rules, calls: { ...calls, ...rules.calls } };
 }
 
 /** A key that an older version did not store has its default. */
@@ -108,6 +118,15 @@ export function mergedList(base: unknown, edited: unknown, present: unknown): un
     }
   }
   return merged;
+}
+
+/** Does the same for `calls.serve`, whose order means nothing, so that edits never conflict. */
+export function mergedServe(base: unknown, edited: unknown, present: unknown) {
+  const entriesOf = (list: unknown) => new Set(list as readonly string[] | undefined);
+  const [was, wanted, now] = [entriesOf(base), entriesOf(edited), entriesOf(present)];
+  const merged = now.difference(was.difference(wanted)).union(wanted.difference(was));
+  const isAsEdited = merged.symmetricDifference(wanted).size === 0;
+  return { value: isAsEdited ? edited : [...merged], widens: !merged.isSubsetOf(now) };
 }
 
 /** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */

@@ -1,7 +1,34 @@
 // How two sites agree on calls through the pool: the importer requests services, and the exporter says which it allows.
 
+import { hash52 } from '../support/hash.ts';
 import type { DialRefusal } from './dial-policy.ts';
 import type { ServiceKey } from './service.ts';
+
+/** What one site may call. It names exceptions, so that a new instance needs no new answer. */
+export interface CallAnswer {
+  /** `serviceDigest`. */
+  readonly services: number[];
+  /** `instanceDigest`. */
+  readonly notListed: number[];
+  readonly forbidden: number[];
+  /** The lists are empty, and the last answer still holds. */
+  readonly isRepeated: boolean;
+}
+
+export const repeatedAnswer: CallAnswer = {
+  services: [],
+  notListed: [],
+  forbidden: [],
+  isRepeated: true,
+};
+
+/** The most services in a request, and the most entries in an answer. */
+export const maxRequested = 2_000;
+export const maxAnswered = 20_000;
+
+export function instanceDigest(serviceId: string, instanceId: string): number {
+  return hash52(`i/${serviceId}/${instanceId}`);
+}
 
 /**
  * What the exporter says about calls of one instance.

@@ -76,4 +76,6 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   readonly lag: LagFigures;
   readonly coverage?: Coverage | undefined;
   readonly held?: HeldCopies | undefined;
+  /** `serviceDigest` of the services that it wants to call through the pool, if any. */
+  readonly calls?: { readonly services: number[] } | undefined;
 }

@@ -1,6 +1,7 @@
 // What travels between clusters: revisioned records of one cluster's native set, and the two interfaces between
 // replication (which moves them) and sync (which makes and uses them).
 
+import type { CallAnswer } from './call-consent.ts';
 import type { UnexportedList } from './consumer-view.ts';
 import type { ImportReport } from './import-report.ts';
 import type { Move } from './move.ts';
@@ -82,6 +83,8 @@ export interface ExportHealth {
   readonly held?: Readonly<Record<string, number>> | undefined;
   /** The move that is recorded there, if any. */
   readonly move?: Move | undefined;
+  /** Meant for the receiving site alone. */
+  readonly calls?: CallAnswer | undefined;
 }
 
 /** When a site's registry accepted the last change of the canary (sync/measure/canary.ts), as in `ExportRecord`. */
@@ -140,6 +143,8 @@ export interface ExportSource {
   offerFor?(cluster: string): ExportSource;
   /** Whether a person has paused the export to `cluster`. `onChange` reports a change of that. */
   isPausedFor?(cluster: string): boolean;
+  /** Takes `ImportReport.calls` of a site. */
+  callsRequested?(cluster: string, services: readonly number[]): void;
 }
 
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */
@@ -190,6 +195,8 @@ export interface PeerHeartbeat {
   readonly quietMs?: number | undefined;
   /** In a large pool: how long the peer need not be heard from now on. */
   readonly intervalMs?: number | undefined;
+  /** Why this stream can carry no answer about calls (`CallConsent`). */
+  readonly noCalls?: 'unsupported' | 'mirrored' | undefined;
 }
 
 /** Longest absence that a site may announce: a year. */

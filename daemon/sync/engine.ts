@@ -56,6 +56,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const parts = createParts(options, changes.emit);
   const { state, log, driver } = parts;
   const { commands, hooks } = createCommands(parts);
+  if (parts.grants !== undefined) changes.on(parts.grants.update);
   let sample = { changes: -1, value: '' };
 
   return {
@@ -70,7 +71,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       parts.decisions.note(entry);
       changes.emit();
     },
-    callRequests: () => [],
+    callRequests: () => parts.grants?.requests() ?? [],
     ruleInventory: () => ruleInventory(state),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {
@@ -131,6 +132,7 @@ function createLifecycle(
     parts.keepRecords();
     parts.moveMemory.save();
     parts.noteUnexported();
+    parts.grants?.review();
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);
     objectives.tick(state.leads ? observed : undefined);
     canary.tick();

@@ -17,6 +17,7 @@ import type { TamperDetector } from './apply/tamper-detector.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import type { WriteVerifier } from './apply/write-verifier.ts';
 import { copyJobKey } from './apply/writer.ts';
+import type { CallGrants } from './export/call-grants.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
@@ -44,6 +45,7 @@ interface EventDependencies {
   readonly logger: Logger;
   readonly log: ExportLog;
   readonly exporter: Exporter;
+  readonly grants: CallGrants | undefined;
   readonly moveMemory: MoveMemory;
   readonly role: Role;
   readonly queue: WriteQueue;
@@ -82,6 +84,7 @@ export class Events implements RegistryObserver {
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
     this.#deps.moveMemory.noteNatives(affected);
+    this.#deps.grants?.viewChanged(change);
     exporter.changed(this.#dated(change));
     if (!state.viewed) this.#firstView();
     for (const keyText of affected) {

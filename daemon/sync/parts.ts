@@ -18,6 +18,7 @@ import { auditWrite, measureDelay, recordFailure } from './apply/write-records.t
 import { WriteVerifier } from './apply/write-verifier.ts';
 import { Writer } from './apply/writer.ts';
 import { Events } from './events.ts';
+import { CallGrants, type DialScope } from './export/call-grants.ts';
 import { Exporter } from './export/exporter.ts';
 import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
@@ -67,6 +68,7 @@ export interface SyncEngineOptions extends ProbeOptions {
   readonly capacity?: number;
   /** Missing where calls through the pool are impossible: without a closed pool with links. */
   readonly gateway?: CallGateway | undefined;
+  readonly dialScope?: DialScope;
 }
 
 type Planning = ReturnType<typeof createPlanning>;
@@ -76,7 +78,7 @@ export type EngineParts = ReturnType<typeof createParts>;
 
 /** `changed` runs whenever the status may have changed. */
 export function createParts(options: SyncEngineOptions, changed: () => void) {
-  const { coordinator, capacity = Infinity } = options;
+  const { coordinator, gateway, dialScope, capacity = Infinity } = options;
   const planning: Planning = createPlanning(options, changed, {
     serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
     peerChanged: (peer) => events.peerChanged(peer),
@@ -84,6 +86,7 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     reportTo: (peer) => importReport(parts, peer),
     roomFor: (peer) => roomFor(peer, parts.state.peers.all, parts.log.size, capacity),
     isAnswering: () => parts.state.isAnswering,
+    usesCalls: () => parts.state.rules.hasVia,
   });
   const exporting = addExport(planning, coordinator);
   const writing: Writing = addWriting(exporting, options.canaryMs ?? 0, () => events);
@@ -91,6 +94,7 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     ...writing,
     objectives: new Objectives(options.objectives ?? {}, coordinator.store, options.clock),
     reconciler: new Reconciler(writing),
+    grants: gateway && new CallGrants({ ...exporting, gateway, dialScope }),
   };
   const events = new Events(parts);
   const heldSources = heldSourcesOf(writing, parts.reconciler);

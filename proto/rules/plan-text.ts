@@ -170,6 +170,6 @@ export function warningText(
   if (kind === 'wider') return t('ui.rules.warning.wider', { earlier: earlier + 1, value });
   if (kind !== 'name') return t('ui.rules.warning.idle');
   if (/[*?]/.test(value)) return t('ui.rules.warning.pattern', { value });
-  const isSite = ['to', 'except', 'cluster'].includes(field);
+  const isSite = ['to', 'except', 'calls', 'cluster'].includes(field);
   return t(isSite ? 'ui.rules.warning.site' : 'ui.rules.warning.name', { field, value });
 }

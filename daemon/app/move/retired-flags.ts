@@ -12,7 +12,9 @@ type Given = ConfigInput['flags'];
 
 /** Whether a key describes the site, and not the machine, and so changes when a move is finished. */
 export function isSiteKey(key: string): boolean {
-  return /^(?:clusterName$|compatibility$|(?:registry|rules|guard|move|goSyncer)\.)/.test(key);
+  return /^(?:clusterName$|compatibility$|calls\.(?:serve|ports)$|(?:registry|rules|guard|move|goSyncer)\.)/.test(
+    key,
+  );
 }
 
 /** Returns the hashes of the flags and variables that set keys of the site. Hashes, because some are secrets. */

@@ -10,6 +10,7 @@ import { sealingKey } from '../../../proto/system/sealing-key.ts';
 import type { SecondDaemonHealth } from '../../monitor/health/move-conditions.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import { every, sleep, type Timer } from '../../support/clock.ts';
+import { firstPortsVariable, reservedPorts } from '../reserved-ports.ts';
 import type { StartContext } from '../start-context.ts';
 import { supervise } from '../supervise.ts';
 import { ownProgram } from './own-program.ts';
@@ -121,7 +122,11 @@ export class SecondDaemon {
       ...['--data-dir', this.directory, '--join-addr', joinAddress],
     ];
     const child = spawn(node, [entry, 'daemon', ...flags], {
-      env: { ...withoutSettings(process.env), [followParentVariable]: '1' },
+      env: {
+        ...withoutSettings(process.env),
+        [followParentVariable]: '1',
+        [firstPortsVariable]: JSON.stringify(reservedPorts(this.#context.config)),
+      },
       stdio: ['pipe', 'ignore', 'pipe', 'ipc'],
       // Otherwise Ctrl-C would reach it twice, and the second time ends a daemon at once.
       detached: process.platform !== 'win32',

@@ -8,8 +8,10 @@ import type { ConfigInput } from '../../config/input.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigAccess, ConfigEdit, ConfigView } from '../../config/live/types.ts';
+import { parseRuleValues, ruleValuesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import type { HostPort } from '../../config/values.ts';
+import type { PortRange } from '../../model/dial-policy.ts';
 import { maxPredecessors } from '../../model/succession.ts';
 import { hostPort } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
@@ -18,7 +20,7 @@ import { configOf, loadChecked } from '../load-checked.ts';
 import { secondDirectory, secondSettingsFile } from './record.ts';
 
 /** The rules are among them, so that a service that other sites must not see stays hidden when it has moved. */
-const inheritedKey = /^(?:(?:rules|guard|reach|peers|canary|tls|log)\.|gossip\.profile$)/;
+const inheritedKey = /^(?:(?:rules|guard|calls|reach|peers|canary|tls|log)\.|gossip\.profile$)/;
 /** The ports of the second daemon are the first free pair at a multiple of this above those of the first. */
 const portStep = 10;
 const portAttempts = 100;
@@ -55,6 +57,8 @@ export async function secondEdits(
     // The data of a Go syncer in the working directory is that of the old site.
     'goSyncer.dataDir': 'none',
     'log.file': true,
+    // Earlier versions refuse the key, so only a site with calls gets it.
+    ...(hasPorts(values) && { 'calls.ports': nextRange(config.calls.ports) }),
     // Other sites only retire a site that has named the move itself.
     'move.from': config.clusterName,
     'move.to': name,
@@ -66,6 +70,18 @@ export async function secondEdits(
     ),
     ...Object.entries(settings).map(([key, value]) => ({ key, value })),
   ];
+}
+
+function hasPorts(values: FirstDaemon['values']): boolean {
+  const { import: rules = [] } = parseRuleValues(ruleValuesOf(values))?.rules ?? {};
+  return rules.some(({ via }) => via !== undefined);
+}
+
+/** The consumers of the old registry remember its ports, so those must not lead to other services. */
+function nextRange({ from, to }: PortRange): string {
+  const size = to - from + 1;
+  const first = to + size < 30_000 || from - size < 1_024 ? to + 1 : from - size;
+  return `${first}-${Math.min(first + size - 1, 65_535)}`;
 }
 
 export function predecessorsOfNewSite({ clusterName, move }: Config): readonly string[] {
@@ -84,9 +100,12 @@ export async function applyEdits(
 
 /** Returns the text of the file, and what it means. Throws the first problem. */
 export function secondSettings(first: ConfigInput, dataDir: string, edits: readonly ConfigEdit[]) {
+  return checkedSettings(secondInput(first, dataDir), editedText('', edits));
+}
+
+export function secondInput(first: ConfigInput, dataDir: string): ConfigInput {
   const flags = { config: secondSettingsFile(dataDir), dataDir: secondDirectory(dataDir) };
-  const environment = withoutSettings(first.environment);
-  return checkedSettings({ ...first, flags, environment }, editedText('', edits));
+  return { ...first, flags, environment: withoutSettings(first.environment) };
 }
 
 /** Returns `plain` with its secrets sealed, if there is a key, and what it means. Throws the first problem. */

@@ -43,7 +43,7 @@ const pairingTimeoutMs = 40_000;
 const invitationMs = 300_000;
 /** The other keys would make the second daemon something else than a single syncer in its own directory. */
 const settableKey =
-  /^(?:(?:registry|rules|guard|reach|peers|canary|tls|log|gossip|rpc|metrics)\.|node$)/;
+  /^(?:(?:registry|rules|guard|calls|reach|peers|canary|tls|log|gossip|rpc|metrics)\.|node$)/;
 
 /** `sites` are the other sites that this daemon knows. Rejects with `move.…`, or a problem of the settings. */
 export function startMove(

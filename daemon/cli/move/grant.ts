@@ -30,7 +30,12 @@ export async function runGrant(
   const rules = parsed.map((rule, at) =>
     awaitsGrant(rule, site, [predecessor.text]) === undefined
       ? written[at]
-      : { ...written[at], to: [...(rule.to ?? []), site] },
+      : {
+          ...written[at],
+          to: [...(rule.to ?? []), site],
+          // Calls need a consent of their own.
+          ...(rule.calls === true && { calls: rule.to }),
+        },
   );
   const changed = rules.filter((rule, at) => rule !== written[at]);
   const isDry = options.dryRun === true;

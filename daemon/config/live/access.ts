@@ -16,6 +16,7 @@ import {
   pickValues,
   ruleKeys,
   ruleValuesOf,
+  withRules,
   type RuleConfig,
 } from '../rule-values.ts';
 import type { Config } from '../schema.ts';
@@ -100,7 +101,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   let restartKeys = options.failure === undefined ? [] : restartKeysOf(file.load(file.read()));
 
   const announce = (): void => {
-    if (atStart.config && log) options.onApplied({ ...atStart.config, ...rules.config, log });
+    if (atStart.config && log)
+      options.onApplied({ ...withRules(atStart.config, rules.config), log });
   };
   rules.onChange(announce);
 

@@ -22,9 +22,11 @@ import {
   exportKey,
   mayWiden,
   mergedList,
+  mergedServe,
   parseRuleValues,
   pickValues,
   ruleValuesOf,
+  serveKey,
   type RuleConfig,
   type RuleValues,
 } from '../rule-values.ts';
@@ -176,6 +178,13 @@ export class ActiveRules {
     const values = { ...pickValues(settings.values, ordered) };
     let doubt: ConfirmationReason | undefined;
     for (const key of this.editedKeys(settings).filter((one) => !ordered.includes(one))) {
+      if (key === serveKey) {
+        const { value, widens } = mergedServe(base[key], settings.values[key], this.values[key]);
+        const found = widens ? this.#doubtOf(settings, key) : undefined;
+        if (found === undefined) values[key] = value;
+        doubt ??= found;
+        continue;
+      }
       const merged = mergedList(base[key], settings.values[key], this.values[key]);
       const found =
         merged === undefined
@@ -209,13 +218,15 @@ export class ActiveRules {
   /**
    * Applies export rules that were changed while no daemon ran, without asking what they remove: what they hide must
    * not reach a site that connects before that is known. The level comes with them, because it decides what they mean.
+   * `calls.serve` is as urgent.
    */
   async takeExport(): Promise<void> {
     if (!this.isUnjudged) return;
     const settings = this.#latest;
     const { values } = this.changeOf(settings);
-    if (!(exportKey in values)) return;
-    const keys = [exportKey, levelKey].filter((key) => key in values);
+    const urgent = exportKey in values ? [exportKey, levelKey, serveKey] : [serveKey];
+    const keys = urgent.filter((key) => key in values);
+    if (keys.length === 0) return;
     const [before, taken] = [this.values, pickValues(values, keys)];
     await this.commit({ settings, values: taken, doubt: undefined });
     this.#exportTaken = { before, after: { ...before, ...taken } };

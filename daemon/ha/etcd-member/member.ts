@@ -10,6 +10,7 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import type { EtcdAccess } from '../../support/etcd/client.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import { clientUrlFile, clientUrlOf } from './client-url.ts';
 import { clientTls, ownServerName } from './certificates.ts';
 import { isTlsUrl, withScheme } from './peers.ts';
 import { spawnEtcd, type EtcdProcess } from './process.ts';
@@ -54,8 +55,6 @@ export interface EtcdMember {
   stop(): Promise<void>;
 }
 
-/** File in the member's directory with its address, for commands that run beside the daemon. */
-export const clientUrlFile = 'client-url';
 /** A larger log file is emptied at the next start. */
 const maxLogBytes = 16 * 1024 * 1024;
 
@@ -64,7 +63,7 @@ const removedPattern = /has been permanently removed from the cluster|ID removed
 
 /** Returns the access to the member that runs in `directory`. Throws if none has ever run there. */
 export function memberAccess(directory: string): EtcdAccess {
-  const url = readFileSync(path.join(directory, clientUrlFile), 'utf8').trim();
+  const url = clientUrlOf(directory);
   if (!isTlsUrl(url)) return { endpoints: [url] };
   return { endpoints: [url], tls: clientTls(directory), serverName: ownServerName };
 }

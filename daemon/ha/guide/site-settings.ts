@@ -21,7 +21,7 @@ type Values = ConfigView['values'];
 
 /** All other keys are about one machine: its names, addresses, directories, page and log. */
 const siteKey =
-  /^(?:(?:registry|rules|guard|reach|peers|objectives|canary|notify)(?:\.|$)|compatibility$|gossip\.profile$|cluster\.etcd(?:$|Tls\.|Credentials\.))/;
+  /^(?:(?:registry|rules|guard|reach|peers|objectives|canary|notify)(?:\.|$)|calls\.(?!advertise$)|compatibility$|gossip\.profile$|cluster\.etcd(?:$|Tls\.|Credentials\.))/;
 /** These name a file, whose content is sent instead. */
 const fileKey = /^(?:registry\.tls|cluster\.etcdTls)\.(?:ca|cert|key)$/;
 const addressKeys: readonly string[] = ['registry.addresses', 'cluster.etcd'];

@@ -76,6 +76,7 @@ export class AnswerFeed {
   /** Tells the engine that the last answer still applies. Nothing is measured or proven. */
   heartbeat(): void {
     this.#sink.heartbeat({
+      noCalls: 'unsupported',
       position: this.#position ?? { epoch: '', revision: 0 },
       health,
       clockOffsetMs: undefined,

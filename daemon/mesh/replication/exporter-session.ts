@@ -273,6 +273,7 @@ export class ExporterSession {
       versionMax: this.#versions.max,
       position: { epoch: source.epoch, revision: source.revision },
       relays: this.#options.mirrored !== undefined,
+      ...(source.callsRequested !== undefined && { knowsCalls: true }),
       predecessors: this.#options.successors?.predecessorsOf(source.cluster),
     };
   }

@@ -180,6 +180,7 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
         versionMax: hello.versionMax,
         position: { epoch: optionalName('epoch', hello.epoch), revision: hello.revision },
         relays: hello.relays,
+        ...(hello.knowsCalls === true && { knowsCalls: true }),
         ...predecessorsOf(hello.predecessors),
       };
     }

@@ -109,6 +109,7 @@ export interface ExporterHello {
   readonly registry: string;
   /** For display. Empty if not given. */
   readonly registryKind: string;
+  readonly knowsCalls?: boolean | undefined;
   /** The chosen version. 0 in the announcement of a Push. */
   readonly version: number;
   readonly versionMin: number;

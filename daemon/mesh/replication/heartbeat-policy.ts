@@ -33,6 +33,10 @@ export class HeartbeatPolicy {
     this.#streams = streams;
   }
 
+  get isMirrored(): boolean {
+    return this.#liveness === 'mirror';
+  }
+
   get helloTimeoutMs(): number {
     // The Hello may cross two links with a round trip of 300 ms and 5 % loss each.
     if (this.#liveness === 'transport') return 3 * this.limits.helloTimeoutMs;

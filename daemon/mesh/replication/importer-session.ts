@@ -75,6 +75,7 @@ export class ImporterSession {
   #sequence = 0;
   #heardMs: number;
   #isAccepted = false;
+  #noCalls: PeerHeartbeat['noCalls'];
   /** The last report that was sent to the exporter, and when, monotonic. */
   #echo: { readonly reported: readonly unknown[]; readonly atMs: number } | undefined;
   /** Set once there was a heartbeat. */
@@ -215,7 +216,7 @@ export class ImporterSession {
   }
 
   #receiveHello(hello: ExporterHello): void {
-    const { sink, wantedRegistry } = this.#options;
+    const { sink, wantedRegistry, policy } = this.#options;
     if (this.#state === 'streaming') throw new FrameError('a second Hello');
     if (hello.cluster !== sink.cluster) {
       const reason = `cluster '${hello.cluster}' answered instead of '${sink.cluster}'`;
@@ -244,6 +245,7 @@ export class ImporterSession {
     }
     this.#state = 'streaming';
     this.#isAccepted = true;
+    if (hello.knowsCalls !== true) this.#noCalls = policy.isMirrored ? 'mirrored' : 'unsupported';
     this.#incoming.resume();
     this.#watch?.cancel();
     if (this.#quiet === undefined) this.#watchSilence();
@@ -272,7 +274,7 @@ export class ImporterSession {
     const quietMs = this.#quiet && canaryQuietMs;
     const intervalMs = Math.min(beat.intervalMs ?? 0, this.#options.intervalMs?.() ?? 0);
     this.#allowPause(intervalMs);
-    this.#lastBeat = { position, health, ...measured, quietMs, intervalMs };
+    this.#lastBeat = { position, health, ...measured, quietMs, intervalMs, noCalls: this.#noCalls };
     this.#isBeatOutdated = false;
     sink.heartbeat(this.#lastBeat);
     this.#options.onHealth?.(isSure(health));

@@ -2,6 +2,7 @@
 // the importer and its clock.
 
 import { isPausedReason } from '../../../proto/status/health.ts';
+import { repeatedAnswer } from '../../model/call-consent.ts';
 import { bucketOf } from '../../model/digest.ts';
 import { pausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
@@ -77,6 +78,7 @@ export class OutgoingHeartbeats {
   receive(echo: Echo): void {
     this.#receiveEcho(echo);
     this.#followRhythm(echo.intervalMs);
+    this.#passOnRequests(echo);
   }
 
   /** Sends a heartbeat if the export has changed in a way that cannot wait for the next one. */
@@ -100,6 +102,19 @@ export class OutgoingHeartbeats {
     if (this.#quiet === undefined) return;
     this.#quiet.sentContent();
     this.#awaitBeat();
+  }
+
+  /** Only one of our own replicas may speak for other sites. */
+  #passOnRequests(echo: Echo): void {
+    const { source } = this.#options;
+    const { peer } = this.#stream;
+    const readers =
+      peer === source.cluster
+        ? echo.followers.filter(({ mirror }) => !mirror)
+        : [{ cluster: peer, report: echo.report }];
+    for (const { cluster, report } of readers) {
+      if (report !== undefined) source.callsRequested?.(cluster, report.calls?.services ?? []);
+    }
   }
 
   #receiveEcho(echo: Echo): void {
@@ -159,7 +174,9 @@ export class OutgoingHeartbeats {
   }
 
   get #hasUrgentChange(): boolean {
-    return changeKeyOf(this.#options.source.ready, this.#health) !== this.#lastReported;
+    const health = this.#health;
+    if (health.calls !== this.#sentHealth?.calls) return true;
+    return changeKeyOf(this.#options.source.ready, health) !== this.#lastReported;
   }
 
   #onBeat(): void {
@@ -212,7 +229,9 @@ export class OutgoingHeartbeats {
       clockOffsetMs: sum(best?.offsetMs, origin.clockOffsetMs),
     };
     this.#quiet?.sent(beat);
-    this.#stream.send({ ...beat, health: withoutRepeated(health, this.#sentHealth) });
+    const isSameAnswer = health.calls !== undefined && health.calls === this.#sentHealth?.calls;
+    const news = isSameAnswer ? { ...health, calls: repeatedAnswer } : health;
+    this.#stream.send({ ...beat, health: withoutRepeated(news, this.#sentHealth) });
     this.#sentHealth = health;
   }
 

@@ -8,6 +8,7 @@ import type {
   SiteLink as SiteLinkMessage,
   HeldCopies,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { maxAnswered, maxRequested, type CallAnswer } from '../../model/call-consent.ts';
 import {
   maxGaps,
   type Coverage,
@@ -46,6 +47,7 @@ export function importReport(message: ReportMessage | undefined): ImportReport |
     ...(message.renamed === undefined ? {} : { renamed: message.renamed }),
     ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
     ...(message.held === undefined ? {} : { held: heldCopiesOf(message.held) }),
+    ...(message.calls && { calls: { services: message.calls.services.slice(0, maxRequested) } }),
     backlogWrites: message.backlogWrites,
     backlogMs: optionalTime('backlog_ms', message.backlogMs),
     lag: {
@@ -106,6 +108,7 @@ export function healthMessage(health: ExportHealth): HealthMessage {
     move: health.move,
     unexported: health.unexported && unexportedMessage(health.unexported),
     registryNames: health.registryNames,
+    calls: health.calls,
   };
 }
 
@@ -128,7 +131,14 @@ export function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(names === undefined ? {} : { registryNames: { ...names, kind: shorten(names.kind) } }),
     ...(message.move === undefined ? {} : { move: moveIn(message.move) }),
     ...(message.unexported === undefined ? {} : { unexported: unexportedOf(message.unexported) }),
+    ...(message.calls && { calls: answerOf(message.calls) }),
   };
+}
+
+/** An answer that is too long allows nothing. Cutting its exceptions off would make it untrue. */
+function answerOf(answer: CallAnswer): CallAnswer {
+  const size = answer.services.length + answer.notListed.length + answer.forbidden.length;
+  return size > maxAnswered ? { ...answer, services: [], notListed: [], forbidden: [] } : answer;
 }
 
 function moveIn({ from, to, sinceMs, retired }: Move): Move {

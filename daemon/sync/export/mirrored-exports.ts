@@ -11,8 +11,8 @@ import { nullStore } from './offers.ts';
 /** The health of an export that we no longer follow, so that nobody takes our copy of it for the present one. */
 const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
 
-/** A limited export names services that are meant for this site alone. */
-function forOthers(health: ExportHealth): ExportHealth {
+/** The answer about calls, and the names in a limited export, are meant for this site alone. */
+function forOthers({ calls: _calls, ...health }: ExportHealth): ExportHealth {
   return health.limited === true ? { ...health, unexported: undefined } : health;
 }
 

@@ -3,6 +3,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { Emitter } from '../../../proto/system/emitter.ts';
+import type { CallAnswer } from '../../model/call-consent.ts';
 import type {
   ExportHealth,
   ExportRecord,
@@ -21,13 +22,31 @@ import { Unexported } from './unexported.ts';
 /** How many entries are copied at a time. */
 const entriesAtOnce = 2_000;
 
+/** call-grants.ts, as the streams need it. */
+export interface CallExchange {
+  /** The same object until it changes. */
+  answerTo(site: string): CallAnswer | undefined;
+  requested(site: string, services: readonly number[]): void;
+  update(): void;
+}
+
 /** An export log that gives each cluster its part. */
 export class OfferingLog extends ExportLog {
   readonly unexported = new Unexported();
   /** A follower may know of a successor before the leader does, whose rules have written the records. */
   successions: Successions | undefined;
   pauses: { stopsExportTo(cluster: string): boolean } | undefined;
+  calls: CallExchange | undefined;
   readonly #offers = new Map<string, Offer>();
+
+  /** The sites that have asked this process for the export. */
+  get readers(): Iterable<string> {
+    return this.#offers.keys();
+  }
+
+  callsRequested(cluster: string, services: readonly number[]): void {
+    this.calls?.requested(cluster, services);
+  }
 
   isPausedFor(cluster: string): boolean {
     return cluster !== this.cluster && this.pauses?.stopsExportTo(cluster) === true;
@@ -38,6 +57,7 @@ export class OfferingLog extends ExportLog {
     if (cluster === this.cluster) return this;
     let offer = this.#offers.get(cluster);
     if (offer === undefined) this.#offers.set(cluster, (offer = new Offer(this, cluster)));
+    this.calls?.update();
     return offer;
   }
 }
@@ -81,7 +101,12 @@ class Offer implements ExportSource {
     const { unmeasured = [], ...rest } = this.#full.health;
     // The peer must not learn about other sites.
     const isAsked = unmeasured.includes(this.#peer);
-    const health = isAsked ? { ...rest, unmeasured: [this.#peer] } : rest;
+    const calls = this.#full.calls?.answerTo(this.#peer);
+    const health = {
+      ...rest,
+      ...(isAsked && { unmeasured: [this.#peer] }),
+      ...(calls && { calls }),
+    };
     if (this.#part === undefined) return health;
     const held = instancesOf(this.#full) - instancesOf(this.#part);
     // Nobody relays a limited export, so it may name what is meant for this peer alone.
@@ -89,6 +114,9 @@ class Offer implements ExportSource {
     return { ...health, withheld: (health.withheld ?? 0) + held, unexported, limited: true };
   }
 
+  callsRequested(cluster: string, services: readonly number[]): void {
+    this.#full.callsRequested(cluster, services);
+  }
   since(position: Position, limit: number): readonly LogEntry[] | undefined {
     return this.#log.since(position, limit);
   }

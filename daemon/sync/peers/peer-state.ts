@@ -19,6 +19,7 @@ import type {
 import { ClockWatch, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
+import { PeerCalls } from './peer-calls.ts';
 import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
 import { SilenceClock } from './silence-clock.ts';
 
@@ -34,6 +35,8 @@ export interface PeerObserver {
   roomFor?(peer: PeerState): number;
   /** Whether the registry here answers. */
   isAnswering?(): boolean;
+  /** Whether any copy may depend on `callConsent`. */
+  usesCalls?(): boolean;
   /** The peer's canary has just changed. */
   canaryChanged?(peer: PeerState, change: CanaryChange): void;
 }
@@ -55,6 +58,7 @@ export class PeerState implements ImportSink {
   reportedLeftMs: number | undefined;
   /** When it has last ended a pause of its export, by our wall clock. */
   resumedMs = 0;
+  readonly calls: PeerCalls;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #records = new PeerRecords();
@@ -96,6 +100,7 @@ export class PeerState implements ImportSink {
     this.cluster = cluster;
     this.isNew = lastHeardMs === undefined;
     this.connectedMs = (lastHeardMs ?? 0) - storedAheadMs;
+    this.calls = new PeerCalls(cluster, this.#records);
     this.#clock = clock;
     this.#clockWatch = new ClockWatch(clock);
     this.#observer = observer;
@@ -218,8 +223,8 @@ export class PeerState implements ImportSink {
   }
 
   /** Whether it lets this site call an instance through the pool. The observer hears of each change. */
-  callConsent(_serviceId: string, _instanceId: string): CallConsent {
-    return 'unknown';
+  callConsent(serviceId: string, instanceId: string): CallConsent {
+    return this.calls.consentTo(serviceId, instanceId);
   }
 
   admit(announced?: number): boolean {
@@ -295,6 +300,7 @@ export class PeerState implements ImportSink {
     this.#intervalMs = beat.intervalMs ?? 0;
     if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
     const healthChanged = this.#setHealth(beat.health);
+    const consentChanged = this.calls.hear(beat) && this.#observer.usesCalls?.() === true;
     const { canary } = beat.health;
     const isChanged = this.#canaryMs !== undefined && this.#canaryMs !== canary?.originTimeMs;
     this.#canaryMs = canary?.originTimeMs ?? 0;
@@ -303,7 +309,7 @@ export class PeerState implements ImportSink {
     const caughtUp = this.#catchUp.reached(this.position);
     this.#conclude(beat.position);
     this.#announce();
-    if (healthChanged || caughtUp) this.#observer.peerChanged(this);
+    if (healthChanged || consentChanged || caughtUp) this.#observer.peerChanged(this);
   }
 
   link(state: StreamState, reason: string): void {
@@ -376,6 +382,7 @@ export class PeerState implements ImportSink {
 
   #announce(): void {
     for (const service of this.#records.takeChanged()) {
+      this.calls.recordsChanged();
       this.#observer.serviceChanged(this, service);
     }
   }

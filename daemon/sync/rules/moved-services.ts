@@ -83,6 +83,21 @@ export function importingMoved(
   };
 }
 
+/** The two sites of a move share one network, so a rule for all sites must not send their calls through the pool. */
+export function directWithinMove(
+  plain: ImportVerdicts,
+  moves: MoveContext | undefined,
+): ImportVerdicts {
+  const other = moves?.successor?.site ?? moves?.predecessor;
+  if (other === undefined) return plain;
+  const direct = variant(() => ({ via: undefined }));
+  return (service, cluster) => {
+    const verdict = plain(service, cluster);
+    if (cluster !== other || verdict.via === undefined) return verdict;
+    return verdict.sources.some(({ match }) => match.cluster === other) ? verdict : direct(verdict);
+  };
+}
+
 /** Returns a function that changes each verdict once, because verdicts are compared by identity. */
 function variant(changesOf: (verdict: RuleVerdict) => Partial<RuleVerdict>) {
   const made = new Map<RuleVerdict, RuleVerdict>();

@@ -16,7 +16,7 @@ import { compileAddress } from './address-match.ts';
 import { admits, callersOf, offeredToOf, withoutSuccessors } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { FormerIndex } from './former-names.ts';
-import { exportingMoved, importingMoved } from './moved-services.ts';
+import { directWithinMove, exportingMoved, importingMoved } from './moved-services.ts';
 import { compilePattern } from './patterns.ts';
 import type { PlacedChoice, RuleVerdict, ServiceNamer, Tagged } from './verdict.ts';
 
@@ -37,6 +37,9 @@ export interface CompiledRules {
   readonly policies: readonly AbsencePolicy[];
   /** Whether some copies exist only while too few native instances are up. */
   readonly hasFallbacks: boolean;
+  /** Whether some export rule allows calls through the pool, and whether some import rule requests them. */
+  readonly hasCalls: boolean;
+  readonly hasVia: boolean;
   /** Whether other export rules may apply to a service after its tags or properties have changed. */
   readonly readServices: boolean;
 }
@@ -64,7 +67,8 @@ export function compileRules(rules: Rules): CompiledRules {
   };
   const byExportRules = verdicts(exporting, otherwise);
   const exported = (service: Tagged, registered?: Tagged) => byExportRules(service, '', registered);
-  const imported = importingMoved(verdicts(importing, otherwise), exported, rules.moves);
+  const byImportRules = directWithinMove(verdicts(importing, otherwise), rules.moves);
+  const imported = importingMoved(byImportRules, exported, rules.moves);
   const former = new FormerIndex(rules.moves?.formerNames);
   const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
   return {
@@ -80,6 +84,8 @@ export function compileRules(rules: Rules): CompiledRules {
     ],
     policies: [rules.absence, ...importing.map(({ verdict }) => verdict.absence)],
     hasFallbacks: rules.import.some(({ reserve }) => reserve !== undefined),
+    hasCalls: exporting.some(({ verdict }) => verdict.calls !== undefined),
+    hasVia: rules.import.some(({ via }) => via !== undefined),
     readServices: rules.export.some(({ match }) => (match.tag ?? match.property) !== undefined),
   };
 }

@@ -144,6 +144,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
     ...figuresOf(deps, peer),
     coverage: coverageFor(deps, peer),
     held: deps.heldReport.to(cluster),
+    ...peer.calls.request(deps.state.rules),
   };
 }
 

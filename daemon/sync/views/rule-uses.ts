@@ -128,6 +128,8 @@ export function* ruleWarnings(
       for (const field of ['to', 'except'] as const) {
         warnings.push(...unknownIn(field, rule[field] ?? [], inventory.sites));
       }
+      if (typeof rule.calls === 'object')
+        warnings.push(...unknownIn('calls', rule.calls, inventory.sites));
       if (uses[direction].rules[index]?.services !== 0) {
         const wider = direction === 'export' ? widerRules(rules, rule, index, offers) : [];
         warnings.push(...wider.map((found) => ({ ...warning, kind: 'wider', ...found })));

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { Etcd3 } from 'etcd3';
-import { clientUrlFile } from '../../../daemon/ha/etcd-member/member.ts';
+import { clientUrlFile } from '../../../daemon/ha/etcd-member/client-url.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { startApplications } from '../../support/application.ts';

@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
-import { clientUrlFile } from '../../../daemon/ha/etcd-member/member.ts';
+import { clientUrlFile } from '../../../daemon/ha/etcd-member/client-url.ts';
 import { factsPrefix } from '../../../daemon/store/etcd/mapping.ts';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';

@@ -198,7 +198,11 @@ export interface ImportReport {
     | Coverage
     | undefined;
   /** Absent: there are none, or it does not say. */
-  held?: HeldCopies | undefined;
+  held?:
+    | HeldCopies
+    | undefined;
+  /** The services that the importer wants to call through the pool. Absent: none. */
+  calls?: RequestedCalls | undefined;
 }
 
 /** Copies at the importer whose instances are missing at their origin. At most 100 entries, those of the exporter first. */
@@ -306,7 +310,11 @@ export interface ExporterHello {
   registryKind: string;
   /** Whether other sites can be followed through this one. */
   relays: boolean;
-  predecessors: Predecessors | undefined;
+  predecessors:
+    | Predecessors
+    | undefined;
+  /** Whether this version answers requests for calls through the pool. */
+  knowsCalls?: boolean | undefined;
 }
 
 export interface SnapshotBegin {
@@ -387,7 +395,27 @@ export interface Health {
     | Unexported
     | undefined;
   /** How consumers look services up at the exporter's registry. Absent: it does not say. */
-  registryNames: RegistryNames | undefined;
+  registryNames:
+    | RegistryNames
+    | undefined;
+  /** Only for a site that requests calls or may make them. Absent from a healthy export: none are allowed. */
+  calls?: CallAnswer | undefined;
+}
+
+/** What the receiving site may call through the pool. */
+export interface CallAnswer {
+  /** As in `Coverage`: 32 bits of the hash of each id. */
+  services: number[];
+  /** Their instances that are outside `calls.serve`, or never dialled: the hash of each record's key. */
+  notListed: number[];
+  forbidden: number[];
+  /** The lists are left out, and the last answer still holds. */
+  isRepeated: boolean;
+}
+
+export interface RequestedCalls {
+  /** As in `CallAnswer`. */
+  services: number[];
 }
 
 export interface RegistryNames {
@@ -1611,6 +1639,7 @@ function createBaseImportReport(): ImportReport {
     backlogMs: undefined,
     coverage: undefined,
     held: undefined,
+    calls: undefined,
   };
 }
 
@@ -1657,6 +1686,9 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.held !== undefined) {
       HeldCopies.encode(message.held, writer.uint32(562).fork()).join();
+    }
+    if (message.calls !== undefined) {
+      RequestedCalls.encode(message.calls, writer.uint32(802).fork()).join();
     }
     return writer;
   },
@@ -1786,6 +1818,14 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.held = HeldCopies.decode(reader, reader.uint32());
             continue;
           }
+          case 100: {
+            if (tag !== 802) {
+              break;
+            }
+
+            message.calls = RequestedCalls.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1820,6 +1860,9 @@ export const ImportReport: MessageFns<ImportReport> = {
       : undefined;
     message.held = (object.held !== undefined && object.held !== null)
       ? HeldCopies.fromPartial(object.held)
+      : undefined;
+    message.calls = (object.calls !== undefined && object.calls !== null)
+      ? RequestedCalls.fromPartial(object.calls)
       : undefined;
     return message;
   },
@@ -2691,6 +2734,7 @@ function createBaseExporterHello(): ExporterHello {
     registryKind: "",
     relays: false,
     predecessors: undefined,
+    knowsCalls: undefined,
   };
 }
 
@@ -2728,6 +2772,9 @@ export const ExporterHello: MessageFns<ExporterHello> = {
     }
     if (message.predecessors !== undefined) {
       Predecessors.encode(message.predecessors, writer.uint32(90).fork()).join();
+    }
+    if (message.knowsCalls !== undefined) {
+      writer.uint32(160).bool(message.knowsCalls);
     }
     return writer;
   },
@@ -2833,6 +2880,14 @@ export const ExporterHello: MessageFns<ExporterHello> = {
             message.predecessors = Predecessors.decode(reader, reader.uint32());
             continue;
           }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.knowsCalls = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2863,6 +2918,7 @@ export const ExporterHello: MessageFns<ExporterHello> = {
     message.predecessors = (object.predecessors !== undefined && object.predecessors !== null)
       ? Predecessors.fromPartial(object.predecessors)
       : undefined;
+    message.knowsCalls = object.knowsCalls ?? undefined;
     return message;
   },
 };
@@ -3409,6 +3465,7 @@ function createBaseHealth(): Health {
     move: undefined,
     unexported: undefined,
     registryNames: undefined,
+    calls: undefined,
   };
 }
 
@@ -3449,6 +3506,9 @@ export const Health: MessageFns<Health> = {
     }
     if (message.registryNames !== undefined) {
       RegistryNames.encode(message.registryNames, writer.uint32(762).fork()).join();
+    }
+    if (message.calls !== undefined) {
+      CallAnswer.encode(message.calls, writer.uint32(802).fork()).join();
     }
     return writer;
   },
@@ -3562,6 +3622,14 @@ export const Health: MessageFns<Health> = {
             message.registryNames = RegistryNames.decode(reader, reader.uint32());
             continue;
           }
+          case 100: {
+            if (tag !== 802) {
+              break;
+            }
+
+            message.calls = CallAnswer.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3599,6 +3667,211 @@ export const Health: MessageFns<Health> = {
     message.registryNames = (object.registryNames !== undefined && object.registryNames !== null)
       ? RegistryNames.fromPartial(object.registryNames)
       : undefined;
+    message.calls = (object.calls !== undefined && object.calls !== null)
+      ? CallAnswer.fromPartial(object.calls)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseCallAnswer(): CallAnswer {
+  return { services: [], notListed: [], forbidden: [], isRepeated: false };
+}
+
+export const CallAnswer: MessageFns<CallAnswer> = {
+  encode(message: CallAnswer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.services.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.services) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    if (message.notListed.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.notListed) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    if (message.forbidden.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.forbidden) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    if (message.isRepeated !== false) {
+      writer.uint32(32).bool(message.isRepeated);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CallAnswer {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCallAnswer();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 13) {
+              message.services.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.services.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 17) {
+              message.notListed.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.notListed.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag === 25) {
+              message.forbidden.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.forbidden.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isRepeated = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<CallAnswer>): CallAnswer {
+    return CallAnswer.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CallAnswer>): CallAnswer {
+    const message = createBaseCallAnswer();
+    message.services = object.services?.map((e) => e) || [];
+    message.notListed = object.notListed?.map((e) => e) || [];
+    message.forbidden = object.forbidden?.map((e) => e) || [];
+    message.isRepeated = object.isRepeated ?? false;
+    return message;
+  },
+};
+
+function createBaseRequestedCalls(): RequestedCalls {
+  return { services: [] };
+}
+
+export const RequestedCalls: MessageFns<RequestedCalls> = {
+  encode(message: RequestedCalls, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.services.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.services) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RequestedCalls {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRequestedCalls();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 13) {
+              message.services.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.services.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RequestedCalls>): RequestedCalls {
+    return RequestedCalls.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RequestedCalls>): RequestedCalls {
+    const message = createBaseRequestedCalls();
+    message.services = object.services?.map((e) => e) || [];
     return message;
   },
 };

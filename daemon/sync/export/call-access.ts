@@ -1,0 +1,130 @@
+// What follows from the callable services: the grants for the gateway, the answer to each site, and the requests that an
+// operator sees. Pure.
+
+import { isIP } from 'node:net';
+import {
+  instanceDigest,
+  maxAnswered,
+  type CallAnswer,
+  type CallRequest,
+} from '../../model/call-consent.ts';
+import type { Grant } from '../../model/calls.ts';
+import {
+  compileDialPolicy,
+  serveEntriesFor,
+  type DialPolicy,
+  type DialRefusal,
+} from '../../model/dial-policy.ts';
+import { serviceDigest } from '../../model/import-report.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { hostPort } from '../../support/address.ts';
+import { admits } from '../rules/audience.ts';
+import type { CallableService, ExportedEndpoint } from './callable-services.ts';
+
+interface Checked {
+  readonly ip: string;
+  readonly port: number;
+  readonly refusal: DialRefusal | 'unresolved' | undefined;
+}
+export type EndpointCheck = (endpoint: ExportedEndpoint) => Checked;
+
+/** Predicts what the gateway will decide. A name that is still being resolved passes. */
+export function endpointCheck(
+  policy: DialPolicy,
+  resolved: ReadonlyMap<string, readonly string[]>,
+): EndpointCheck {
+  const refusalOf = compileDialPolicy(policy);
+  const known = new WeakMap<ExportedEndpoint, Checked>();
+  const check: EndpointCheck = ({ host, port }) => {
+    const ips = isIP(host) === 0 ? resolved.get(host) : [host];
+    const all = (ips ?? []).map((ip) => ({ ip, port, refusal: refusalOf(ip, port) }));
+    const best =
+      all.find(({ refusal }) => refusal === undefined) ??
+      all.find(({ refusal }) => refusal === 'not-listed');
+    return best ?? all[0] ?? { ip: host, port, refusal: ips && 'unresolved' };
+  };
+  return (endpoint) => {
+    const checked = known.get(endpoint) ?? check(endpoint);
+    known.set(endpoint, checked);
+    return checked;
+  };
+}
+
+function allows(callable: CallableService, site: string): boolean {
+  return admits(callable.verdict.calls ?? [], site) && callable.goesTo(site);
+}
+
+export function grantsOf(services: readonly CallableService[], known: readonly string[]): Grant[] {
+  return services.flatMap((callable) => {
+    const sites = known.filter((site) => allows(callable, site));
+    if (sites.length === 0) return [];
+    const service = serviceTitle(callable.service);
+    return callable.endpoints.map(({ target, host, port }) => ({
+      target,
+      sites,
+      host,
+      port,
+      service,
+    }));
+  });
+}
+
+export function answerTo(
+  site: string,
+  services: readonly CallableService[],
+  check: EndpointCheck,
+): CallAnswer {
+  const answer: CallAnswer = { services: [], notListed: [], forbidden: [], isRepeated: false };
+  let room = maxAnswered;
+  for (const { service, endpoints } of services.filter((each) => allows(each, site))) {
+    // An operator may keep a management port closed, and the instance is still of use.
+    const refused = endpoints.filter(
+      (each) => typeof each.endpoint === 'number' && check(each).refusal !== undefined,
+    );
+    // Without its exceptions, the service would look callable.
+    if (refused.length >= room) continue;
+    room -= 1 + refused.length;
+    answer.services.push(serviceDigest(service.serviceId));
+    for (const each of refused) {
+      const list = check(each).refusal === 'forbidden' ? answer.forbidden : answer.notListed;
+      list.push(instanceDigest(service.serviceId, each.instanceId));
+    }
+  }
+  return answer;
+}
+
+export function requestOf(
+  site: string,
+  requested: ReadonlySet<number> | undefined,
+  services: readonly CallableService[],
+  check: EndpointCheck,
+): CallRequest {
+  const isRequested = ({ service }: CallableService): boolean =>
+    requested?.has(serviceDigest(service.serviceId)) === true;
+  const listed = services
+    .filter((each) => allows(each, site) || (isRequested(each) && each.goesTo(site)))
+    .sort((a, b) => (serviceTitle(a.service) < serviceTitle(b.service) ? -1 : 1));
+  const missingFor = (endpoints: readonly ExportedEndpoint[]) =>
+    serveEntriesFor(endpoints.map(check).filter(({ refusal }) => refusal === 'not-listed'));
+  const addressesOf = (endpoints: readonly ExportedEndpoint[]) =>
+    Array.from(
+      new Map(endpoints.map((each) => [hostPort(each.host, each.port), check(each).refusal])),
+      ([address, refusal]) => ({ address, refusal }),
+    );
+  const all = listed.flatMap(({ endpoints }) => endpoints);
+  return {
+    site,
+    services: listed.map((each) => ({
+      service: each.service,
+      rule: each.verdict.position,
+      isRequested: isRequested(each),
+      isAllowed: allows(each, site),
+      addresses: addressesOf(each.endpoints),
+      missingServe: missingFor(each.endpoints),
+    })),
+    missingServe: missingFor(all),
+    forbidden: addressesOf(all).flatMap(({ address, refusal }) =>
+      refusal === 'forbidden' ? address : [],
+    ),
+  };
+}
