@@ -122,11 +122,12 @@ export function mergedList(base: unknown, edited: unknown, present: unknown): un
 
 /** Does the same for `calls.serve`, whose order means nothing, so that edits never conflict. */
 export function mergedServe(base: unknown, edited: unknown, present: unknown) {
-  const entriesOf = (list: unknown) => new Set(list as readonly string[] | undefined);
-  const [was, wanted, now] = [entriesOf(base), entriesOf(edited), entriesOf(present)];
-  const merged = now.difference(was.difference(wanted)).union(wanted.difference(was));
-  const isAsEdited = merged.symmetricDifference(wanted).size === 0;
-  return { value: isAsEdited ? edited : [...merged], widens: !merged.isSubsetOf(now) };
+  const [was = [], wanted = [], now = []] = [base, edited, present] as (string[] | undefined)[];
+  const kept = now.filter((entry) => wanted.includes(entry) || !was.includes(entry));
+  const added = wanted.filter((entry) => !was.includes(entry) && !now.includes(entry));
+  const merged = [...kept, ...added];
+  const isAsEdited = isDeepStrictEqual(new Set(merged), new Set(wanted));
+  return { value: isAsEdited ? edited : merged, widens: added.length > 0 };
 }
 
 /** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */

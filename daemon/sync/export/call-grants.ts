@@ -131,7 +131,8 @@ export class CallGrants implements CallExchange {
     this.#services ??= new CallableServices(log, state.view, {
       rules,
       isLogStale,
-      isRequested: (id) => this.#requested.values().some((each) => each.has(serviceDigest(id))),
+      isRequested: (id) =>
+        [...this.#requested.values()].some((each) => each.has(serviceDigest(id))),
     });
     const sites = this.#openSites();
     if (!this.#services.refresh() && !isNew && isDeepStrictEqual(sites, this.#sites)) return;
