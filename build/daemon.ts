@@ -72,12 +72,13 @@ const smallerUndici: Plugin = {
 await rm(outdir, { recursive: true, force: true });
 await build({
   absWorkingDir: root,
-  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts and registry/plugin/.
+  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts and registry/plugin/.
   entryPoints: {
     index: 'daemon/index.ts',
     'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
     'sqlite-worker': 'daemon/store/sqlite/worker.ts',
     'rules-worker': 'daemon/config/rules-worker.ts',
+    gateway: 'daemon/calls/gateway/main.ts',
     'driver-worker': 'daemon/registry/plugin/driver-worker.ts',
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',
     'driver-kit/index': 'daemon/driver-kit/index.ts',

@@ -20,6 +20,7 @@ export const layers = [
   ),
   'api/auth',
   ...['ha/migrate', 'ha', 'ha/election', 'ha/failure-detector', 'ha/etcd-member', 'ha/keys.ts'],
+  ...['calls', 'calls/gateway'],
   ...['mesh', 'mesh/go-syncer', 'mesh/links', 'mesh/membership', 'mesh/directory'],
   ...['mesh/trust', 'mesh/replication', 'mesh/transport', 'mesh/gossip'],
   ...['config/live', 'config'],
@@ -38,6 +39,8 @@ export const layers = [
 const narrower: Readonly<Record<string, readonly string[]>> = {
   // A registry of its own, which must not share a fault with the product that it tests.
   lab: [],
+  // A process of its own, which must stay small.
+  'calls/gateway': ['mesh/transport', 'mesh/links/limits.ts', 'model'],
   'monitor/explain': ['sync/', 'registry', 'store', 'model'],
   'mesh/links': ['mesh/directory', 'mesh/trust', 'mesh/transport', 'mesh/gossip'],
   'mesh/membership': ['mesh/directory', 'mesh/gossip', 'store/data-dir', 'model'],

@@ -143,6 +143,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const gossipAddress = await gossip.start();
   directory.follow(gossip);
   const links = startLinks(context, parts, gossip);
+  if (links !== undefined) site.gateway?.attach({ transport, hops: links.hops });
   const calls = createMemberCalls({
     gossip,
     directory,

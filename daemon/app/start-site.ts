@@ -33,6 +33,7 @@ import { MachineScope } from './dial-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
+import { createGateway } from './start-gateway.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 export type Stores = Awaited<ReturnType<typeof openStores>>;
@@ -92,6 +93,7 @@ export async function openSite(context: StartContext) {
     claimStore,
     goSyncer,
     restored,
+    gateway: await createGateway(context, security.pool),
   };
 }
 

@@ -80,6 +80,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
 
   const start = async (): Promise<SyncerAddresses> => {
     const site = await openSite(context);
+    context.onStop('gateway', () => site.gateway?.stop(exitReason === 'restart'));
     const stores = await openStores(context, site);
     const sync = createSync(context, site, stores.coordinator);
     engine = sync.engine;

@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { exitCodes } from '../../proto/errors.ts';
-import { supervise } from '../app/supervise.ts';
+import { supervise } from '../support/supervise.ts';
 
 export interface RunnerSettings {
   /** The arguments of Node that run the daemon. */

@@ -76,6 +76,7 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/index.js',
     'daemon/sqlite-worker.js',
     'daemon/rules-worker.js',
+    'daemon/gateway.js',
     'daemon/driver-worker.js',
     'daemon/describe-worker.js',
     'daemon/driver-kit/index.js',

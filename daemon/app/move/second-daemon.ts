@@ -12,8 +12,8 @@ import { backoff, type Backoff } from '../../support/backoff.ts';
 import { every, sleep, type Timer } from '../../support/clock.ts';
 import { firstPortsVariable, reservedPorts } from '../reserved-ports.ts';
 import type { StartContext } from '../start-context.ts';
-import { supervise } from '../supervise.ts';
-import { ownProgram } from './own-program.ts';
+import { supervise } from '../../support/supervise.ts';
+import { ownProgram } from '../../support/own-program.ts';
 import { secondDirectory, secondSettingsFile } from './record.ts';
 import { withoutSettings } from './second-settings.ts';
 

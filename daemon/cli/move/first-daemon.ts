@@ -10,7 +10,7 @@ import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
-import { ownProgram } from '../../app/move/own-program.ts';
+import { ownProgram } from '../../support/own-program.ts';
 import { checkedSettings } from '../../app/move/second-settings.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { Config } from '../../config/schema.ts';

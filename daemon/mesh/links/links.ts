@@ -22,6 +22,7 @@ import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
 import { GossipScope, seesOlderSyncer } from './gossip-scope.ts';
 import { acceptLink, linkProtocol, OlderVersionError, openLink } from './handshake.ts';
+import { Hops } from './hops.ts';
 import { introduceRelays } from './introductions.ts';
 import { LinkDialer } from './link-dialer.ts';
 import { signMember } from './member-record.ts';
@@ -55,6 +56,7 @@ const recheckMs = 60_000;
 const pingTimeoutMs = 5_000;
 
 export class Links {
+  readonly hops: Hops;
   readonly #options: LinksOptions;
   readonly #network: Network;
   readonly #dialer: LinkDialer;
@@ -78,10 +80,14 @@ export class Links {
         closedPool,
       ),
       pinned: () => this.#pinned,
-      serve: (stream, open) => serveTunnel(transport, stream, open),
+      serve: (stream, open, from) =>
+        open.service === 'dial'
+          ? this.hops.serve(stream, open, from)
+          : serveTunnel(transport, stream, open),
       clock,
       logger,
     }));
+    this.hops = new Hops(network, closedPool, transport.paths);
     this.#scope = new GossipScope({ closedPool, gossip, network });
     // Two sites that only their relay cannot dial must find each other without it.
     transport.paths.onDirect(({ id }) => {

@@ -42,10 +42,13 @@ export interface NetworkOptions {
   /** The sites that we prefer as relays. */
   readonly pinned: () => readonly string[];
   /** Connects a tunnel that ends here with a service. Returns false if there is no such service. */
-  serve(stream: TunnelStream, open: Open): boolean;
+  serve(stream: TunnelStream, open: Open, from: MemberLink): boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
+
+/** Released versions close a tunnel with the same words. */
+export const unknownService = 'does not know the service of the tunnel';
 
 export class Network {
   readonly routes: RouteTable<MemberLink>;
@@ -106,7 +109,7 @@ export class Network {
     return added;
   }
 
-  openTunnel({ member, link }: MemberRoute, service: 'rpc' | 'ping'): TunnelStream {
+  openTunnel({ member, link }: MemberRoute, service: 'rpc' | 'ping' | 'dial'): TunnelStream {
     const open = { to: member.id, service, from: this.self.rpc, relays: [] };
     return new TunnelStream(link.tunnels.open(open));
   }
@@ -152,8 +155,8 @@ export class Network {
     const refuse = (reason: string): void => segment.send(closeFrame(`'${self.site}' ${reason}`));
     const route = this.routes.best.get(open.to);
     if (open.to === self.id) {
-      const isServed = this.#options.serve(new TunnelStream(segment), open);
-      if (!isServed) refuse('does not know the service of the tunnel');
+      const isServed = this.#options.serve(new TunnelStream(segment), open, from);
+      if (!isServed) refuse(unknownService);
     } else if (!self.relays) {
       refuse('does not relay');
     } else if (route === undefined || route.link === from || open.relays.length >= maxRelays) {

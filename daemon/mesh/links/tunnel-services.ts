@@ -34,12 +34,19 @@ export async function answersPing(
   route: MemberRoute,
   timeoutMs: number,
 ): Promise<boolean> {
-  const stream = network.openTunnel(route, 'ping').resume();
+  return (await failureOf(network.openTunnel(route, 'ping'), timeoutMs)) === undefined;
+}
+
+/** Waits for the end of a tunnel that carries no data. Returns `undefined` if the member at its end has served it. */
+export async function failureOf(
+  stream: TunnelStream,
+  timeoutMs: number,
+): Promise<string | undefined> {
   try {
-    await once(stream, 'end', { signal: AbortSignal.timeout(timeoutMs) });
-    return stream.failure === undefined;
+    await once(stream.resume(), 'end', { signal: AbortSignal.timeout(timeoutMs) });
+    return stream.failure;
   } catch {
-    return false;
+    return 'no answer';
   } finally {
     stream.destroy();
   }

@@ -5,12 +5,15 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { Identity, Trust } from './types.ts';
+import { readBytes } from './read-bytes.ts';
+import { handshakeTimeoutMs } from './tls-client.ts';
+import type { HandOff, Identity, Trust } from './types.ts';
 
 /** The first byte of a TLS connection. */
 const tlsHandshake = 22;
+/** Type, version and length of a TLS record. */
+const recordHeaderBytes = 5;
 const greetAfterMs = 400;
-const handshakeTimeoutMs = 10_000;
 /** Beyond this many unauthenticated connections, the host with the most of them loses one. */
 const maxUnauthenticated = 64;
 /** How long an unauthenticated connection may stay open. */
@@ -37,6 +40,7 @@ interface GateHandlers {
 }
 
 export class Gate {
+  handOff: HandOff | undefined;
   readonly #options: GateOptions;
   readonly #handlers: GateHandlers;
   readonly #tls: Server;
@@ -92,7 +96,7 @@ export class Gate {
       const first = socket.read(1) as Buffer | null;
       if (first === null) return;
       socket.unshift(first);
-      if (first[0] === tlsHandshake) this.#tls.emit('connection', socket);
+      if (first[0] === tlsHandshake) this.#secure(socket).catch(() => socket.destroy());
       else if (this.#options.trust.isClosed()) socket.destroy();
       else if (this.#track(socket, undefined)) this.#handlers.plain(socket);
     });
@@ -110,6 +114,25 @@ export class Gate {
     this.#options.clock.after(closeDelayMs, () => {
       for (const { socket } of this.#open.values()) socket.destroy();
     });
+  }
+
+  async #secure(socket: Socket): Promise<void> {
+    const { handOff } = this;
+    if (handOff !== undefined) {
+      const signal = AbortSignal.timeout(handshakeTimeoutMs);
+      const header = await readBytes(socket, recordHeaderBytes, signal);
+      const hello = Buffer.concat([
+        header,
+        await readBytes(socket, header.readUInt16BE(3), signal),
+      ]);
+      // This only chooses the process that checks the caller, so the ClientHello need not be parsed.
+      if (hello.includes(handOff.protocol)) {
+        handOff.take(socket, hello);
+        return;
+      }
+      socket.unshift(hello);
+    }
+    this.#tls.emit('connection', socket);
   }
 
   #identify(socket: TLSSocket): void {

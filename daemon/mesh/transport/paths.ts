@@ -54,13 +54,6 @@ export class Paths {
     this.#options = options;
   }
 
-  /** Returns a syncer of a site that the links lead to, with its route if it needs a tunnel. Throws if there is none. */
-  best(site: string): { readonly address: string; readonly route?: TunnelRoute | undefined } {
-    const found = [...this.#destinations.values()].find((one) => one.site === site && one.route);
-    if (found === undefined) throw new Error(`no relay of ours hears '${site}'`);
-    return { address: found.address, route: this.#routeOfTunnel(found) };
-  }
-
   /** Calls `run` with the best path to a syncer. Rejects at once if there is none. */
   async use<Result>(endpoint: Endpoint, run: (path: Path) => Promise<Result>): Promise<Result> {
     const { clock } = this.#options;

@@ -55,9 +55,9 @@ export async function answersDirectly(
   }
 }
 
-export function withHandshakeTimeout(signal: AbortSignal): AbortSignal {
+export function withHandshakeTimeout(signal?: AbortSignal): AbortSignal {
   const timeout = new AbortController();
   const reason = new Error(`no answer within ${handshakeTimeoutMs / 1_000} s`);
   setTimeout(() => timeout.abort(reason), handshakeTimeoutMs).unref();
-  return AbortSignal.any([signal, timeout.signal]);
+  return signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal;
 }

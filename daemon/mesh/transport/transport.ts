@@ -18,7 +18,7 @@ import { GrpcServers, type ServerTuning, type Services } from './grpc-servers.ts
 import { Paths } from './paths.ts';
 import { answersDirectly, secure } from './tls-client.ts';
 import { TunnelServer } from './tunnel-server.ts';
-import type { Caller, Channel, Endpoint, Identity, Trust, Tunnel } from './types.ts';
+import type { Caller, Channel, Endpoint, HandOff, Identity, Trust, Tunnel } from './types.ts';
 
 export interface TransportOptions {
   /** Only in a closed pool. */
@@ -102,18 +102,21 @@ export class Transport {
     return port;
   }
 
-  /** Opens a stream with mutual TLS to a site of the closed pool, on the best path. */
-  async connect(site: string, protocol: string, options: DialOptions): Promise<Connection> {
-    const { address, route } = this.paths.best(site);
-    const opened = route
-      ? { socket: route.open(), proxy: undefined }
-      : await dial(address, options);
-    return this.#secure(opened, site, protocol, options.signal);
+  /** Opens a stream with mutual TLS to whichever member of the closed pool answers at an address. */
+  async connectAt(address: string, protocol: string, options: DialOptions): Promise<Connection> {
+    const { socket: plain, proxy } = await dial(address, options);
+    // `identify` checks the result, and also learns from a certificate that it refuses.
+    const tls = { ...this.trust.tls(), rejectUnauthorized: false };
+    const socket = await secure(plain, tls, protocol, options.signal);
+    const { site, root } = this.trust.identify(socket);
+    if (site !== undefined) return { socket, peer: { site, root }, proxy };
+    socket.destroySoon();
+    throw new NotAMemberError('what answers there has no valid certificate of this pool');
   }
 
-  /** The same to whichever member answers at an address, without a tunnel. */
-  async connectAt(address: string, protocol: string, options: DialOptions): Promise<Connection> {
-    return this.#secure(await dial(address, options), undefined, protocol, options.signal);
+  /** Lets another process take the connections of a protocol, before TLS. `undefined` ends that. */
+  handOff(handOff: HandOff | undefined): void {
+    if (this.#gate !== undefined) this.#gate.handOff = handOff;
   }
 
   /** Takes the streams of one of the offered protocols, on whichever path they come. */
@@ -123,7 +126,7 @@ export class Transport {
     slot.resolve(handler);
   }
 
-  /** `connect` for gRPC, to one syncer of a site. `tls` is what that site announces. Rejects at once without a path. */
+  /** Runs gRPC calls to one syncer of a site, on the best path. `tls` is what that site announces. Rejects at once without a path. */
   channel<Result>(
     to: Endpoint & { readonly tls: boolean },
     run: (channel: Channel) => Promise<Result>,
@@ -156,7 +159,7 @@ export class Transport {
 
   /** Whether a member of the closed pool answers without a proxy or a tunnel. Never rejects. */
   readonly answersDirectly = ({ site, address }: Endpoint, signal: AbortSignal): Promise<boolean> =>
-    answersDirectly(address, this.#trust.tls(site), signal);
+    answersDirectly(address, this.trust.tls(site), signal);
 
   /** Frees the port at once, and gives open calls a moment to end. */
   async close(): Promise<void> {
@@ -166,22 +169,7 @@ export class Transport {
     await this.#servers.shutDown();
   }
 
-  async #secure(
-    { socket: plain, proxy }: Pick<Connection, 'proxy'> & { readonly socket: Duplex },
-    wanted: string | undefined,
-    protocol: string,
-    signal: AbortSignal,
-  ): Promise<Connection> {
-    // `identify` checks the result, and also learns from a certificate that it refuses.
-    const tls = { ...this.#trust.tls(wanted), rejectUnauthorized: false };
-    const socket = await secure(plain, tls, protocol, signal);
-    const { site, root } = this.#trust.identify(socket);
-    if (site !== undefined) return { socket, peer: { site, root }, proxy };
-    socket.destroySoon();
-    throw new NotAMemberError('what answers there has no valid certificate of this pool');
-  }
-
-  get #trust(): Trust {
+  get trust(): Trust {
     if (this.#options.closed === undefined) throw new Error('this needs a closed pool');
     return this.#options.closed.trust;
   }

@@ -1,6 +1,7 @@
 // What the transport shares with its users, and what it needs of a closed pool and of the links.
 
 import type { ChannelCredentials } from '@grpc/grpc-js';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 
@@ -21,13 +22,32 @@ export interface Identity {
   readonly refused: string | undefined;
 }
 
+export type ShownCertificate = Pick<TLSSocket, 'authorized' | 'getPeerX509Certificate'>;
+
+export interface HandOff {
+  /** Its ALPN name. */
+  readonly protocol: string;
+  /** Gets a connection that nobody has checked, and the bytes that were read from it. */
+  take(socket: Socket, head: Buffer): void;
+}
+
+/** One way to get a new TCP connection with a member. */
+export interface Hop {
+  readonly site: string;
+  /** The id of its run. */
+  readonly member: string;
+  /** Missing if it has to be asked to dial. */
+  readonly address?: string;
+  readonly preferProxy?: boolean;
+}
+
 /** Decides who belongs to a closed pool. */
 export interface Trust {
   /** False while an open pool is being closed, and some members have no certificate yet. */
   isClosed(): boolean;
   /** Returns the TLS settings for a connection with one site, or with any. */
   tls(site?: string): SecureContextOptions;
-  identify(socket: TLSSocket): Identity;
+  identify(shown: ShownCertificate): Identity;
   siteOf(root: string): string | undefined;
   /** Reports changes of the members. */
   onChange(listener: () => void): () => void;

@@ -1,8 +1,7 @@
 // Identifies the other end of a connection by its certificate.
 
-import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../support/clock.ts';
-import type { Identity, Trust } from '../transport/types.ts';
+import type { Identity, ShownCertificate, Trust } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { clockToleranceMs } from './site-key.ts';
 
@@ -23,7 +22,7 @@ export function trustIn(pool: ClosedPool, clock: Clock, onClock?: ClockListener)
 /** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
 function identify(
   pool: ClosedPool,
-  socket: TLSSocket,
+  socket: ShownCertificate,
   nowMs: number,
   onClock?: ClockListener,
 ): Identity {

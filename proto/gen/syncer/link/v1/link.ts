@@ -126,9 +126,12 @@ export interface Introduction {
 export interface Open {
   /** Id of the member at its other end. */
   to: string;
-  /** What that member connects it to: `rpc`, its port of replication, or `ping`, which only closes it again. */
+  /**
+   * What that member connects it to: `rpc`, its port of replication; `ping`, which only closes it again; or `dial`,
+   * which also makes its gateway connect to the member at `from`.
+   */
   service: string;
-  /** RPC address of the member that has opened it, for display. */
+  /** RPC address of the member that has opened it. Not proven. */
   from: string;
   /** The sites that have passed it on so far, the last one first. */
   relays: string[];

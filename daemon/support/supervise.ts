@@ -1,4 +1,4 @@
-// Keeps a daemon running in a process of its own: the Windows service, and the second daemon of a move.
+// Keeps a child process running: the daemon of the Windows service, the second daemon of a move, and the gateway.
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
