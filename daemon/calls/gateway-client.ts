@@ -176,7 +176,7 @@ export class GatewayClient implements CallGateway {
     const sites = new Set(this.#settings.ports?.ports.flatMap(({ to }) => to?.site ?? []));
     const settings: GatewaySettings = {
       ...tables,
-      pool: { roots: members.map(({ root }) => root.id), mayRelay },
+      pool: { roots: members.map(({ root }) => root), mayRelay },
       routes: Array.from(sites, (site) => [site, this.#mesh?.hops.versionOf(site) ?? '']),
     };
     await this.#process.ask((gateway) => gateway.configure(settings));

@@ -48,7 +48,7 @@ export interface Grant {
 
 export interface GrantTable extends Pick<PortTable, 'rulesHash'> {
   readonly grants: readonly Grant[];
-  /** The gateway applies it to the resolved address of each call, and adds its own ports. */
+  /** The gateway applies it to the resolved address of each call. */
   readonly policy: DialPolicy;
 }
 

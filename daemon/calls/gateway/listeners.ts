@@ -33,8 +33,9 @@ export class Listeners {
   async bind(table: Pick<PortTable, 'hosts' | 'ports'>): Promise<void> {
     const { hosts, ports } = (this.#table = table);
     const wanted = new Set(hosts.flatMap((host) => ports.map(({ port }) => hostPort(host, port))));
-    for (const [address, { server }] of this.#servers) {
-      if (!wanted.has(address) && this.#servers.delete(address)) server.close();
+    for (const [address, { server, state }] of this.#servers) {
+      if (!wanted.has(address) && this.#servers.delete(address))
+        void state.then(() => server.close());
     }
     const states = await Promise.all(
       ports.map(async ({ port }): Promise<[number, PortState]> => {
