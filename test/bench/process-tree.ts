@@ -33,7 +33,19 @@ export function serverPids(port: number): readonly number[] {
   return pids;
 }
 
-function spent(root: number, except: readonly number[]): ReadonlyMap<number, number> {
+/** Kills a process and all its children, also those that would outlive it. */
+export function killTree(root: number): void {
+  for (const pid of spent(root).keys()) {
+    try {
+      process.kill(pid, 'SIGKILL');
+    } catch {
+      // It ended in the meantime.
+    }
+  }
+}
+
+/** Returns the processor time so far of each process of a tree, in milliseconds. */
+export function spent(root: number, except: readonly number[] = []): ReadonlyMap<number, number> {
   const children = childrenByParent();
   const found = new Map<number, number>();
   const visit = (pid: number): void => {

@@ -91,6 +91,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./edges/hub.ts')).runHubBench(context),
     hasQuick: true,
   },
+  calls: {
+    run: async (context) => (await import('./calls/run.ts')).runCallsBench(context),
+    hasQuick: true,
+  },
   gossip: {
     run: async (context) => (await import('./gossip/run.ts')).runGossipBench(context),
     hasQuick: false,

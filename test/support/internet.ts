@@ -22,9 +22,17 @@ export interface Internet {
   blockDialling(from: Host, to: Host): void;
   /** Drops everything from and to a public address. The returned function ends that. */
   disconnect(host: Host): () => void;
-  /** Delays the packets from and to a router, and drops that percentage of them in each direction. Needs perl. */
-  degrade(router: Router, line: { roundTripMs: number; lossPercent: number }): Promise<void>;
+  /** Sends the packets from and to a router over a worse line. Needs perl. */
+  degrade(router: Router, line: Line): Promise<void>;
   close(): void;
+}
+
+export interface Line {
+  readonly roundTripMs: number;
+  /** In each direction. */
+  readonly lossPercent: number;
+  /** Per second and direction, for all connections together. Its queue holds one round trip, and drops further packets. */
+  readonly megabits?: number;
 }
 
 export interface RouterOptions {
@@ -155,10 +163,10 @@ export function createInternet(): Internet {
     blockDialling: (from, to) =>
       void drop(`-s ${from.address} -d ${to.address} -m state --state NEW`),
     disconnect: ({ address }) => drop(`-s ${address}/24`, `-d ${address}/24`),
-    async degrade({ address }, { roundTripMs, lossPercent }) {
+    async degrade({ address }, line) {
       const table = 100 + delays.length;
       const device = `slow${table}`;
-      const words = [delayProgram, device, String(roundTripMs / 2), String(lossPercent)];
+      const words = [delayProgram, device, address, JSON.stringify(line)];
       const [file = '', ...args] = core.wrap([process.execPath, ...words]);
       const delay = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
       delays.push(delay);
@@ -168,7 +176,7 @@ export function createInternet(): Internet {
       ]);
       run(
         core,
-        `ip link set ${device} up`,
+        `ip link set ${device} up txqueuelen 10000`,
         `ip route add default dev ${device} table ${table}`,
         // Each packet is delayed once, and then takes its usual route.
         `ip rule add priority 1 iif ${device} table main`,

@@ -3,11 +3,10 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Host } from '../../support/netns.ts';
 import type { BenchContext } from '../bench.ts';
-import { FindPoll } from '../latency/find-poll.ts';
 import { memoryMb, processLoad, processorMs } from '../process-load.ts';
 import { distribution, round } from '../statistics.ts';
 import { startPlayedEdges } from './played-edges.ts';
-import { foundPool, openInternet, sizeOf, startMember, untilInSync } from './pool.ts';
+import { delayOf, foundPool, openInternet, sizeOf, startMember, untilInSync } from './pool.ts';
 import type { Membership, Site } from './pool.ts';
 
 const realEdges = ['edge-a', 'edge-b'] as const;
@@ -16,8 +15,6 @@ const limitMs = 150_000;
 const settleMs = 60_000;
 const idleSeconds = { full: 40, quick: 8 };
 const samples = { full: 60, quick: 8 };
-/** The pause between two changes is random, so that changes do not fall in step with polls. */
-const longestPauseMs = 400;
 
 /** Runs the benchmark. Takes about four minutes. */
 export async function runHubBench(context: BenchContext): Promise<object> {
@@ -82,25 +79,4 @@ export async function runHubBench(context: BenchContext): Promise<object> {
     millisecondsEdgeToEdge: distribution(relayed),
     millisecondsDirect: distribution(direct),
   };
-}
-
-/** Registers an instance at one site, and returns the time until a find at the other one shows it. */
-async function delayOf(from: Site, to: Site, number: number, signal: AbortSignal): Promise<number> {
-  await wait(Math.random() * longestPauseMs, undefined, { signal });
-  const service = { appId: 'default', serviceName: from.name, environment: '' };
-  const mark = String(number);
-  const finds = new FindPoll(to.url, signal);
-  try {
-    const sentMs = performance.now();
-    const [seenMs] = await Promise.all([
-      finds.seenAt(service, (found) => found.some(({ properties }) => properties.mark === mark)),
-      from.applications.instance(from.serviceId, {
-        endpoints: [`rest://10.1.2.4:${8_000 + number}`],
-        properties: { mark },
-      }),
-    ]);
-    return seenMs - sentMs;
-  } finally {
-    await finds.close();
-  }
 }

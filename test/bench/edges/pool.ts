@@ -3,6 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { newPool } from '../../../daemon/mesh/trust/enrolment.ts';
 import { beginPool, type PoolContent } from '../../../daemon/mesh/trust/pool-file.ts';
@@ -13,10 +14,13 @@ import { startApplications, type Applications } from '../../support/application.
 import { createInternet, internetUnavailable, type Internet } from '../../support/internet.ts';
 import type { Host } from '../../support/netns.ts';
 import type { BenchContext } from '../bench.ts';
+import { FindPoll } from '../latency/find-poll.ts';
 import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 
 /** The default ports, because every daemon has a host of its own. */
 export const ports = { gossipPort: 30_190, rpcPort: 30_191 } as const;
+/** The pause between two changes is random, so that changes do not fall in step with polls. */
+const longestPauseMs = 400;
 
 /** What a syncer stores when it has joined. */
 export interface Membership {
@@ -135,4 +139,30 @@ export function sitesInSync({ peers }: State): number {
 
 export async function untilInSync(site: Site, others: number, limitMs: number): Promise<void> {
   await site.until((state) => sitesInSync(state) === others, limitMs, 1_000);
+}
+
+/** Registers an instance at one site, and returns the time until a find at the other one shows it. */
+export async function delayOf(
+  from: Site,
+  to: Site,
+  number: number,
+  signal: AbortSignal,
+): Promise<number> {
+  await wait(Math.random() * longestPauseMs, undefined, { signal });
+  const service = { appId: 'default', serviceName: from.name, environment: '' };
+  const mark = String(number);
+  const finds = new FindPoll(to.url, signal);
+  try {
+    const sentMs = performance.now();
+    const [seenMs] = await Promise.all([
+      finds.seenAt(service, (found) => found.some(({ properties }) => properties.mark === mark)),
+      from.applications.instance(from.serviceId, {
+        endpoints: [`rest://10.1.2.4:${8_000 + number}`],
+        properties: { mark },
+      }),
+    ]);
+    return seenMs - sentMs;
+  } finally {
+    await finds.close();
+  }
 }
