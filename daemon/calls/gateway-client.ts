@@ -171,12 +171,10 @@ export class GatewayClient implements CallGateway {
   async #send(tables: GatewaySettings): Promise<void> {
     if (this.#process === undefined) return;
     const { pool, mayRelay } = this.#options;
-    const members =
-      pool.expulsion === undefined ? pool.roster.sites.flatMap((site) => site.members) : [];
     const sites = new Set(this.#settings.ports?.ports.flatMap(({ to }) => to?.site ?? []));
     const settings: GatewaySettings = {
       ...tables,
-      pool: { roots: members.map(({ root }) => root), mayRelay },
+      pool: { roots: pool.expulsion === undefined ? pool.roster.rootIds : [], mayRelay },
       routes: Array.from(sites, (site) => [site, this.#mesh?.hops.versionOf(site) ?? '']),
     };
     await this.#process.ask((gateway) => gateway.configure(settings));

@@ -69,6 +69,11 @@ export class Roster {
     return [...this.#names];
   }
 
+  /** The roots that represent a site. */
+  get rootIds(): readonly RootId[] {
+    return [...this.#sites.keys()];
+  }
+
   /** Whether a site of this name is a member. */
   has(site: string): boolean {
     return this.#names.has(site);
