@@ -250,7 +250,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     context.requestExit('leave');
     return tooShort;
   };
-  return { ...parts, membership, addressBook, leave };
+  return { ...parts, membership, addressBook, leave, isLast };
 }
 
 /** Returns the operations of `syncer cluster …`, if there are any. */

@@ -29,6 +29,7 @@ import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
+import { callAddressFinder } from './call-address.ts';
 import { MachineScope } from './dial-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 import { reportRestore } from './restore-report.ts';
@@ -167,7 +168,7 @@ async function createCoordinator(
 /** Returns the driver and the engine, not started. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, directory, isMirror, goSyncer }: Site,
+  { cluster, directory, gateway, isMirror, restored, goSyncer }: Site,
   coordinator: Coordinator,
 ) {
   const { registry, dataDir, compatibility } = config;
@@ -191,6 +192,14 @@ export function createSync(
     capacity: capacityOf(heapLimitBytes(), isMirror),
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
+    gateway,
+    callPorts: {
+      range: config.calls.ports,
+      from: config.calls.from,
+      findAddress: callAddressFinder(config.calls.advertise, registry),
+      lostMs: coordinator.store.origin.kind === 'rebuilt' ? clock.nowMs() : restored?.().atMs,
+      isProbingOff: config.reach.try.includes('off'),
+    },
     connect: tcpProbe,
     mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)),
     clock,

@@ -95,6 +95,11 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const replicas = startCoordinator(context, mesh);
     const admin = startPoolAdmin(context, mesh);
     const guide = startGuide(context, { ...stores, ...mesh, ...admin, cluster: replicas });
+    const stopCalls = async (): Promise<void> => {
+      // The other replicas may serve the same address. If they have their own, the next leader writes it.
+      const isServed = config.calls.advertise !== undefined && !mesh.isLast();
+      if (exitReason !== 'restart' && !isServed) await sync.engine.stopCalls(drainMs);
+    };
     const { control, metrics, web } = await startApi(context, {
       ...stores,
       ...mesh,
@@ -102,10 +107,14 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       replicas,
       guide,
       // A waiting replica leads as soon as this syncer has left.
-      leave: (forMs) => guide.stop().then(() => mesh.leave(forMs)),
+      leave: (forMs) =>
+        stopCalls()
+          .then(() => guide.stop())
+          .then(() => mesh.leave(forMs)),
     });
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
     sync.dialScope.started(runningSyncer(context, mesh, ports));
+    context.onStop('calls', stopCalls);
 
     return {
       gossip: hostPort(mesh.gossipAddress.host, mesh.gossipAddress.port),

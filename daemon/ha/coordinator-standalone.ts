@@ -4,7 +4,7 @@ import { forgetEtcd } from '../store/etcd/store.ts';
 import { openHeldList } from '../store/held-list.ts';
 import { localOverrides } from '../store/overrides.ts';
 import type { Store } from '../store/ports.ts';
-import { openLocalHistory } from '../store/site-history.ts';
+import { openLocalValues } from '../store/leader-values.ts';
 import { StandaloneRole } from '../sync/role-standalone.ts';
 import type { Coordinator } from './coordinator.ts';
 import { serveOverrides } from './single-syncer-overrides.ts';
@@ -17,7 +17,8 @@ export function createStandalone(store: Store): Coordinator {
     overrides,
     localOverrides: overrides,
     openHeldList: () => openHeldList(store),
-    openHistory: () => openLocalHistory(store),
+    openHistory: () => openLocalValues('site-history', store),
+    openCallPorts: () => openLocalValues('call-ports', store),
     createRole: (deps) => new StandaloneRole(deps),
     tags: { clusterPort: 0, etcdTls: false },
     preferredHost: undefined,

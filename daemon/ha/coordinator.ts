@@ -10,7 +10,7 @@ import type { Transport } from '../mesh/transport/transport.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { LocalOverrides } from '../store/overrides.ts';
 import type { HeldRemoval } from '../store/ports.ts';
-import type { HistoryStore } from '../store/site-history.ts';
+import type { LeaderValues } from '../store/leader-values.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import type { EngineCoordinator } from '../sync/role.ts';
 import type { ClusterOperations } from './operations.ts';
@@ -35,7 +35,7 @@ export interface Coordinator extends EngineCoordinator {
    */
   inherit?(held: readonly HeldRemoval[]): Promise<void>;
   /** Returns where the history of the sites is kept. */
-  openHistory(): Promise<HistoryStore>;
+  openHistory(): Promise<LeaderValues>;
   /** Returns a driver that writes only while this syncer may. */
   fence(driver: RegistryDriver): RegistryDriver;
   /** Returns the operations of `syncer cluster …`; `undefined` if it takes part in no election. */

@@ -5,7 +5,7 @@ import { describeError, SyncerError } from '../../proto/errors.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { EtcdHeldList } from '../store/etcd/held.ts';
 import { EtcdOverrides } from '../store/etcd/overrides.ts';
-import { EtcdHistory } from '../store/etcd/site-history.ts';
+import { EtcdValues } from '../store/etcd/leader-values.ts';
 import { createEtcdStore } from '../store/etcd/store.ts';
 import type { HeldRemoval, Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
@@ -93,7 +93,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       : undefined;
   const store = await createEtcdStore(sqlite, options);
   const held = await EtcdHeldList.open(sqlite, options);
-  const history = await EtcdHistory.open(sqlite, options);
+  const history = await EtcdValues.open('site-history', sqlite, options);
+  /** The ports for calls are only added at a site that uses them. */
+  const leaderValues = [history];
   const overrides = await EtcdOverrides.open(sqlite, options);
 
   held.onChange(() => {
@@ -148,7 +150,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
 
   const join = async (context: CoordinatorContext, others: ReplicaPeers): Promise<void> => {
     const etcd = await connect(context);
-    for (const shared of [store, held, overrides, history]) shared.attach(etcd);
+    for (const shared of [store, held, overrides, ...leaderValues]) shared.attach(etcd);
     readSingleOverrides = followSingleSyncerOverrides(
       {
         pool: context.pool,
@@ -171,13 +173,15 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         logger,
         isCurrent: () => overrides.isCurrent,
         flushed: () =>
-          Promise.all([store, held, history].map((shared) => shared.flushed(flushTimeoutMs))),
+          Promise.all(
+            [store, held, ...leaderValues].map((shared) => shared.flushed(flushTimeoutMs)),
+          ),
         leaderChanged(leader) {
           const guard = election?.leadership.guard;
           if (leader !== undefined && leader.node !== node) inherited = undefined;
           store.lead(guard);
           held.lead(guard);
-          history.lead(guard);
+          for (const values of leaderValues) values.lead(guard);
           overrides.lead(guard, roleChanges.emit);
           others.follow(leader?.node);
           recordLeader(leader);
@@ -218,6 +222,15 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     overrides,
     openHeldList: () => Promise.resolve(held),
     openHistory: () => Promise.resolve(history),
+    async openCallPorts() {
+      const ports = await EtcdValues.open('call-ports', sqlite, options);
+      leaderValues.push(ports);
+      if (election !== undefined && connection !== undefined && !signal.aborted) {
+        ports.attach(connection.etcd);
+        ports.lead(election.leadership.guard);
+      }
+      return ports;
+    },
     createRole: (deps) => new ElectedRole(outcome, deps),
     tags: {
       clusterPort: options.clusterPort,
@@ -295,7 +308,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       await election?.leadership.resign();
       await registration?.leave();
       held.close();
-      history.close();
+      for (const values of leaderValues) values.close();
       overrides.close();
       connection?.etcd.close();
       await managed?.stop();

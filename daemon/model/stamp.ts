@@ -16,6 +16,8 @@ export const stampKeys = {
   adopted: 'syncer-adopted',
   /** Marks a second copy of an instance, under another spelling of its service's name (sync/plan/spellings.ts). */
   alias: 'syncer-alias',
+  /** The ports of a copy that is called through the pool, with their owners (sync/rules/routed-copy.ts). */
+  ports: 'syncer-pool-ports',
   /** Marks the canary (sync/measure/canary.ts). Its text differs with every change. */
   canary: 'syncer-canary',
 } as const;

@@ -42,6 +42,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly heldSources: HeldSources;
   /** Whether this replica writes to the registry. */
   readonly leads: boolean;
+  /** Takes the copies that are called through the pool out of service, before the gateway ends. */
+  stopCalls(timeoutMs: number): Promise<void>;
   /** The first step of `stop`: plans nothing more, and drops the writes that are not done after `drainMs`. */
   stopWriting(drainMs: number): Promise<void>;
   /** With `restarts`, the syncer starts again by itself, which is no incident. */
@@ -73,6 +75,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     },
     callRequests: () => parts.grants?.requests() ?? [],
     ruleInventory: () => ruleInventory(state),
+    stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {
       const peer = state.peers.get(cluster);
@@ -136,12 +139,14 @@ function createLifecycle(
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);
     objectives.tick(state.leads ? observed : undefined);
     canary.tick();
+    parts.portKeeper.tick();
     saveMarkers();
   };
 
   let writesEnded: Promise<void> | undefined;
   const endWrites = async (drainMs: number): Promise<void> => {
     parts.reconciler.stop();
+    parts.portKeeper.stop();
     parts.absenceWatch.stop();
     parts.consumerViews.stop();
     await parts.queue.drain(drainMs);
@@ -155,6 +160,7 @@ function createLifecycle(
 
     async start() {
       const saved = await store.loadState();
+      await parts.portKeeper.start(saved);
       await decisions.load(saved);
       objectives.load(saved);
       const hasLog = await log.load(saved);

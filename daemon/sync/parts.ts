@@ -48,6 +48,9 @@ import { HeldRemovals } from './removal/held-removals.ts';
 import { HeldReport } from './removal/held-report.ts';
 import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
+import { PortKeeper, type PortSettings } from './routes/port-keeper.ts';
+import { RouteProber } from './routes/route-prober.ts';
+import { Router } from './routes/router.ts';
 import { importReport } from './views/queries.ts';
 
 export interface SyncEngineOptions extends ProbeOptions {
@@ -69,6 +72,8 @@ export interface SyncEngineOptions extends ProbeOptions {
   /** Missing where calls through the pool are impossible: without a closed pool with links. */
   readonly gateway?: CallGateway | undefined;
   readonly dialScope?: DialScope;
+  /** For the copies that are called through the pool. */
+  readonly callPorts?: PortSettings | undefined;
 }
 
 type Planning = ReturnType<typeof createPlanning>;
@@ -159,6 +164,8 @@ function heldSourcesOf(
 function createPlanning(options: SyncEngineOptions, changed: () => void, observer: PeerObserver) {
   const { cluster, driver, rules, limits, clock, random, logger } = options;
   const { store, overrides } = options.coordinator;
+  const { gateway, callPorts: settings } = options;
+  const router: Router = new Router(driver.kind, gateway !== undefined, clock, () => state.leads);
   const state: SyncState = new SyncState({
     cluster,
     peers: new PeerRegistry(store, overrides, clock, observer),
@@ -167,6 +174,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     rules,
     limits,
     whyUnreachable: (copy) => reachability.provenOf(copy),
+    routeOf: (...instance) => router.routeOf(...instance),
   });
   const plans: Plans = new Plans(
     state.view,
@@ -188,9 +196,12 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     visibilityOf: (contribution) => visibility.differenceOf(contribution),
   });
   const prober = new Prober(clock, options);
+  const routeProber =
+    settings?.isProbingOff === true ? undefined : gateway && new RouteProber(gateway, clock);
   const reachability = new Reachability({
     clock,
     prober,
+    routeProber,
     clusters: () => state.view.clusters(),
     servicesOf: (peer) => state.view.keysWithCopiesOf(peer),
     planOf: (keyText) => plans.of(keyText)?.plan,
@@ -200,7 +211,8 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
   const decisions = new DecisionLog(store, clock);
   const held = new HeldRemovals(clock, decisions.add, state.view);
   const absenceWatch = new AbsenceWatch(state, dirty, clock);
-  const environment = { driver, store, overrides, clock, random, logger, changed };
+  const environment = { driver, store, overrides, clock, random, logger, changed, gateway };
+  const openValues = () => options.coordinator.openCallPorts();
   return {
     ...environment,
     state,
@@ -209,6 +221,9 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     merges,
     visibility,
     prober,
+    router,
+    routeProber,
+    portKeeper: new PortKeeper({ ...environment, state, dirty, router, settings, openValues }),
     reachability,
     consumerViews,
     decisions,

@@ -4,7 +4,7 @@
 import { because, type Reason } from '../model/reason.ts';
 import type { Clock } from '../support/clock.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
-import { copyJobKey, isStopped, needsMark, type Writer } from './apply/writer.ts';
+import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import type { DownWatch } from './measure/down-watch.ts';
 import type { Prober } from './peers/prober.ts';
@@ -20,6 +20,8 @@ import type { Visibility } from './plan/visibility.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
+import type { PortKeeper } from './routes/port-keeper.ts';
+import { isRouted } from './rules/routed-copy.ts';
 
 export interface ReconcilerOptions {
   readonly state: SyncState;
@@ -32,6 +34,7 @@ export interface ReconcilerOptions {
   readonly writer: Writer;
   readonly clock: Clock;
   readonly prober: Prober;
+  readonly portKeeper: PortKeeper;
   readonly downWatch: DownWatch;
   readonly changed: () => void;
 }
@@ -78,6 +81,7 @@ export class Reconciler {
       this.#absences.judge(plans.missingCopies());
       for (const keyText of merges.settle()) dirty.mark(keyText);
       this.#options.visibility.settle();
+      this.#options.portKeeper.settle();
     }
     changed();
   }
@@ -94,12 +98,16 @@ export class Reconciler {
       wantedJobs.add(job.key);
       this.#enqueue(job);
     };
-    const adds = this.#replicationWait.due(plan);
-    if (adds.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
+    const due = this.#replicationWait.due(plan);
+    if (due.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
+    const adds = due.filter(({ route }) => route?.isReady !== false);
     if (plan.create !== undefined && adds.length > 0)
       enqueue(writer.services.make(plan.create, adds.every(isFromSnapshot)));
     for (const wanted of adds) enqueue(writer.put(wanted, true, plan.update));
-    for (const { wanted } of plan.updates) enqueue(writer.put(wanted, false));
+    for (const { wanted, actual } of plan.updates) {
+      if (wanted.route?.isReady !== false) enqueue(writer.put(wanted, false));
+      else if (writer.needsMark(actual)) enqueue(writer.mark(keyText, actual));
+    }
     if (local !== undefined && plan.release) enqueue(writer.services.release(local));
     else if (plan.update !== undefined) enqueue(writer.services.update(plan.update));
     for (const unwanted of plan.unwanted) {
@@ -110,8 +118,11 @@ export class Reconciler {
         absent.push(unwanted);
         // Keep a job that the guard has just allowed, unless a person has to decide by now.
         const jobKey = copyJobKey(keyText, id);
-        if (held.holding(id) === undefined && queue.isPending(jobKey)) wantedJobs.add(jobKey);
-      } else if (needsMark(copy, state.peers)) enqueue(writer.mark(keyText, copy));
+        const isHeld = held.holding(id) !== undefined;
+        if (!isHeld && queue.isPending(jobKey)) wantedJobs.add(jobKey);
+        if (isHeld && isRouted(copy.instance) && writer.needsMark(copy))
+          enqueue(writer.mark(keyText, copy));
+      } else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
     }
     for (const lost of state.lost.of(keyText)) {
       const reason = this.#restoreReason(lost, plan);
@@ -124,6 +135,7 @@ export class Reconciler {
     plans.put(plan, absent);
     this.#options.visibility.planned(plan);
     this.#options.merges.planned(plan);
+    this.#options.portKeeper.planned(plan);
     this.#options.downWatch.check(keyText);
   }
 

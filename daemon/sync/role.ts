@@ -1,6 +1,7 @@
 // The engine's side of the difference between one syncer and several replicas: when it may write, under which epoch,
 // and how it comes to own the export log and the mapping. role-standalone.ts and role-elected.ts implement it.
 
+import type { LeaderValues } from '../store/leader-values.ts';
 import type { OverrideStore } from '../store/overrides.ts';
 import type { HeldList, Mapping, Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
@@ -18,6 +19,7 @@ export interface EngineCoordinator {
   /** Pauses and closed sites, whichever replica received the command. */
   readonly overrides: OverrideStore;
   openHeldList(): Promise<HeldList>;
+  openCallPorts(): Promise<LeaderValues>;
   createRole(deps: RoleDependencies): Role;
 }
 

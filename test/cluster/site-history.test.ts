@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
-import { EtcdHistory } from '../../daemon/store/etcd/site-history.ts';
+import { EtcdValues } from '../../daemon/store/etcd/leader-values.ts';
 import type { StateStore } from '../../daemon/store/ports.ts';
-import { openLocalHistory, type HistoryStore } from '../../daemon/store/site-history.ts';
+import { openLocalValues, type LeaderValues } from '../../daemon/store/leader-values.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -20,6 +20,7 @@ class Disk implements StateStore {
   readonly values = new Map<string, string>();
   writtenBytes = 0;
   loadState = async () => new Map(this.values);
+  flush = async () => undefined;
   deleteState = (key: string) => void this.values.delete(key);
   putState(key: string, value: string): void {
     this.values.set(key, value);
@@ -38,7 +39,7 @@ function world() {
     void sites.set(site, { site, state, ...figures, ...more });
   set('beijing', 'connected');
   set('shanghai', 'connected');
-  const start = (store: HistoryStore) => {
+  const start = (store: LeaderValues) => {
     const history = new SiteHistory(store, clock, 'beijing');
     const stop = history.start(() => ({ sites: [...sites.values()], retired }));
     /** Each span as its state, and its beginning and end in minutes from the start. */
@@ -49,10 +50,13 @@ function world() {
       });
     return { history, stop, spans };
   };
-  const single = async (disk = new Disk()) => ({ disk, ...start(await openLocalHistory(disk)) });
+  const single = async (disk = new Disk()) => ({
+    disk,
+    ...start(await openLocalValues('site-history', disk)),
+  });
   const replica = async (etcd: ModelEtcd, disk = new Disk()) => {
     const context = { clock, random: seededRandom(1), logger: silentLogger };
-    const store = await EtcdHistory.open(disk, context);
+    const store = await EtcdValues.open('site-history', disk, context);
     store.attach(etcd.directClient());
     return { disk, store, ...start(store) };
   };

@@ -13,6 +13,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
+import type { SyncEngineOptions } from '../../daemon/sync/parts.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { ElectedRole, type Election } from '../../daemon/sync/role-elected.ts';
 import type { EngineCoordinator } from '../../daemon/sync/role.ts';
@@ -89,7 +90,12 @@ export function setUp(
   let assembled: RegistryDriver | undefined;
   /** The driver that was started last, without the extras. A spy on it sees the engine's calls. */
   const driver = (): RegistryDriver => assembled ?? expect.unreachable('no engine was started');
-  const start = async (kept = disk, ruled = rules, election?: Election) => {
+  const start = async (
+    kept = disk,
+    ruled = rules,
+    election?: Election,
+    more?: Partial<SyncEngineOptions>,
+  ) => {
     assembled = driverOver(registry, own);
     const engine = createSyncEngine({
       cluster: 'a',
@@ -104,6 +110,7 @@ export function setUp(
       logger: silentLogger,
 
       connect,
+      ...more,
     });
     await engine.start();
     await clock.advanceAsync(35_000);

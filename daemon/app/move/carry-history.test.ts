@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { because } from '../../model/reason.ts';
 import type { Store } from '../../store/ports.ts';
-import { openLocalHistory } from '../../store/site-history.ts';
+import { openLocalValues } from '../../store/leader-values.ts';
 import { openDatabase } from '../../store/sqlite/open-database.ts';
 import { operationWriter, readAudit, readState } from '../../store/sqlite/rows.ts';
 import { openSqlite } from '../../support/sqlite/open.ts';
@@ -27,7 +27,7 @@ async function run(name: string, directory: string, clock: VirtualClock) {
     nowMs: 0,
   });
   const writer = operationWriter(database);
-  const store: Pick<Store, 'audit' | 'loadState' | 'putState' | 'deleteState'> = {
+  const store: Pick<Store, 'audit' | 'flush' | 'loadState' | 'putState' | 'deleteState'> = {
     loadState: async () => new Map(readState(database)),
     putState: (key, value) => writer.apply({ type: 'put-state', key, value }),
     deleteState: (key) => writer.apply({ type: 'delete-state', key }),
@@ -40,7 +40,7 @@ async function run(name: string, directory: string, clock: VirtualClock) {
   await log.load(await store.loadState());
   const objectives = new Objectives({ '*': { share: 0.9, withinMs: 1, days: 9 } }, store, clock);
   objectives.load(await store.loadState());
-  const history = new SiteHistory(await openLocalHistory(store), clock, name);
+  const history = new SiteHistory(await openLocalValues('site-history', store), clock, name);
   const figures = { delayInMs: 1, delayOutMs: 1, copiesIn: 1, copiesOut: 1 };
   const stopHistory = history.start(() => {
     objectives.tick([{ cluster: 'b', works: true, delays: [] }]);

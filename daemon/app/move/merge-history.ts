@@ -3,7 +3,9 @@
 
 import { snapshotKey } from '../../config/live/change-recorder.ts';
 import type { Incident, IncidentKind } from '../../model/incident.ts';
+import { callPortsPrefix } from '../../store/leader-values.ts';
 import { change, clip, decodeTrack, encodeTrack, fill } from '../../sync/measure/state-track.ts';
+import { inheritedPort } from '../../sync/routes/port-table.ts';
 
 type State = ReadonlyMap<string, string>;
 
@@ -36,6 +38,9 @@ export function mergeHistory(old: State, own: State, sites: MovedSites): State {
     if (key.startsWith(trackPrefix) && key !== trackPrefix + sites.to) {
       const ownKey = key === trackPrefix + sites.from ? trackPrefix + sites.to : key;
       merged.set(ownKey, mergeTrack(value, Number(old.get(untilKey) ?? 0), own.get(ownKey)));
+    } else if (key.startsWith(callPortsPrefix) && /\/\d+$/.test(key)) {
+      // Consumers of the old registry may still call its ports.
+      merged.set(key, inheritedPort(value, own.get(key)));
     } else if (key.startsWith(samplePrefix) && !own.has(key)) {
       merged.set(key, renamedSample(value, sites));
     } else if (

@@ -8,6 +8,7 @@ import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
 import { OverrideBackup } from './override-backup.ts';
+import { callPortsPrefix } from '../leader-values.ts';
 import { needsBackup } from '../overrides.ts';
 import type { Store } from '../ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
@@ -103,8 +104,8 @@ function write(
   { puts, operations }: Batch,
 ): readonly string[] {
   const hasOverride = operations.some(isOverrideChange);
-  // A person is told that a decision is stored, so it has to survive a power failure.
-  const isDecided = hasOverride || operations.some(isHeldDecision);
+  // A person is told that a decision is stored, so it has to survive a power failure. So has a port in a copy.
+  const isDecided = hasOverride || operations.some(isHeldDecision) || operations.some(isPortChange);
   database.pragma(`synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
   const rejected: string[] = [];
   const all = (take: (type: string, step: () => void) => void): void =>
@@ -132,6 +133,10 @@ function write(
   if (hasOverride) backup.update(database);
   else backup.retry();
   return rejected;
+}
+
+function isPortChange(operation: Operation): boolean {
+  return operation.type === 'put-state' && operation.key.startsWith(callPortsPrefix);
 }
 
 function isOverrideChange(operation: Operation): boolean {

@@ -16,6 +16,7 @@ import type { RemovalCause } from '../plan/guard.ts';
 import { awaitsReplacement } from '../plan/make-before-break.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
+import type { Router } from '../routes/router.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
 import { isReplaced } from './replaced.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
@@ -28,6 +29,7 @@ export interface WriterOptions extends ServiceWriterOptions {
   readonly role: { readonly epoch: number };
   readonly held: HeldRemovals;
   readonly plans: Plans;
+  readonly router: Pick<Router, 'isBroken'>;
   readonly readBack: Pick<ReadBack, 'isThere'>;
 }
 
@@ -50,11 +52,6 @@ export function isStopped(
   peers: Pick<PeerRegistry, 'isPaused'>,
 ): boolean {
   return contentKey !== restoring && peers.isPaused(cluster);
-}
-
-/** Whether a copy is still up, although a person has taken those of its site out of service. */
-export function needsMark({ instance, stamp }: LocalCopy, peers: PeerRegistry): boolean {
-  return instance.status === 'UP' && peers.all.get(stamp.originCluster)?.isQuarantined === true;
 }
 
 export class Writer {
@@ -144,6 +141,17 @@ export class Writer {
     };
   }
 
+  /** Whether a copy is still up, although a person has taken those of its site out of service, or its route is broken. */
+  needsMark(copy: LocalCopy): boolean {
+    const { state, router, driver } = this.#options;
+    const { instance, stamp } = copy;
+    const peer = state.peers.all.get(stamp.originCluster);
+    if (instance.status !== 'UP' || peer === undefined) return false;
+    if (!peer.isQuarantined && !router.isBroken(copy)) return false;
+    // A registry may know no other status.
+    return driver.normalise({ ...instance, status: 'OUTOFSERVICE' }).status !== 'UP';
+  }
+
   /** Marks a copy as out of service without the record of its instance, which is not kept across a restart. */
   mark(keyText: string, planned: LocalCopy): WriteJob {
     const { driver, state, role, dirty } = this.#options;
@@ -159,8 +167,7 @@ export class Writer {
       run: async (signal) => {
         const { service } = state.view.byId(serviceId) ?? {};
         const copy = state.view.copy(planned.instance);
-        if (service === undefined || copy === undefined || !needsMark(copy, state.peers))
-          return undefined;
+        if (service === undefined || copy === undefined || !this.needsMark(copy)) return undefined;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
         const instance = driver.normalise({ ...copy.instance, status: 'OUTOFSERVICE', properties });
         const result = await driver.putInstance(service, instance, signal);
@@ -188,6 +195,8 @@ export class Writer {
     if (current === undefined || !state.desired.isCurrent(contribution)) {
       return undefined;
     }
+    // It may need other ports now, which the next plan knows.
+    if (planned.route !== undefined && current !== planned.source) return undefined;
     const ensured = await this.services.ensure(contribution, signal);
     if (!ensured.ok) return ensured;
     const serviceId = ensured.value;

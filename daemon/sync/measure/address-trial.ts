@@ -2,9 +2,12 @@
 // the prober decides which may be tried.
 
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { readAddress } from '../../support/address.ts';
 import { inBatches } from '../../support/batches.ts';
 import type { ProbeResult, ProbeRound, Prober } from '../peers/prober.ts';
+import type { RouteProber } from '../routes/route-prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
+import { isRouted } from '../rules/routed-copy.ts';
 import type { InstanceRow, Queries, TriedAddress } from '../types.ts';
 import type { Reachability } from './reachability.ts';
 
@@ -20,10 +23,15 @@ interface Listed extends Omit<TriedAddress, 'result'> {
   readonly turn: number;
 }
 
+interface Routes extends Pick<Queries, 'callChains'> {
+  readonly routeProber: RouteProber | undefined;
+}
+
 export function createAddressTrial(
   prober: Prober,
   reachability: Pick<Reachability, 'noteTrial'>,
   instances: Queries['instances'],
+  routes?: Routes,
 ): Queries['tryAddresses'] {
   const lane = prober.lane(() => undefined);
   /** Requests wait for each other, so that many of them open no more connections at a time than one. */
@@ -36,9 +44,13 @@ export function createAddressTrial(
       ...(cluster !== undefined && { cluster }),
       ...(service !== undefined && second === undefined && { service }),
     });
-    const all = listAddresses(prober, rows, new Set(services));
+    const all = listAddresses(
+      (row, endpoint) => targetOf(prober, routes, row, endpoint),
+      rows,
+      new Set(services),
+    );
     const chosen = all.slice(0, maxAddresses);
-    const results = await lane.run((round) => probeAll(round, chosen));
+    const results = await lane.run((round) => probeAll(round, routes?.routeProber, chosen));
     const tried = chosen.flatMap((each) => {
       const result = results?.get(each);
       return each.target === undefined || result === undefined
@@ -51,7 +63,7 @@ export function createAddressTrial(
         service: each.service,
         site: each.site,
         endpoint: each.endpoint,
-        result: results?.get(each) ?? 'never',
+        result: results?.get(each) ?? (each.target?.through === undefined ? 'never' : 'silent'),
       })),
       omitted: all.length - chosen.length,
     };
@@ -63,9 +75,27 @@ export function createAddressTrial(
   };
 }
 
+function targetOf(
+  prober: Prober,
+  routes: Routes | undefined,
+  row: InstanceRow,
+  endpoint: string,
+): ProbeTarget | undefined {
+  const chains = routes?.callChains(row) ?? [];
+  if (chains.length === 0 && !isRouted(row.instance))
+    return prober.targetsOf(row.originCluster, [endpoint])[0];
+  const { authority, port: localPort } = readAddress(endpoint);
+  const chain = chains.find(({ local, original }) =>
+    isRouted(row.instance) ? local?.port === Number(localPort) : original === authority,
+  );
+  if (chain === undefined || routes?.routeProber === undefined) return undefined;
+  const { host, port } = readAddress(chain.original);
+  return { host, port: Number(port), endpoint, through: chain.destination };
+}
+
 /** Those that may be tried come first, one of each service in turn. */
 function listAddresses(
-  prober: Prober,
+  targetAt: (row: InstanceRow, endpoint: string) => ProbeTarget | undefined,
   rows: Iterable<InstanceRow>,
   services: ReadonlySet<string>,
 ): readonly Listed[] {
@@ -81,7 +111,7 @@ function listAddresses(
     } = row;
     for (const endpoint of endpoints) {
       const turn = turns.get(service) ?? 0;
-      const [target] = turn < maxAddresses ? prober.targetsOf(site, [endpoint]) : [];
+      const target = turn < maxAddresses ? targetAt(row, endpoint) : undefined;
       if (target !== undefined) turns.set(service, turn + 1);
       listed.push({ service, site, endpoint, keyText, instanceId, target, turn });
     }
@@ -92,11 +122,17 @@ function listAddresses(
 
 async function probeAll(
   round: ProbeRound,
+  routeProber: RouteProber | undefined,
   listed: readonly Listed[],
 ): Promise<ReadonlyMap<Listed, ProbeResult>> {
   const results = new Map<Listed, ProbeResult>();
   const probe = async (each: Listed): Promise<void> => {
-    if (each.target !== undefined) results.set(each, await round.probe(each.target));
+    const { target } = each;
+    if (target === undefined) return;
+    const result = await (target.through === undefined
+      ? round.probe(target)
+      : routeProber?.probe(target.through));
+    if (result !== undefined) results.set(each, result);
   };
   for (const batch of inBatches(listed, parallelProbes)) await Promise.all(batch.map(probe));
   return results;

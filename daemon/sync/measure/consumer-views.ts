@@ -31,6 +31,7 @@ import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans, PlanSummary } from '../plan/plans.ts';
 import { lostSpelling } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
+import { routeDifferences } from '../rules/routed-copy.ts';
 import type { ViewExample } from '../types.ts';
 
 /** How many copies one count may compare. That takes about 10 ms. */
@@ -228,17 +229,21 @@ export class ConsumerViews {
     return viewed.generation === this.#generations.get(contribution) ? viewed.view : undefined;
   }
 
-  #compare({ contribution, source, copyId }: DesiredInstance): ComparedView | undefined {
+  #compare({ contribution, source, copyId, route }: DesiredInstance): ComparedView | undefined {
     const { driver, state } = this.#options;
     const { consumerView } = driver;
-    if (consumerView === undefined) return undefined;
+    if (route?.isReady === false) return undefined;
+    const ofRoute = route && routeDifferences(originalOf(source), route);
+    if (consumerView === undefined)
+      return ofRoute && { name: contribution.service.name, differences: ofRoute };
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
-    const content = { quarantined: false, epoch: 0, localServiceId, copyId };
+    const content = { quarantined: false, epoch: 0, localServiceId, copyId, route };
     const original = originalOf(source);
     const copy = copyOf(contribution, original, content);
     const { name, differences } = comparedView(consumerView, copy, contribution);
     const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
     const lost = [
+      ...(ofRoute ?? []),
       ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
       // Access lists concern consumers of every kind.
       ...uncopiedDifferences(contribution.exported.properties, true),

@@ -5,9 +5,10 @@ import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { ProbeLane, ProbeResult, Prober } from '../peers/prober.ts';
+import type { ProbeLane, ProbeResult, ProbeRound, Prober } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
+import type { RouteProber } from '../routes/route-prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
 import type { Probe } from '../types.ts';
 
@@ -52,6 +53,7 @@ export interface Unreachable {
 interface ReachabilityOptions {
   readonly clock: Clock;
   readonly prober: Prober;
+  readonly routeProber?: RouteProber | undefined;
   /** The clusters from which there are copies, and the services with copies of one. */
   readonly clusters: () => Iterable<string>;
   readonly servicesOf: (cluster: string) => Iterable<string>;
@@ -89,7 +91,7 @@ export class Reachability {
   readonly #options: ReachabilityOptions;
   /** By copy id, the longest ago first. */
   readonly #answered = new Map<string, Answered>();
-  /** By cluster: when any of its copies last answered. */
+  /** By `wayOf`: when any of its copies last answered. */
   readonly #heard = new Map<string, number>();
   readonly #failures = new Map<string, Failure>();
   readonly #walks = new Map<string, Iterator<string>>();
@@ -114,6 +116,7 @@ export class Reachability {
 
   /** Returns why a copy is unreachable; `undefined` if it is reachable, or that is not known. */
   findingOf(copy: ProbedCopy): Unreachable | undefined {
+    if (copy.route?.obstacle !== undefined) return copy.route.obstacle;
     const failure = this.#failureOf(copy);
     if (failure === undefined || failure.tries < failureThreshold) return undefined;
     const { answer, endpoint, sinceMs } = failure;
@@ -132,11 +135,11 @@ export class Reachability {
 
   /** Returns the last attempt to connect to a copy of this cluster, or why there was none. */
   probeOf(cluster: string, copy: ProbedCopy): Probe {
-    const { prober, isLeader } = this.#options;
+    const { isLeader } = this.#options;
     const tried = this.#lastTry(copy, this.#failureOf(copy));
     if (tried !== undefined) return tried;
     if (!isLeader()) return { result: 'not-leader' };
-    return { result: prober.targetsOf(cluster, copy.endpoints).length > 0 ? 'not-yet' : 'never' };
+    return { result: this.#targetsOf(cluster, copy).length > 0 ? 'not-yet' : 'never' };
   }
 
   /** The same for a copy that its site does not offer now, which is not tried any more. */
@@ -190,9 +193,7 @@ export class Reachability {
     const { isLeader } = this.#options;
     const control = isLeader() ? this.#control() : undefined;
     const candidate = control ?? (isLeader() ? this.#inTurn() : undefined);
-    const last =
-      candidate &&
-      (await this.#lane.run((round) => round.untilOpen(candidate.targets.slice(0, maxEndpoints))));
+    const last = candidate && (await this.#lane.run((round) => this.#probe(round, candidate)));
     this.#lane.wakeAfter(last?.result === 'open' ? pauseMs : longPauseMs);
     if (candidate === undefined || last === undefined) return;
     const { result, target } = last;
@@ -208,13 +209,27 @@ export class Reachability {
     if (!isProven && control === undefined) this.#needsControl = candidate.cluster;
   }
 
-  #noteAnswer({ cluster, keyText, copy: { copyId } }: Candidate, target: ProbeTarget): void {
+  async #probe(round: ProbeRound, { targets }: Candidate): ReturnType<ProbeRound['untilOpen']> {
+    const [target] = targets;
+    if (target?.through === undefined) return round.untilOpen(targets.slice(0, maxEndpoints));
+    const result = await this.#options.routeProber?.probe(target.through);
+    return result && { target, result };
+  }
+
+  /** Whether it may be probed although nobody has asked. */
+  #isDue({ cluster, copy: { route } }: Candidate): boolean {
+    if (route === undefined) return true;
+    return route.obstacle === undefined && this.#options.routeProber?.isDue(cluster) === true;
+  }
+
+  #noteAnswer({ cluster, keyText, copy: { copyId, route } }: Candidate, target: ProbeTarget): void {
     const atMs = this.#options.clock.monotonicMs();
     const tries = this.#failures.get(copyId)?.tries ?? 0;
     this.#failures.delete(copyId);
     this.#answered.delete(copyId);
     this.#answered.set(copyId, { cluster, keyText, target, atMs });
-    this.#heard.set(cluster, atMs);
+    // An answer through the pool says nothing about the direct route.
+    this.#heard.set(wayOf(cluster, route), atMs);
     if (tries >= failureThreshold) this.#options.changed(keyText);
   }
 
@@ -227,7 +242,7 @@ export class Reachability {
     const lastMs = this.#options.clock.monotonicMs();
     const before = this.#failureOf(copy);
     const tries = (before?.tries ?? 0) + 1;
-    const heardMs = this.#heard.get(cluster) ?? Number.NEGATIVE_INFINITY;
+    const heardMs = this.#heard.get(wayOf(cluster, copy.route)) ?? Number.NEGATIVE_INFINITY;
     const isProven = before !== undefined && (before.isProven || heardMs > before.lastMs);
     const nextMs =
       lastMs +
@@ -267,8 +282,8 @@ export class Reachability {
     for (const [copyId, { cluster, keyText }] of this.#answered) {
       if (cluster !== suspect) continue;
       const found = this.#candidate(cluster, keyText, copyId);
-      if (found !== undefined) return found;
-      this.#answered.delete(copyId);
+      if (found === undefined) this.#answered.delete(copyId);
+      else if (this.#isDue(found)) return found;
     }
     return undefined;
   }
@@ -285,8 +300,8 @@ export class Reachability {
     for (const [copyId, { cluster, keyText, nextMs }] of this.#failures) {
       if (nextMs > nowMs) continue;
       const found = this.#candidate(cluster, keyText, copyId);
-      if (found !== undefined) return found;
-      this.#failures.delete(copyId);
+      if (found === undefined) this.#failures.delete(copyId);
+      else if (this.#isDue(found)) return found;
     }
     return undefined;
   }
@@ -328,7 +343,7 @@ export class Reachability {
       for (let index = 0; index < Math.min(open.length, searchLimit.copies); index++) {
         const copy = open[(this.#walked * searchLimit.copies + index) % open.length];
         const candidate = copy && this.#candidateOf(cluster, step.value, copy);
-        if (candidate === undefined) continue;
+        if (candidate === undefined || !this.#isDue(candidate)) continue;
         this.#walks.set(cluster, walk);
         return candidate;
       }
@@ -355,9 +370,22 @@ export class Reachability {
 
   /** Returns a copy with its addresses, if we may probe any of them. */
   #candidateOf(cluster: string, keyText: string, copy: ProbedCopy): Candidate | undefined {
-    const targets = this.#options.prober.targetsOf(cluster, copy.endpoints);
+    const targets = this.#targetsOf(cluster, copy);
     return targets.length === 0 ? undefined : { cluster, keyText, copy, targets };
   }
+
+  #targetsOf(site: string, { endpoints, route }: ProbedCopy): readonly ProbeTarget[] {
+    const { prober, routeProber } = this.#options;
+    if (route === undefined) return prober.targetsOf(site, endpoints);
+    const [first] = route.ports;
+    if (first === undefined || routeProber === undefined) return [];
+    const { host, port, target } = first;
+    return [{ host, port, endpoint: endpoints[0] ?? '', through: { site, target } }];
+  }
+}
+
+function wayOf(cluster: string, route: ProbedCopy['route']): string {
+  return route === undefined ? cluster : `${cluster}\npool`;
 }
 
 function addressOf({ host, port }: ProbeTarget): string {

@@ -1,7 +1,7 @@
 // Records the history of every site: its states for a month, and its delays and copies for a day. Only the leader
 // records. Time in which nobody did is a gap, which says nothing about any site.
 
-import { offeredPrefix, untilKey, type HistoryStore } from '../../store/site-history.ts';
+import { offeredPrefix, untilKey, type LeaderValues } from '../../store/leader-values.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import {
   decodeSample,
@@ -78,7 +78,7 @@ interface Run {
 }
 
 export class SiteHistory {
-  readonly #store: HistoryStore;
+  readonly #store: LeaderValues;
   readonly #clock: Clock;
   readonly #own: string;
   #observe: Observe | undefined;
@@ -87,7 +87,7 @@ export class SiteHistory {
   /** Since when the clock shows a time that is already recorded; monotonic. */
   #behindSinceMs: number | undefined;
 
-  constructor(store: HistoryStore, clock: Clock, own: string) {
+  constructor(store: LeaderValues, clock: Clock, own: string) {
     this.#store = store;
     this.#clock = clock;
     this.#own = own;

@@ -17,10 +17,11 @@ import {
   endpointKeys,
   type CopyOptions,
 } from '../rules/copy.ts';
+import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 
-/** Derived from the payload of a peer's instance, and cached with it until the payload or the rules change. */
+/** Derived from the payload of a peer's instance, and cached with it until the payload, the rules or its route change. */
 export interface Derived {
   readonly rulesVersion: number;
   readonly quarantined: boolean;
@@ -29,12 +30,15 @@ export interface Derived {
   readonly hash: number;
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;
+  /** `Route.contentKey`. */
+  readonly routeKey?: string;
   readonly problem:
     | { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason }
     | undefined;
 }
 
-type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'>;
+type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'> &
+  Pick<DesiredInstance, 'route'>;
 
 let rulesVersions = 0;
 
@@ -83,14 +87,20 @@ export class DerivedCopies {
       : this.#ofAliases.get(contribution)?.get(source);
   }
 
-  cached(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
+  cached(
+    contribution: Contribution,
+    source: PeerInstance,
+    quarantined: boolean,
+    route?: Route,
+  ): Derived {
     const known = this.#known(contribution, source);
     const isCurrent =
       known?.rulesVersion === this.#version &&
       known.quarantined === quarantined &&
+      known.routeKey === route?.contentKey &&
       known.adopted === this.#adoptedOf(contribution, source);
     if (isCurrent) return known;
-    const derived = this.read(contribution, source, quarantined);
+    const derived = this.read(contribution, source, quarantined, route);
     if (contribution.aliasOf === undefined) source.derived = derived;
     else {
       const ofAlias = this.#ofAliases.get(contribution) ?? new WeakMap<PeerInstance, Derived>();
@@ -99,7 +109,12 @@ export class DerivedCopies {
     return derived;
   }
 
-  read(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
+  read(
+    contribution: Contribution,
+    source: PeerInstance,
+    quarantined: boolean,
+    route?: Route,
+  ): Derived {
     const rulesVersion = this.#version;
     const adopted = this.#adoptedOf(contribution, source);
     const copyId = this.copyId(contribution, source);
@@ -121,13 +136,23 @@ export class DerivedCopies {
       if (!choice.included) {
         return unusable('import-rule', because('excluded', { rule: choice.ruleName }));
       }
-      const options = { quarantined, epoch: 0, localServiceId: '', copyId };
+      const options = { quarantined, epoch: 0, localServiceId: '', copyId, route };
       const copy = this.#copy(contribution, original, options, adopted);
       const endpoints = endpointKeys(copy).map(ownText);
-      const isHostLocal = hostLocalReason(endpoints) !== undefined;
+      const isHostLocal = route === undefined && hostLocalReason(endpoints) !== undefined;
       const hash = copyHash(copy);
       const problem = undefined;
-      return { rulesVersion, quarantined, adopted, copyId, hash, endpoints, isHostLocal, problem };
+      const derived = {
+        rulesVersion,
+        quarantined,
+        adopted,
+        copyId,
+        hash,
+        endpoints,
+        isHostLocal,
+        problem,
+      };
+      return route === undefined ? derived : { ...derived, routeKey: route.contentKey };
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       return unusable('unreadable', verbatim(error.message));
@@ -136,8 +161,8 @@ export class DerivedCopies {
 
   /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */
   build(wanted: DesiredInstance, epoch: number, localServiceId: string): Instance {
-    const { contribution, source, quarantined, copyId, adopted } = wanted;
-    const options = { quarantined, epoch, localServiceId, copyId };
+    const { contribution, source, quarantined, copyId, adopted, route } = wanted;
+    const options = { quarantined, epoch, localServiceId, copyId, route };
     // With the id that is in memory already.
     const original = { ...originalOf(source), instanceId: source.instanceId };
     const copy = this.#copy(contribution, original, options, adopted);
@@ -183,10 +208,11 @@ export function copyOf(
   options: CopyContent,
   minLeaseSeconds = 0,
 ): Instance {
-  const copy = buildCopy(original, {
+  const { route } = options;
+  const copy = buildCopy(route === undefined ? original : routed(original, route), {
     ...options,
     cluster: peer.cluster,
-    endpoints: verdict.endpoints,
+    endpoints: route === undefined ? verdict.endpoints : [],
     level: verdict.level,
     leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
   });

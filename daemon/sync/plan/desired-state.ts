@@ -3,11 +3,12 @@
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
-import type { LocalView } from '../local/local-view.ts';
+import type { LocalCopy, LocalView } from '../local/local-view.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { absencePhase, type AbsencePhase } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
+import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { Contributions } from './contributions.ts';
 import { DerivedCopies, type Derived, type DerivedOptions } from './derived-copies.ts';
@@ -26,9 +27,15 @@ import { Spellings, type SpellingsOptions } from './spellings.ts';
 export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
   readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
+  /** Returns how an instance is called through the pool. `present` is its copy in the registry. */
+  readonly routeOf: (
+    contribution: Contribution,
+    source: PeerInstance,
+    present: LocalCopy | undefined,
+  ) => Route | undefined;
   /** The registry here treats `Orders` and `orders` as the same name. */
   readonly ignoresCase: boolean;
-  readonly view: DerivedOptions['view'] & SpellingsOptions['view'];
+  readonly view: DerivedOptions['view'] & SpellingsOptions['view'] & Pick<LocalView, 'byKey'>;
   readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
 
@@ -37,6 +44,7 @@ export class DesiredState extends Contributions {
   readonly #copies: DerivedCopies;
   readonly #fallbacks: Fallbacks;
   readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly #routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #moves: DesiredOptions['moves'];
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
@@ -44,6 +52,14 @@ export class DesiredState extends Contributions {
     this.#copies = new DerivedCopies(options);
     this.#fallbacks = new Fallbacks(options.clock);
     this.#whyUnreachable = options.whyUnreachable;
+    this.#routeOf = (contribution, source) => {
+      const copies = options.view.byKey(contribution.keyText)?.copies;
+      return options.routeOf(
+        contribution,
+        source,
+        copies?.get(this.#copies.knownId(contribution, source)),
+      );
+    };
     this.#moves = options.moves;
   }
 
@@ -106,13 +122,14 @@ export class DesiredState extends Contributions {
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
     for (const instance of source.instances.values()) {
-      const derived = this.#copies.cached(contribution, instance, quarantined);
+      const route = verdict.via && this.#routeOf(contribution, instance);
+      const derived = this.#copies.cached(contribution, instance, quarantined, route);
       const { copyId, adopted, problem, endpoints, isHostLocal } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {
-        const left = { contribution, source: instance, copyId, endpoints, isHostLocal };
+        const left = { contribution, source: instance, copyId, endpoints, isHostLocal, route };
         leftOut.push({ ...left, code, reason });
       };
-      const marked =
+      const unreachable =
         verdict.unreachable === 'show' ? undefined : this.#unreachableReason(derived, instance);
       if (!verdict.included) out('import-rule', because('excluded', { rule: verdict.ruleName }));
       else if (problem !== undefined) out(problem.code, problem.reason);
@@ -121,13 +138,15 @@ export class DesiredState extends Contributions {
         out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
       } else if (enough !== undefined) {
         out('import-rule', because('reserve', { natives: enough, rule: verdict.ruleName }));
-      } else if (marked !== undefined && verdict.unreachable === 'leave-out') {
-        out('unreachable', marked);
+      } else if (route?.leftOut !== undefined) out(route.leftOut.code, route.leftOut.reason);
+      else if (unreachable !== undefined && verdict.unreachable === 'leave-out') {
+        out('unreachable', unreachable);
       } else {
+        const marked = route?.obstacle?.reason ?? unreachable;
         const kept = keptBecause(phase, instance, peer);
         const isOut = quarantined || marked !== undefined;
         const { hash } =
-          isOut === quarantined ? derived : this.#copies.read(contribution, instance, isOut);
+          isOut === quarantined ? derived : this.#copies.read(contribution, instance, isOut, route);
         // Without a spread, which would take more memory and time for each of 150,000 copies.
         instances.push({
           contribution,
@@ -140,6 +159,7 @@ export class DesiredState extends Contributions {
           marked,
           endpoints,
           isHostLocal,
+          route,
         });
       }
     }

@@ -5,6 +5,7 @@ import type { Reason } from '../../model/reason.ts';
 import { serviceKeyText, serviceTitle, type Instance, type Service } from '../../model/service.ts';
 import type { PeerInstance, PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import type { Route } from '../rules/routed-copy.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 
 /** A peer's service, and the local service that its instances go to. */
@@ -35,16 +36,18 @@ export interface DesiredInstance {
   readonly quarantined: boolean;
   /** Why it is kept although its origin is silent, or stopped listing it without proof. */
   readonly kept: Reason | undefined;
-  /** Set if a rule marks the copy out of service because it is unreachable. */
+  /** Set if the copy is out of service because it is unreachable, by a rule or through the pool. */
   readonly marked: Reason | undefined;
   /** `endpointKeys` of the copy. */
   readonly endpoints: readonly string[];
   /** All endpoints are local to their machine, such as 127.0.0.1. */
   readonly isHostLocal: boolean;
+  /** Set if it is called through the pool. */
+  readonly route?: Route | undefined;
 }
 
 /** Identifies a copy as it was probed: `source` changes if its instance registers again. */
-export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source'>;
+export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source' | 'route'>;
 
 /** An instance of a peer that gets no copy, and why. */
 export interface LeftOut {
@@ -63,6 +66,7 @@ export interface LeftOut {
   readonly reason: Reason;
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;
+  readonly route?: Route | undefined;
 }
 
 export interface DesiredService {

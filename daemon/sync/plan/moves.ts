@@ -222,5 +222,6 @@ function clusterOf({ contribution }: DesiredInstance): string {
 }
 
 function candidateOf(wanted: DesiredInstance): Candidate {
-  return { ...providerOf(originalOf(wanted.source), wanted.endpoints), wanted };
+  const rewritten = wanted.route === undefined ? wanted.endpoints : [];
+  return { ...providerOf(originalOf(wanted.source), rewritten), wanted };
 }

@@ -23,13 +23,14 @@ export function conflictsIn(
   }
   return losingClaims(
     instances.map((instance) => {
-      const { contribution, copyId, endpoints } = instance;
+      const { contribution, copyId, endpoints, route } = instance;
       return {
         cluster: contribution.peer.cluster,
         confirmed: isConfirmed(instance),
         present: local?.copies.has(copyId) === true,
         copyId,
-        endpoints,
+        // Its ports are its own, whatever address it has at its site.
+        endpoints: route === undefined ? endpoints : [],
       };
     }),
     nativeEndpoints,

@@ -28,6 +28,7 @@ interface SyncStateOptions {
   >;
   readonly clock: Clock;
   readonly whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly routeOf: DesiredOptions['routeOf'];
 }
 
 export class SyncState {
@@ -102,12 +103,13 @@ export class SyncState {
   }
   /** Returns a desired state for other rules, which knows no service yet. */
   emptyDesired(rules: CompiledRules): DesiredState {
-    const { driver, clock, whyUnreachable } = this.#options;
+    const { driver, clock, whyUnreachable, routeOf } = this.#options;
     return new DesiredState(rules, {
       clock,
       view: this.view,
       moves: this.moves,
       whyUnreachable,
+      routeOf,
       ignoresCase: driver.ignoresCase === true,
       lowersCase: lowersCase(driver.kind),
       minLeaseSeconds: this.#minLeaseSeconds,

@@ -14,6 +14,7 @@ import type { LocalCopy, LocalView } from '../local/local-view.ts';
 import type { ProbeLane, Prober, ProbeResult, ProbeRound } from '../peers/prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
 import { endpointKeys } from '../rules/copy.ts';
+import { isRouted } from '../rules/routed-copy.ts';
 
 /** Copies per round. More would confirm a large loss sooner, and look more like a port scan. */
 const roundSize = 64;
@@ -86,7 +87,7 @@ export class RefusedEndpoints {
   /** Returns whether all endpoints of the copy refuse while a neighbour of each answers. */
   async #judge(copy: LocalCopy, neighbours: Neighbours, round: ProbeRound): Promise<boolean> {
     this.#verdicts.set(idOf(copy), false);
-    const endpoints = endpointKeys(copy.instance);
+    const endpoints = directEndpoints(copy);
     const targets = this.#options.prober.targetsOf(copy.stamp.originCluster, endpoints);
     const [first] = targets;
     const mayProbe = first !== undefined && targets.length === endpoints.length;
@@ -109,7 +110,7 @@ export class RefusedEndpoints {
     for (const keyText of view.keysWithCopiesOf(cluster)) {
       for (const copy of view.byKey(keyText)?.copies.values() ?? []) {
         if (copy.stamp.originCluster !== cluster || missing.has(idOf(copy))) continue;
-        for (const target of prober.targetsOf(cluster, endpointKeys(copy.instance))) {
+        for (const target of prober.targetsOf(cluster, directEndpoints(copy))) {
           for (const key of neighbourhoodsOf(target)) {
             const found = neighbours.get(key) ?? [];
             if (found.length < maxControlProbes) neighbours.set(key, [...found, target]);
@@ -127,6 +128,11 @@ function neighbourhoodsOf({ host, port }: ProbeTarget): readonly string[] {
     ? host.toLowerCase().split(':').slice(0, 4).join(':')
     : host.slice(0, host.lastIndexOf('.'));
   return [host, `${subnet}|${port}`];
+}
+
+/** A copy that is called through the pool has our own ports, which prove nothing about its instance. */
+function directEndpoints({ instance }: LocalCopy): readonly string[] {
+  return isRouted(instance) ? [] : endpointKeys(instance);
 }
 
 function idOf({ instance }: LocalCopy): string {

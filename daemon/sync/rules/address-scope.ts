@@ -2,6 +2,7 @@
 // that a peer has named must pass this guard.
 
 import { isIP, isIPv6 } from 'node:net';
+import type { CallDestination } from '../../model/calls.ts';
 import { inNetworks, isForbiddenAddress, privateNetworkOf } from '../../model/network.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { readAddress } from '../../support/address.ts';
@@ -21,6 +22,8 @@ export interface ProbeTarget {
   readonly host: string;
   readonly port: number;
   readonly endpoint: string;
+  /** Set if its own site has to connect to it. */
+  readonly through?: CallDestination;
 }
 
 /** Returns the host of an endpoint, without brackets around an IPv6 address; empty if it has none. */

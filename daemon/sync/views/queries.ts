@@ -26,12 +26,14 @@ import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { HeldReport } from '../removal/held-report.ts';
+import type { RouteProber } from '../routes/route-prober.ts';
 import type { Queries, SyncStatus } from '../types.ts';
 import type { Merges } from '../plan/merges.ts';
 import { backlogOf } from './backlog.ts';
 import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
+import { createCallQueries, type CallSources } from './imported-calls.ts';
 import { countServicesDown, presenceOf } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
@@ -45,7 +47,7 @@ import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
 import { countUnreadable } from './unplanned.ts';
 
 /** The parts of the engine that the answers need. */
-export interface QueryDependencies {
+export interface QueryDependencies extends CallSources {
   readonly state: SyncState;
   readonly plans: Plans;
   readonly merges: Merges;
@@ -68,6 +70,7 @@ export interface QueryDependencies {
   readonly decisions: DecisionLog;
   readonly downWatch: DownWatch;
   readonly prober: Prober;
+  readonly routeProber: RouteProber | undefined;
   readonly reachability: Reachability;
   readonly consumerViews: ConsumerViews;
 }
@@ -81,6 +84,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     nativeSinceMs: (instance) =>
       log.record(instanceRecordKey(instance))?.originTimeMs ?? state.conditionSinceMs,
   };
+  const calls = createCallQueries(deps);
   const engine: Queries = {
     status: () =>
       syncStatus({
@@ -104,10 +108,12 @@ export function createQueries(deps: QueryDependencies): Queries {
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => traceOf(state, deps.driver, row),
-    importedCalls: () => undefined,
-    callChains: () => [],
-    tryAddresses: createAddressTrial(deps.prober, reachability, (filter) =>
-      instanceRows(rows, filter),
+    ...calls,
+    tryAddresses: createAddressTrial(
+      deps.prober,
+      reachability,
+      (filter) => instanceRows(rows, filter),
+      { ...calls, routeProber: deps.routeProber },
     ),
     rewrittenAt: (host) => rewrittenAt(state, host),
     originalEndpoints: (cluster) => originalEndpoints(state, deps.plans, cluster),

@@ -198,7 +198,10 @@ export class WantedRow implements InstanceRow {
     return kept === undefined ? 'in-sync' : 'kept';
   }
   get stateReason(): Reason | undefined {
-    if (this.#actual?.hash === this.#wanted.hash) return this.#wanted.kept ?? this.#wanted.marked;
+    const { hash, route, kept, marked } = this.#wanted;
+    const obstacle = route?.obstacle?.reason;
+    if (this.#actual?.hash === hash) return obstacle ?? kept ?? marked;
+    if (route?.isReady === false && obstacle !== undefined) return obstacle;
     const isNew = this.#actual === undefined;
     return this.#rejection() ?? because(isNew ? 'not-written' : 'change-not-written');
   }

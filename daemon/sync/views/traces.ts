@@ -70,7 +70,8 @@ export function* originalEndpoints(
   for (const keyText of state.view.keysWithCopiesOf(cluster)) {
     for (const { wanted } of plans.of(keyText)?.plan.unchanged ?? []) {
       const { peer, verdict } = wanted.contribution;
-      if (peer.cluster === cluster && verdict.endpoints.length === 0) yield* wanted.endpoints;
+      const isOriginal = verdict.endpoints.length === 0 && verdict.via === undefined;
+      if (peer.cluster === cluster && isOriginal) yield* wanted.endpoints;
     }
   }
 }

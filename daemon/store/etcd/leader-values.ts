@@ -1,45 +1,51 @@
-// The history of the sites in a cluster. The leader writes it, and every replica can show it.
+// `LeaderValues` in a cluster.
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { StateStore } from '../ports.ts';
 import {
-  historyCache,
   offeredPrefix,
   unsharedStateKey,
   untilKey,
-  type HistoryStore,
-} from '../site-history.ts';
+  valuesCache,
+  type LeaderValues,
+  type ValuesName,
+} from '../leader-values.ts';
 import type { StoreContext } from '../sqlite/store.ts';
 import { ownPrefix } from './mapping.ts';
 import type { Write } from './pending-writes.ts';
 import { encodeWith, ReplicatedMap } from './replicated-map.ts';
 
-const prefix = `${ownPrefix}site-history/`;
-/** No decision depends on the history, and a new leader reads it again. */
+const nouns = { 'site-history': 'a part of the history', 'call-ports': 'a port for calls' };
+const storeTimeoutMs = 5_000;
+/** Only the leader decides by these values, and a new one reads them again. */
 const resyncMs = 60_000;
 /** Keeps a transaction far below etcd's limit of 1.5 MB. */
 const offeredPerCommit = 32;
 
-export class EtcdHistory implements HistoryStore {
+export class EtcdValues implements LeaderValues {
   readonly all: ReadonlyMap<string, string>;
+  readonly #prefix: string;
   readonly #map: ReplicatedMap<string>;
   readonly #handOver = new Emitter();
-  /** What only this replica has: the history of a single syncer, or of an etcd that was lost. */
+  /** What only this replica has: the values of a single syncer, or of an etcd that was lost. */
   #offer: Write<string>[] = [];
   #isOffering = false;
 
   private constructor(
+    name: ValuesName,
     sqlite: StateStore,
     context: StoreContext,
     state: ReadonlyMap<string, string>,
   ) {
-    const cache = historyCache(sqlite, state);
-    let isUnshared = state.has(unsharedStateKey);
+    const prefix = `${ownPrefix}${name}/`;
+    this.#prefix = prefix;
+    const cache = valuesCache(name, sqlite, state);
+    let isUnshared = state.has(unsharedStateKey(name));
     this.all = cache.values;
     this.#map = new ReplicatedMap<string>(
       {
-        noun: 'a part of the history',
+        noun: nouns[name],
         prefix,
         codec: {
           encode: encodeWith((value) => value),
@@ -55,9 +61,9 @@ export class EtcdHistory implements HistoryStore {
         },
         beforeReplace: ({ hasMarker }) => {
           if ((isUnshared || !hasMarker) && this.#offer.length === 0)
-            this.#offer = offerOf(this.all);
+            this.#offer = offerOf(prefix, this.all);
           isUnshared = false;
-          sqlite.deleteState(unsharedStateKey);
+          sqlite.deleteState(unsharedStateKey(name));
         },
       },
       context,
@@ -65,9 +71,13 @@ export class EtcdHistory implements HistoryStore {
     this.#map.onChange(() => void this.#sendOffer());
   }
 
-  /** Returns the history as this replica last saw it. `attach` updates it. */
-  static async open(sqlite: StateStore, context: StoreContext): Promise<EtcdHistory> {
-    return new EtcdHistory(sqlite, context, await sqlite.loadState());
+  /** Returns the values as this replica last saw them. `attach` updates them. */
+  static async open(
+    name: ValuesName,
+    sqlite: StateStore,
+    context: StoreContext,
+  ): Promise<EtcdValues> {
+    return new EtcdValues(name, sqlite, context, await sqlite.loadState());
   }
 
   get isOpen(): boolean {
@@ -75,12 +85,25 @@ export class EtcdHistory implements HistoryStore {
   }
 
   put(key: string, value: string | undefined): void {
-    if (this.isOpen && this.all.get(key) !== value) this.#map.write(prefix + key, value);
+    if (this.isOpen && this.all.get(key) !== value) this.#map.write(this.#prefix + key, value);
   }
 
   contribute(key: string, value: string): void {
     if (this.#map.state !== 'following') return;
-    this.#map.compareAndSet([{ key: prefix + key, value }]).catch(() => undefined);
+    this.#map.compareAndSet([{ key: this.#prefix + key, value }]).catch(() => undefined);
+  }
+
+  async stored(): Promise<boolean> {
+    return (await this.#map.flushed(storeTimeoutMs)) && this.isOpen;
+  }
+
+  onChange(listener: () => void): () => void {
+    let wasOpen = this.isOpen;
+    return this.#map.onChange((changes) => {
+      if (changes.length === 0 && wasOpen === this.isOpen) return;
+      wasOpen = this.isOpen;
+      listener();
+    });
   }
 
   onHandOver(listener: () => void): () => void {
@@ -96,7 +119,7 @@ export class EtcdHistory implements HistoryStore {
     this.#map.lead(guard);
   }
 
-  /** Waits until etcd has the history up to now, for the next leader. Resolves with false after `timeoutMs`. */
+  /** Waits until etcd has the values up to now, for the next leader. Resolves with false after `timeoutMs`. */
   flushed(timeoutMs: number): Promise<boolean> {
     this.#handOver.emit();
     return this.#map.flushed(timeoutMs);
@@ -107,7 +130,7 @@ export class EtcdHistory implements HistoryStore {
     this.#map.close();
   }
 
-  /** Any replica may offer, because the one that has the history need not win the election. */
+  /** Any replica may offer, because the one that has the values need not win the election. */
   async #sendOffer(): Promise<void> {
     if (this.#isOffering || this.#map.state !== 'following') return;
     this.#isOffering = true;
@@ -124,7 +147,7 @@ export class EtcdHistory implements HistoryStore {
   }
 }
 
-function offerOf(values: ReadonlyMap<string, string>): Write<string>[] {
+function offerOf(prefix: string, values: ReadonlyMap<string, string>): Write<string>[] {
   return [...values]
     .filter(([key]) => !key.startsWith(offeredPrefix))
     .sort(([one], [other]) => Number(one === untilKey) - Number(other === untilKey))

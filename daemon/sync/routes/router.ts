@@ -1,0 +1,172 @@
+// Answers a plan: which ports an instance has, and whether calls get through. It changes nothing, so previews can ask too.
+
+import { hash } from 'node:crypto';
+import { callTarget } from '../../model/calls.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import { RecordError } from '../../model/record-codec.ts';
+import { serviceKeyText, type Service } from '../../model/service.ts';
+import { announcedPorts } from '../../registry/codec/dubbo/metadata.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { LocalCopy } from '../local/local-view.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import type { Contribution } from '../plan/desired.ts';
+import { hostOf } from '../rules/address-scope.ts';
+import { callableEndpoints } from '../rules/callable-endpoints.ts';
+import {
+  isRouted,
+  stampedPorts,
+  type Obstacle,
+  type OwnedPort,
+  type Route,
+} from '../rules/routed-copy.ts';
+import type { Listeners, RouteHealth } from './listeners.ts';
+import type { PortTable } from './port-table.ts';
+
+/** What follows from the record of an instance alone. */
+interface Needs {
+  readonly exported: Service;
+  readonly isUp: boolean;
+  readonly ports: readonly Omit<Route['ports'][number], 'local'>[];
+  readonly leftOut: Route['leftOut'];
+  /** The last one, which has the time at which it began. */
+  obstacle?: Obstacle | undefined;
+}
+
+/** Only previews show it. */
+const unknownHost = 'pool';
+
+/** `PortKeeper` sets its fields. */
+export class Router {
+  open: { readonly table: PortTable; readonly listeners: Listeners } | undefined;
+  /** The owners for which no port is left. */
+  denied: ReadonlySet<string> = new Set();
+  isStopping = false;
+  readonly #kind: string;
+  readonly #isAvailable: boolean;
+  readonly #clock: Clock;
+  readonly #leads: () => boolean;
+  readonly #needs = new WeakMap<PeerInstance, Needs>();
+
+  constructor(kind: string, isAvailable: boolean, clock: Clock, leads: () => boolean) {
+    this.#leads = leads;
+    this.#kind = kind;
+    this.#isAvailable = isAvailable;
+    this.#clock = clock;
+  }
+
+  /** The host in the copies, which is the leader's, once it is known. */
+  get host(): string | undefined {
+    return (this.#leads() ? undefined : this.open?.table.address) ?? this.open?.listeners.host;
+  }
+
+  /** Returns `undefined` for an instance that has no endpoints, or is unreadable. `present` is its copy in the registry. */
+  routeOf(
+    contribution: Contribution,
+    source: PeerInstance,
+    present: LocalCopy | undefined,
+  ): Route | undefined {
+    const needs = this.#needsOf(contribution, source);
+    if (needs === undefined) return undefined;
+    const table = this.open?.table;
+    const ports = needs.ports.map((each) => ({ ...each, local: table?.portOf(each.owner) ?? 0 }));
+    const locals = ports.map(({ local }) => local);
+    const health = this.#healthOf(contribution, source, locals);
+    const wasUp = present?.instance.status === 'UP' && isRouted(present.instance);
+    const checking = wasUp || !needs.isUp ? undefined : this.#now(because('pool-checking'));
+    const obstacle = health === 'unsure' ? checking : health;
+    needs.obstacle = obstacle && {
+      ...obstacle,
+      sinceMs: needs.obstacle?.sinceMs ?? obstacle.sinceMs,
+    };
+    const isDenied = ports.some(({ owner }) => this.denied.has(owner));
+    const host = this.host ?? unknownHost;
+    return {
+      host,
+      ports,
+      kind: this.#kind,
+      contentKey: [host, ...ports.flatMap(({ local, owner }) => [local, owner])].join(' '),
+      isReady: locals.every((port) => this.host !== undefined && table?.isSaved(port) === true),
+      obstacle: needs.obstacle,
+      leftOut: isDenied ? { code: 'unreachable', reason: because('pool-no-port') } : needs.leftOut,
+    };
+  }
+
+  /** Whether calls of a copy fail as it is in the registry. For those that cannot be written from their record. */
+  isBroken({ instance, stamp }: LocalCopy): boolean {
+    if (!isRouted(instance)) return false;
+    if (this.open === undefined || this.isStopping) return true;
+    const { table, listeners } = this.open;
+    if (this.host !== undefined && hostOf(instance.endpoints[0] ?? '') !== this.host) return true;
+    const ports = stampedPorts(instance);
+    const isLost = ({ local, owner }: OwnedPort): boolean => {
+      const entry = table.entries.get(local);
+      return (
+        entry !== undefined && (entry.isGivenUp === true || ![owner, ''].includes(entry.owner))
+      );
+    };
+    const locals = ports.map(({ local }) => local);
+    return (
+      ports.some(isLost) || typeof listeners.healthOf(stamp.originCluster, locals) === 'object'
+    );
+  }
+
+  #healthOf(
+    { peer, source }: Contribution,
+    { instanceId }: PeerInstance,
+    ports: readonly number[],
+  ): RouteHealth {
+    if (!this.#isAvailable) return this.#now(because('pool-unavailable'));
+    if (this.isStopping) return this.#now(because('pool-stopped'));
+    const { cluster } = peer;
+    const consent = peer.callConsent(source.serviceId, instanceId);
+    if (consent !== 'allowed' && consent !== 'unknown') {
+      return this.#now(because(`pool-${consent}`, { cluster }));
+    }
+    if (this.open === undefined) return 'unsure';
+    return (
+      this.open.listeners.healthOf(cluster, ports) ?? (consent === 'unknown' ? 'unsure' : undefined)
+    );
+  }
+
+  #now(reason: Reason): Obstacle {
+    return { reason, sinceMs: this.#clock.nowMs() };
+  }
+
+  #needsOf(contribution: Contribution, source: PeerInstance): Needs | undefined {
+    const known = this.#needs.get(source);
+    if (known?.exported === contribution.exported) return known;
+    try {
+      const needs = this.#read(contribution, source);
+      if (needs !== undefined) this.#needs.set(source, needs);
+      return needs;
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+      return undefined;
+    }
+  }
+
+  #read(
+    { peer, exported, source: { serviceId } }: Contribution,
+    source: PeerInstance,
+  ): Needs | undefined {
+    const original = originalOf(source);
+    if (original.endpoints.length === 0) return undefined;
+    const none = { exported, isUp: original.status === 'UP', ports: [], leftOut: undefined };
+    if (!this.#isAvailable) return none;
+    if (this.#kind === 'nacos' && announcedPorts(original.properties).length > 0) {
+      return {
+        ...none,
+        leftOut: { code: 'import-rule', reason: because('pool-dubbo-application') },
+      };
+    }
+    const service = `${peer.cluster}\n${serviceKeyText(exported)}`;
+    const ports = callableEndpoints(original).map((each) => ({
+      ...each,
+      owner: hash('sha256', `${service}\n${each.address}`, 'hex').slice(0, 20),
+      target: callTarget(serviceId, source.instanceId, each.endpoint),
+    }));
+    if (ports.length > 0) return { ...none, ports };
+    const reason = because('pool-not-tcp', { endpoints: original.endpoints.join(', ') });
+    return { ...none, leftOut: { code: 'unreachable', reason } };
+  }
+}

@@ -1,0 +1,135 @@
+// Answers the queries about copies that are called through the pool.
+
+import { isIP } from 'node:net';
+import type { CallGateway } from '../../model/calls.ts';
+import { serviceKeyText } from '../../model/service.ts';
+import { hostPort, isLoopback } from '../../support/address.ts';
+import { isOwnAddress } from '../../support/host-addresses.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { Claim, PortKeeper } from '../routes/port-keeper.ts';
+import type { Router } from '../routes/router.ts';
+import { hostOf } from '../rules/address-scope.ts';
+import { stampedPorts } from '../rules/routed-copy.ts';
+import type { CallChain, CalledSite, ImportedCalls, InstanceRow, Queries } from '../types.ts';
+import { keyOf } from './plan-view.ts';
+
+export interface CallSources {
+  readonly state: SyncState;
+  readonly router: Router;
+  readonly portKeeper: PortKeeper;
+  readonly gateway: CallGateway | undefined;
+}
+
+export function createCallQueries(
+  sources: CallSources,
+): Pick<Queries, 'importedCalls' | 'callChains'> {
+  const { state, portKeeper } = sources;
+  let last: { readonly revision: number; readonly calls: ImportedCalls } | undefined;
+  return {
+    importedCalls() {
+      if (!state.rules.hasVia) return undefined;
+      const { revision } = portKeeper;
+      if (last?.revision !== revision) last = { revision, calls: importedCalls(sources) };
+      return last.calls;
+    },
+    callChains: (row) => chainsOf(sources, row),
+  };
+}
+
+function importedCalls({ state, router, portKeeper, gateway }: CallSources): ImportedCalls {
+  const table = router.open?.table;
+  const address = router.host ?? '';
+  const inUse = [...(table?.entries ?? [])].filter(([, entry]) => table?.isInUse(entry));
+  const active = inUse.filter(([, { freedMs }]) => freedMs === undefined);
+  const ports = Map.groupBy(active, ([, { to }]) => to?.site);
+  const claims = Map.groupBy(
+    portKeeper.claims.filter(({ contribution }) => contribution.aliasOf === undefined),
+    ({ contribution }) => contribution.peer.cluster,
+  );
+  const sites = [...new Set([...claims.keys(), ...ports.keys()])].filter(
+    (site) => site !== undefined,
+  );
+  return {
+    isAvailable: gateway !== undefined,
+    address,
+    remoteNative: isLoopback(address) ? remoteNative(state) : undefined,
+    freePorts: table?.free().length ?? 0,
+    restingPorts: inUse.length - active.length,
+    failedPorts: active.filter(([port]) => gateway?.portState(port) === 'failed').length,
+    sites: sites.sort().map((site) => ({
+      site,
+      ports: ports.get(site)?.length ?? 0,
+      ...figuresOf(claims.get(site) ?? []),
+    })),
+  };
+}
+
+function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'> {
+  const copies = claims.filter((claim) => !('code' in claim));
+  const services = Map.groupBy(claims, ({ contribution }) => contribution.exported);
+  return {
+    services: Array.from(services, ([service, all]) => {
+      const answers = all.map(isAllowed);
+      return { ...keyOf(service), isAllowed: answers.includes(false) ? false : answers[0] };
+    }),
+    copies: copies.length,
+    outOfService: copies.filter(({ route }) => route.obstacle !== undefined).length,
+    withoutPort: claims.filter(({ route }) => route.leftOut?.reason.key === 'reason.pool-no-port')
+      .length,
+  };
+}
+
+function isAllowed({
+  contribution: { peer, source },
+  source: { instanceId },
+}: Claim): boolean | undefined {
+  const consent = peer.callConsent(source.serviceId, instanceId);
+  return consent === 'unknown' ? undefined : consent === 'allowed';
+}
+
+/** Ends with the first instance on another machine, so it only passes those of this one. */
+function remoteNative({ view }: SyncState): string | undefined {
+  const own = new Set<string>();
+  for (const { endpoints } of view.natives()) {
+    const host = hostOf(endpoints[0] ?? '');
+    if (isIP(host) === 0 || own.has(host)) continue;
+    if (!isOwnAddress(host)) return host;
+    own.add(host);
+  }
+  return undefined;
+}
+
+function chainsOf({ portKeeper, router }: CallSources, row: InstanceRow): readonly CallChain[] {
+  const { originCluster: site, originInstanceId, instance } = row;
+  const claim = portKeeper
+    .claimsIn(serviceKeyText(row.key))
+    .find(
+      ({ contribution, source }) =>
+        contribution.peer.cluster === site && source.instanceId === originInstanceId,
+    );
+  if (claim === undefined) {
+    // The record of its instance is not known, as after a restart.
+    return stampedPorts(instance).flatMap(({ local: port, owner }) => {
+      const entry = router.open?.table.entries.get(port);
+      if (entry?.to === undefined || entry.owner !== owner) return [];
+      const local = { host: hostOf(instance.endpoints[0] ?? ''), port };
+      return {
+        local,
+        destination: entry.to,
+        original: originInstanceId,
+        isAllowed: undefined,
+        obstacle: undefined,
+      };
+    });
+  }
+  const { host, ports, leftOut, obstacle } = claim.route;
+  return ports
+    .filter(({ endpoint }) => typeof endpoint === 'number')
+    .map((each) => ({
+      local: each.local === 0 ? undefined : { host, port: each.local },
+      destination: { site, target: each.target },
+      original: hostPort(each.host, each.port),
+      isAllowed: isAllowed(claim),
+      obstacle: (leftOut ?? obstacle)?.reason,
+    }));
+}
