@@ -203,6 +203,8 @@ export const errorTable = {
   'request.not-found': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'request.export-not-pausable': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'request.not-quarantinable': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'request.calls-refused': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'request.calls-changed': { grpc: 'ABORTED', exit: 'temporary' },
   'request.site-connected': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'request.file-unreadable': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'request.cancelled': { grpc: 'CANCELLED', exit: 'failure' },

@@ -86,6 +86,14 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '其他规则会带来的变化，按站点和服务列出。',
   },
   applyRules: { en: 'Replaces the rules.', 'zh-CN': '替换规则。' },
+  planCalls: {
+    en: 'What requesting, cancelling, allowing or revoking calls through the pool would change.',
+    'zh-CN': '请求、取消、允许或撤销经集群池的调用会带来的变化。',
+  },
+  changeCalls: {
+    en: 'Carries out that plan, if its version still holds.',
+    'zh-CN': '若该计划的版本未变，则执行它。',
+  },
   compatibility: {
     en: 'What another compatibility level would change; empty for the newest.',
     'zh-CN': '改用其他兼容级别会带来的变化；留空表示最新级别。',

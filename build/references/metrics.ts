@@ -1,5 +1,6 @@
 // The reference of the Prometheus metrics, from the registry that serves them.
 
+import { addCallMetrics } from '../../daemon/monitor/observability/call-metrics.ts';
 import { createMetrics } from '../../daemon/monitor/observability/metrics.ts';
 import type { Locale } from '../../proto/text/translate.ts';
 import { code, plain, table } from './markdown.ts';
@@ -64,6 +65,15 @@ const chinese: Readonly<Record<string, string>> = {
   syncer_member_links: '与封闭集群池中其他成员的链路数；`out` 表示由本同步器发起。',
   syncer_peer_dials_out: '其他站点无法连接该站点时为 1；仅限封闭的集群池。',
   syncer_peer_relayed: '恒为 1；每个已连接且其导出经中继到达的站点对应一个序列。',
+  syncer_calls_connections_total: '经集群池的连接数，按结果区分。',
+  syncer_calls_open_connections: '经集群池的当前连接数。',
+  syncer_calls_sent_bytes_total: '调用中发往该站点的字节数。',
+  syncer_calls_received_bytes_total: '调用中来自该站点的字节数。',
+  syncer_calls_connect_seconds_total: '所有成功连接的建立耗时之和。',
+  syncer_calls_path_up: '调用可到达该站点时为 1；尚未尝试时缺失。',
+  syncer_calls_round_trip_seconds: '到该站点网关的往返时间。',
+  syncer_calls_ports: '该站点的同步实例占用的端口数。',
+  syncer_calls_free_ports: '可分配给新同步实例的端口数。',
 };
 
 /** prom-client's default metrics, which differ between operating systems. */
@@ -85,6 +95,7 @@ export function listMetrics(): readonly MetricDescription[] {
     members: () => [],
     conditions: () => [],
   });
+  addCallMetrics(registry, () => undefined);
   // prom-client's types omit the labels.
   const metrics = registry.getMetricsAsArray() as unknown as readonly MetricDescription[];
   return metrics.filter(({ name }) => !runtimeMetric.test(name));

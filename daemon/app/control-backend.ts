@@ -42,6 +42,8 @@ export function controlBackend(
     clock,
     mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)),
   });
+  const servesCalls = (): boolean => config.peers.relayCalls || engine.allowsCalls();
+  const { ports, maxConnections } = config.calls;
   return {
     ...listeners,
     identity: {
@@ -55,6 +57,9 @@ export function controlBackend(
     isStrict: config.notify.strict,
     engine,
     sites,
+    gateway: site.gateway,
+    servesCalls,
+    dialFacts: (names) => parts.dialScope.readOnce(names),
     heldSources: engine.heldSources,
     pool: { ...calls, node, members: directory.members },
     poolAdmin: parts.poolAdmin,
@@ -93,6 +98,10 @@ export function controlBackend(
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,
       }),
+      callFiles:
+        servesCalls() || engine.importedCalls() !== undefined
+          ? ports.to - ports.from + 1 + maxConnections
+          : undefined,
       others: runningSites(config, clock, {
         addresses: parts.addressBook.current(),
         peers: engine.status().peers,

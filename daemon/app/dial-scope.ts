@@ -57,6 +57,22 @@ export class MachineScope implements DialScope {
     return { policy: { ownHosts, denied }, resolved, isStopped: this.#syncer.isStopped() };
   }
 
+  /** Waits for the names, and leaves those alone that `read` follows. */
+  readOnce(names: readonly string[]): Promise<DialFacts> {
+    const scope = new MachineScope(this.#clock);
+    return new Promise((resolve) => {
+      const check = (): void => {
+        scope.#syncer = this.#syncer;
+        const facts = scope.read(names);
+        if (facts === undefined || !names.every((name) => facts.resolved.has(name))) return;
+        for (const stop of stops) stop();
+        resolve(facts);
+      };
+      const stops = [this.onChange(check), scope.onChange(check)];
+      check();
+    });
+  }
+
   #resolve(names: ReadonlySet<string>): DialFacts['resolved'] {
     this.#lookups = new Map(
       Array.from(names, (name) => [name, this.#lookups.get(name) ?? { dueMs: 0 }]),

@@ -3,6 +3,7 @@
 import type { ControlAddress } from '../../proto/control/address.ts';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
+import { callFacts } from '../api/control/calls/state.ts';
 import { conditionsOf } from '../api/control/state-view.ts';
 import { because } from '../model/reason.ts';
 import { serveMetrics } from '../monitor/observability/metrics-server.ts';
@@ -57,6 +58,7 @@ export async function servePrometheus(
       status: () => engine.status(),
       members: () => pool?.members() ?? [],
       routes: () => backend.sites.routes(),
+      calls: () => callFacts(backend),
       conditions: () => conditionsOf(backend),
     }),
     readiness() {

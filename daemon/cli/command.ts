@@ -10,10 +10,12 @@ export interface OptionSpec {
   readonly flags: string;
   readonly about: MessageKey;
   readonly choices?: readonly string[];
+  /** It may be given several times. */
+  readonly repeats?: boolean;
 }
 
 /** Option values by commander's camel-case names. */
-export type OptionValues = Readonly<Record<string, string | boolean | undefined>>;
+export type OptionValues = Readonly<Record<string, string | string[] | boolean | undefined>>;
 
 export interface CommandSpec {
   readonly name: string;
@@ -57,6 +59,12 @@ export interface CommandEntry extends Pick<CommandSpec, 'name' | 'about'> {
 export function textOption(options: OptionValues, name: string): string | undefined {
   const value = options[name];
   return typeof value === 'string' ? value : undefined;
+}
+
+/** Returns all values of an option that `repeats`. */
+export function repeatedOption(options: OptionValues, name: string): string[] {
+  const value = options[name];
+  return Array.isArray(value) ? value : [];
 }
 
 /** Returns the words of an option that are separated by commas. */

@@ -79,6 +79,7 @@ export const commands: readonly CommandEntry[] = [
     '[options]',
     async () => (await import('./commands/activity.ts')).activityCommand,
   ),
+  entry('calls', '', async () => (await import('./calls/command.ts')).callsCommand),
   entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
   entry(
     'join',

@@ -192,7 +192,9 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
 
 function optionFrom(spec: OptionSpec, t: Translate): Option {
   const option = new Option(spec.flags, t(spec.about));
-  const { choices } = spec;
+  const { choices, repeats = false } = spec;
+  if (repeats)
+    return option.argParser((typed, before: string[] | undefined) => [...(before ?? []), typed]);
   if (choices === undefined) return option;
   const parse = option.choices([...choices]).parseArg;
   return option.argParser((typed, before) => parse?.(choiceMeant(typed, choices), before));
@@ -256,6 +258,6 @@ function helpEnd(spec: CommandSpec, t: Translate): string {
   return ['', t('cli.help.examples'), ...examples, '', t('cli.help.exits'), ...exits].join('\n');
 }
 
-function text(value: string | boolean | undefined): string | undefined {
+function text(value: OptionValues[string]): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }

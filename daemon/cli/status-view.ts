@@ -26,6 +26,7 @@ import {
 } from '../../proto/status/site-state.ts';
 import { plainReason } from '../../proto/text/system-reason.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import { printCalls } from './calls/view.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
 import type { Cell, Column } from './table.ts';
@@ -37,6 +38,11 @@ export function printState(session: Session, state: State): void {
   printPeers(session, state);
   printLinks(session, state);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
+  const calls = state.peers?.calls;
+  if (calls !== undefined && calls.sites.length > 0) {
+    session.line();
+    printCalls(session, calls);
+  }
   const conditions = state.summary?.conditions ?? [];
   if (conditions.length > 0) session.line();
   for (const condition of conditions) printCondition(session, condition, state.nowMs);

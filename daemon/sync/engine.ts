@@ -73,6 +73,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       parts.decisions.note(entry);
       changes.emit();
     },
+    allowsCalls: () => state.rules.hasCalls,
     callRequests: () => parts.grants?.requests() ?? [],
     ruleInventory: () => ruleInventory(state),
     stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),

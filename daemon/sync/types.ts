@@ -155,6 +155,8 @@ export interface Commands {
 export interface SyncEngine extends Queries, Commands {
   /** The sites that request calls of services here, or may make them. Costs nothing if there are none. */
   callRequests(): readonly CallRequest[];
+  /** Whether any export rule has `calls`. */
+  allowsCalls(): boolean;
   /** What rules apply to now, for working out the effects of other rules (views/rule-review.ts). */
   ruleInventory(): RuleInventory;
   readonly exportSource: ExportSource;

@@ -158,7 +158,7 @@ export const requests = {
   },
   getImpact: {
     role: 'viewer',
-    replicas: 'leader',
+    replicas: 'merged',
     routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
   },
   getServiceUse: { role: 'viewer', replicas: 'leader', routes: { serviceUse: body({ id: name }) } },
@@ -182,6 +182,8 @@ export const requests = {
     role: 'administrator',
     routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
   },
+  getCalls: { role: 'viewer', replicas: 'merged' },
+  getRequestedCalls: { role: 'viewer', replicas: 'leader' },
   planCalls: { role: 'viewer', routes: { planCalls: { schema: callsChange } } },
   changeCalls: {
     role: 'administrator',

@@ -52,6 +52,18 @@ export const healthTable = {
   'service-down': 'warning',
   'more-services-down': 'warning',
 
+  'calls-requested': 'info',
+  'calls-unavailable': 'warning',
+  'calls-unsupported': 'warning',
+  'calls-waiting': 'warning',
+  'calls-down': 'warning',
+  'calls-failing': 'warning',
+  'calls-blocked': 'warning',
+  'calls-no-ports': 'warning',
+  'calls-unbound': 'warning',
+  'calls-loopback': 'warning',
+  'calls-unlisted': 'warning',
+
   'join-unreachable': 'error',
   'join-timeout': 'error',
   'join-rpc-port': 'error',

@@ -20,6 +20,7 @@ const places: Readonly<
   'show-activity': (service) => ['activity', { service }],
   'show-site': (cluster) => (cluster === '' ? ['overview', {}] : ['site', { name: cluster }]),
   'show-differences': (name) => ['site', name === '' ? {} : { name }],
+  'show-calls': (name) => ['site', { name }],
   check: () => ['diagnostics', {}],
   watch: () => ['overview', {}],
 };

@@ -11,6 +11,7 @@ import type {
 import type { Incident } from '../../model/incident.ts';
 import type { AuditEntry, AuditFilter, AuditLog } from '../../store/ports.ts';
 import { siteIncidents } from '../../sync/history/site-incidents.ts';
+import { gather } from './gather.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewIncident } from './row-view.ts';
 
@@ -82,32 +83,6 @@ export async function listIncidents(
 
 function isOfSite({ engine: { memberSinceMs = -Infinity } }: Sources, timeMs: number): boolean {
   return timeMs > memberSinceMs;
-}
-
-/** Returns the parts in the order of the replicas' names, so that every replica and every page breaks ties alike. */
-async function gather<Part>(
-  { identity, replicas }: Sources,
-  own: Part,
-  ask: (node: string) => Promise<Part>,
-) {
-  // One that has left both the pool and etcd was removed for good.
-  const rows = (replicas?.view().replicas ?? []).filter(
-    ({ status, etcd }) => status !== 'left' || etcd !== 'none',
-  );
-  const alive = new Set(rows.flatMap(({ node, status }) => (status === 'alive' ? node : [])));
-  const nodes = [...new Set([identity.node, ...rows.map(({ node }) => node)])].sort();
-  const answers = await Promise.all(
-    nodes.map(async (node) => {
-      if (node === identity.node) return own;
-      return alive.has(node) ? ask(node).catch(() => undefined) : undefined;
-    }),
-  );
-  const parts = new Map<string, Part>();
-  for (const [index, node] of nodes.entries()) {
-    const answer = answers[index];
-    if (answer !== undefined) parts.set(node, answer);
-  }
-  return { parts, missingReplicas: nodes.filter((node) => !parts.has(node)) };
 }
 
 /** Returns the newest first. A large import logs the copies that it has created as `imported`, so `created` includes that. */

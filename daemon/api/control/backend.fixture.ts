@@ -185,6 +185,12 @@ export function fixtureBackend(
       read: () => ({ spans: [], samples: [], stepMs: 300_000 }),
       copiesDayAgo: () => undefined,
     },
+    servesCalls: () => false,
+    dialFacts: async () => ({
+      policy: { denied: [{ from: 30_100, to: 30_100 }] },
+      resolved: new Map(),
+      isStopped: false,
+    }),
     certificates: () => [],
     failingWebhooks: () => [],
     isStrict: false,
@@ -323,6 +329,9 @@ function engineOf(
     trace: () => ({}),
     rewrittenAt: () => [],
     knowsMove: () => false,
+    allowsCalls: () => false,
+    importedCalls: () => undefined,
+    callChains: () => [],
     callRequests: () => [],
     toolCopies: () => [],
     instances: ({ cluster, state, text }) =>

@@ -6,19 +6,26 @@ import type { Condition, State, Summary } from '../../../proto/gen/syncer/contro
 import { strictCodes, textOf } from '../../../proto/status/health.ts';
 import { worstFirst } from '../../monitor/health/assess.ts';
 import { condition } from '../../monitor/health/condition.ts';
+import { siteCalls } from './calls/state.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewState } from './state-view.ts';
 
 /** By then a frozen leader has usually been replaced. */
 const leaderTimeoutMs = 3_000;
 /** Conditions about one machine. */
-const ofMachine = /^(store|state|certificate|join)-/;
+const ofMachine = /^(store|state|certificate|join)-|^calls-unbound$/;
 
 /** Returns the same state of the site at every replica. A follower whose leader does not answer says so. */
 export async function viewSiteState(
   backend: ControlBackend,
   strict = backend.isStrict,
 ): Promise<State> {
+  const state = await withLeader(backend, strict);
+  if (state.peers?.calls === undefined || backend.replicaCalls === undefined) return state;
+  return { ...state, peers: { ...state.peers, calls: await siteCalls(backend) } };
+}
+
+async function withLeader(backend: ControlBackend, strict: boolean): Promise<State> {
   const { replicaCalls } = backend;
   const own = viewState(backend, strict);
   const leader = replicaCalls?.otherLeader();

@@ -16,6 +16,7 @@ import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
+import type { CallGateway } from '../../model/calls.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
@@ -24,6 +25,7 @@ import type { MoveSteps } from './move/ports.ts';
 import type { SiteViews } from './site-views.ts';
 import type { BuiltInFeatures } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
+import type { DialFacts } from '../../sync/export/call-grants.ts';
 import type { SiteHistory } from '../../sync/measure/site-history.ts';
 import type { HeldSources } from '../../sync/removal/held-review.ts';
 import type { SyncEngine } from '../../sync/types.ts';
@@ -103,6 +105,12 @@ export interface ControlBackend {
   readonly isStrict: boolean;
   readonly engine: SyncEngine;
   readonly sites: SiteViews;
+  /** Missing without a closed pool with links. */
+  readonly gateway?: Pick<CallGateway, 'pathTo' | 'portState' | 'try' | 'traffic'> | undefined;
+  /** Whether the settings let other sites call through the pool: instances here, or third sites. */
+  servesCalls(): boolean;
+  /** Returns what the gateway must never dial, and the addresses of these host names. */
+  dialFacts(names: readonly string[]): Promise<DialFacts>;
   readonly heldSources: HeldSources;
   /** `undefined` if the daemon runs without a pool. */
   readonly pool: PoolAccess | undefined;

@@ -25,6 +25,7 @@ import type {
   State,
   Summary,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { callFacts, viewCalls } from './calls/state.ts';
 import { viewTolerance } from './cluster-view.ts';
 import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
@@ -35,6 +36,7 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
   const sync = backend.sites.status(isStrict);
   const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
+  const calls = callFacts(backend);
   return {
     nowMs,
     identity: {
@@ -52,11 +54,11 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
       backend,
       sync,
       nowMs,
-      conditionsOf(backend, { isStrict, sync, nowMs, routes }),
+      conditionsOf(backend, { isStrict, sync, nowMs, routes, calls }),
     ),
     registry: viewRegistry(sync),
     figures: viewFigures(backend, sync, isStrict),
-    peers: { peers: viewPeers(backend, sync, routes) },
+    peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
     links: { links: viewLinks(backend, sync) },
     members: viewMembers(backend),
     pool: backend.poolAdmin.view(),
@@ -71,6 +73,7 @@ export function conditionsOf(
     sync = backend.sites.status(isStrict),
     nowMs = backend.clock.nowMs(),
     routes = backend.sites.routes(),
+    calls = callFacts(backend),
   } = {},
 ): readonly Condition[] {
   return assess({
@@ -88,6 +91,8 @@ export function conditionsOf(
     routes,
     admissions: backend.sites.admissions(),
     privateCopies: backend.sites.privateCopies(sync, routes),
+    calls,
+    canCall: backend.gateway !== undefined,
     lead: leadOf(backend),
     certificates: backend.certificates(),
     pool: backend.poolAdmin.view(),

@@ -4,6 +4,7 @@
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
+import { tryChains } from '../../monitor/explain/calls.ts';
 import { probeOf, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
 import {
@@ -26,7 +27,8 @@ import { sitesNotTaking } from './state-view.ts';
 export interface WhySources {
   readonly engine: FactSource &
     Pick<Queries, 'trace' | 'rewrittenAt'> &
-    Partial<Pick<Queries, 'toolCopies'>>;
+    Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
+  readonly gateway?: ControlBackend['gateway'];
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
@@ -77,7 +79,14 @@ export async function why(
     rewritten: rewrittenTo(engine, question, rows),
     sites: isUnknown ? await askSites(sources, question, sites) : sites,
   };
-  const { code, sentence, action } = answerWhy(facts);
+  const tried =
+    engine.importedCalls?.() &&
+    (await tryChains(facts, {
+      gateway: sources.gateway,
+      chainsOf: (row) => engine.callChains?.(row) ?? [],
+      nowMs: sources.clock.nowMs(),
+    }));
+  const { code, sentence, action } = answerWhy(facts, tried?.answer);
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
   const target = action.target === '' ? 'none' : action.target;
   return {
@@ -95,7 +104,8 @@ export async function why(
     total: listed.length,
     history: facts.decisions.map(viewActivity),
     view: viewOf(listed),
-    probe: probeOf(listed, sources.clock.nowMs()),
+    chain: tried?.chain,
+    probe: tried?.probe ?? probeOf(listed, sources.clock.nowMs()),
   };
 }
 

@@ -43,6 +43,8 @@ function printImpact(session: Session, impact: Impact): void {
   const sentence = t('cli.say.impact', { site: impact.cluster, verdict: text });
   session.paragraph(sentence, '  ', `${session.style.paint(mark, tone)} `);
   session.paragraph(unaffectedText(impact, t), '  ');
+  const { openCalls: count } = impact;
+  if (count !== undefined) session.paragraph(t('cli.calls.would-end', { count }), '  ');
   if (impact.services.length === 0) return;
   session.line();
   session.table(impact.services, [

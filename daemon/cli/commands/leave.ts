@@ -14,9 +14,14 @@ export const leaveCommand: CommandSpec = {
     const forMs = text === undefined ? undefined : durationFrom('--for', text);
     const { t, json } = session;
     const client = await session.connect();
+    // An older daemon does not know the request, and no failure here may prevent the stop.
+    const calls = await client.call('getCalls', {}).catch(() => undefined);
+    const endedCalls =
+      calls?.sites.length === 0 && calls.openHere === 0 ? undefined : calls?.openHere;
+    if (!json && endedCalls !== undefined) session.line(t('cli.calls.ends', { count: endedCalls }));
     if (forMs === undefined) {
       await client.call('leave', {});
-      if (json) session.printJson({ left: true });
+      if (json) session.printJson({ left: true, endedCalls });
       else session.line(t('cli.say.left'));
       return;
     }
@@ -25,7 +30,7 @@ export const leaveCommand: CommandSpec = {
     const { shortLeases } = await client.call('leave', { forMs });
     if (json) {
       const awayUntilMs = session.nowMs() + forMs;
-      session.printJson({ left: true, awayUntilMs, shortLeases });
+      session.printJson({ left: true, awayUntilMs, shortLeases, endedCalls });
       return;
     }
     session.line(t('cli.say.away', { duration }));

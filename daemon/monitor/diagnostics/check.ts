@@ -60,6 +60,8 @@ export interface OtherSites extends SiteProbes {
 export interface CheckContext {
   readonly clock: Clock;
   readonly dataDirectory: string;
+  /** The open files that calls through the pool may need, if this site has any. */
+  readonly callFiles?: number | undefined;
   /** The SQLite file of the store; it may not exist yet. */
   readonly storeFile: string;
   /** Whether the syncer takes part in nothing beyond its own machine, because it was told of no other. */

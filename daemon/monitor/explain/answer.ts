@@ -56,6 +56,8 @@ const commands: Readonly<
 > = {
   resume: (site) => ['resume', site],
   'resume-there': (_site, _asked, own) => ['resume', own],
+  'allow-there': (_site, _asked, own) => ['calls', 'allow', own],
+  'show-calls': () => ['calls'],
   'edit-rule': () => ['config', 'show'],
   'add-rule': () => ['status', '--strict'],
   decide: (site) => ['held', 'list', '--cluster', site],

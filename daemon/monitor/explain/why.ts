@@ -9,13 +9,14 @@ import { answerFromInstances, endpointOf } from './present.ts';
 import { addressOf, isAt, isNamed } from './question.ts';
 import { copiedByTool } from './tool-copies.ts';
 
-/** Returns the answer to `facts.question`. */
-export function answerWhy(facts: WhyFacts): Answer {
+/** Returns the answer to `facts.question`. `failedCall` is that of `tryChains`. */
+export function answerWhy(facts: WhyFacts, failedCall?: Answer): Answer {
   return (
     registryProblem(facts) ??
     copiedByTool(facts) ??
     rewrittenAddress(facts) ??
     wrongAddress(facts) ??
+    failedCall ??
     answerFromInstances(facts) ??
     leftOutHere(facts) ??
     leftOutThere(facts) ??

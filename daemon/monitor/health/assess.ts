@@ -9,6 +9,7 @@ import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { strictCodes, type Severity, type TextValue } from '../../../proto/status/health.ts';
+import { callConditions, withCallOffer } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
@@ -60,6 +61,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...heldThereConditions(peers),
     ...unreadExports(peers, input),
     ...privateCopiesConditions(input.privateCopies ?? []),
+    ...callConditions(input),
     ...pauseConditions(peers, input),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportStatuses ?? []),
@@ -86,6 +88,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ]
     .filter(({ code }) => input.isStrict === true || !strictCodes.includes(code))
+    .map((found) => withCallOffer(found, input))
     .sort(worstFirst);
 }
 

@@ -67,10 +67,12 @@ function textKeys(code: HealthCode): TextKeys {
       clause: area === 'join' ? 'health.clause.join' : registryClause(code),
     };
   }
+  const isOfCalls = code.startsWith('calls-') && healthTable[code] !== 'info';
+  const shared = isOfCalls ? 'health.clause.calls' : undefined;
   return {
     text: `health.text.${code}`,
     remedy: `health.remedy.${code}`,
-    clause: hasClause(code) ? `health.clause.${code}` : undefined,
+    clause: hasClause(code) ? `health.clause.${code}` : shared,
   };
 }
 

@@ -8,6 +8,7 @@ import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { Outage } from '../../model/outage.ts';
 import type { SyncStatus } from '../../sync/types.ts';
+import type { CallFacts } from './call-facts.ts';
 import type { CertificateValidity } from './certificate-conditions.ts';
 import type { LeadView } from './cluster-conditions.ts';
 import type { SecondDaemonHealth } from './move-conditions.ts';
@@ -46,6 +47,9 @@ export interface HealthInput {
   readonly routes?: Routes;
   readonly admissions?: ReadonlyMap<string, Admission>;
   readonly privateCopies?: readonly PrivateCopies[];
+  readonly calls?: CallFacts | undefined;
+  /** Whether calls through the pool could be requested. */
+  readonly canCall?: boolean;
   /** `undefined` for a single syncer. */
   readonly lead?: LeadView | undefined;
   /** Our own certificates, as far as they could be read. */

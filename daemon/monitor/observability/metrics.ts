@@ -6,6 +6,8 @@ import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { Condition } from '../health/condition.ts';
 import { noRoutes } from '../../mesh/directory/routes.ts';
 import type { SyncStatus } from '../../sync/types.ts';
+import type { CallFacts } from '../health/call-facts.ts';
+import { addCallMetrics } from './call-metrics.ts';
 
 /** Where the figures come from. */
 export interface MetricsSource {
@@ -13,6 +15,7 @@ export interface MetricsSource {
   readonly status: () => SyncStatus;
   readonly members: () => readonly Member[];
   readonly routes?: () => Routes;
+  readonly calls?: () => CallFacts | undefined;
   readonly conditions: () => readonly Condition[];
 }
 
@@ -260,5 +263,14 @@ export function createMetrics(source: MetricsSource): Registry {
       }
     },
   );
+  // A site without calls does not even list their names.
+  const scrape = registry.metrics.bind(registry);
+  registry.metrics = () => {
+    if (source.calls?.() !== undefined) {
+      addCallMetrics(registry, source.calls);
+      registry.metrics = scrape;
+    }
+    return scrape();
+  };
   return registry;
 }

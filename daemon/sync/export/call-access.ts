@@ -26,7 +26,8 @@ interface Checked {
   readonly port: number;
   readonly refusal: DialRefusal | 'unresolved' | undefined;
 }
-export type EndpointCheck = (endpoint: ExportedEndpoint) => Checked;
+type Address = Pick<ExportedEndpoint, 'host' | 'port'>;
+export type EndpointCheck = (endpoint: Address) => Checked;
 
 /** Predicts what the gateway will decide. A name that is still being resolved passes. */
 export function endpointCheck(
@@ -34,7 +35,7 @@ export function endpointCheck(
   resolved: ReadonlyMap<string, readonly string[]>,
 ): EndpointCheck {
   const refusalOf = compileDialPolicy(policy);
-  const known = new WeakMap<ExportedEndpoint, Checked>();
+  const known = new WeakMap<Address, Checked>();
   const check: EndpointCheck = ({ host, port }) => {
     const ips = isIP(host) === 0 ? resolved.get(host) : [host];
     const all = (ips ?? []).map((ip) => ({ ip, port, refusal: refusalOf(ip, port) }));

@@ -21,7 +21,7 @@ type Target = Pick<ServiceMatch, 'cluster' | 'service' | 'app' | 'environment' |
 type NameIn = (rule: Rule) => string | undefined;
 
 /** What holds if no rule matches. */
-const fallback: Rule = { match: {}, action: 'include' };
+export const fallback: Rule = { match: {}, action: 'include' };
 
 /** Returns the edits in the order in which they are applied. Throws `request.wrong-argument`. */
 export function sharingEdits(
@@ -146,7 +146,7 @@ interface Candidate {
 }
 
 /** Returns the rules that can decide about some version of the target, up to the first that is sure to. */
-function candidatesFor(
+export function candidatesFor(
   list: readonly Rule[],
   target: Target,
   nameIn: NameIn,
@@ -274,7 +274,7 @@ export function ruleLine(rule: Rule): string {
 }
 
 /** Returns a rule as the configuration has it. */
-function asWritten(rule: Rule): object {
+export function asWritten(rule: Rule): object {
   return rule.absence === undefined ? rule : { ...rule, absence: policyText(rule.absence) };
 }
 

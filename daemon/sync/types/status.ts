@@ -74,6 +74,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   /** Written copies that have not been compared with their origin yet. */
   readonly unchecked?: number;
   readonly held: number;
+  /** Its instances that are left out because of a conflict. */
+  readonly conflicts?: number | undefined;
   /** Removals of our instances that wait for a person there. Missing if it is not connected, or does not say. */
   readonly heldThere?: number | undefined;
   /** When its first copies are removed if it stays silent, milliseconds since 1970. */

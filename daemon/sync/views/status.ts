@@ -127,7 +127,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   // Whoever retires a site waits for its aliases, too.
   const copies = view.copiesOf(cluster) - (peer.isClosed ? 0 : view.aliasesOf(cluster));
   const pause = sources.state.peers.pauseOf(cluster);
-  const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
+  const { pending = 0, pendingSinceMs = 0, conflicts } = sources.plans.counts.get(cluster) ?? {};
   const { merged, unchecked, impairedExample, renamedExample } =
     sources.consumerViews.countsOf(cluster);
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
@@ -151,6 +151,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     instances: peer.instanceCount,
     copies,
     pending,
+    conflicts,
     pendingForMs: pending === 0 ? undefined : sources.clock.monotonicMs() - pendingSinceMs,
     held: sources.held.waitingOf(cluster),
     heldThere:

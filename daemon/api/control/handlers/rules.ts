@@ -1,23 +1,61 @@
 // Requests that read, try out and change the rules, and plan the compatibility level that decides what they mean.
 
-import { SyncerError } from '../../../../proto/errors.ts';
+import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
-import type { RulesState } from '../../../../proto/gen/syncer/control/v1/rules.ts';
+import type {
+  ApplyRulesRequest,
+  RulesState,
+} from '../../../../proto/gen/syncer/control/v1/rules.ts';
 import { fingerprint } from '../../../../proto/rules/pairing.ts';
 import { readRules } from '../../../../proto/rules/rules-text.ts';
 import { versionOf } from '../../../config/live/edit.ts';
 import { lockedKeyError } from '../../../config/live/errors.ts';
-import type { ConfigAccess, ConfigError } from '../../../config/live/types.ts';
+import type {
+  ConfigAccess,
+  ConfigEdit,
+  ConfigError,
+  Requester,
+} from '../../../config/live/types.ts';
 import { because } from '../../../model/reason.ts';
+import { planCalls } from '../calls/plan.ts';
 import { levelFacts } from '../compatibility-facts.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
-import { createPlanner } from '../planner.ts';
+import { createPlanner, type Turn } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
+
+interface RulesChange extends ApplyRulesRequest {
+  /** Other keys that change in the same step, and the version of the configuration that their values are based on. */
+  readonly more?: readonly ConfigEdit[];
+  readonly version?: string;
+}
 
 export function rulesHandlers(backend: ControlBackend, serve: Serve) {
   const { config } = backend;
   const planner = createPlanner(backend);
+  const apply = async (
+    { expectedVersion, rules, more = [], version }: RulesChange,
+    by: Requester['by'],
+    turn: Turn,
+  ) => {
+    const problems = await planner.check(rules, turn);
+    const present = rulesState(config);
+    if (present.version !== expectedVersion) {
+      throw new SyncerError('config.changed-meanwhile', {
+        expected: expectedVersion,
+        found: present.version,
+      });
+    }
+    const refused = { version: present.version, restartKeys: [] };
+    if (problems.length > 0) return { ...refused, problems };
+    const keys = [...changedKeys(present.rules, rules), ...more.map(({ key }) => key)];
+    const locked = lockedAmong(config, keys);
+    if (locked.length > 0) return { ...refused, problems: locked.map(viewProblem) };
+    const requester = { by, reason: because('configured', { keys: keys.join(', ') || 'rules' }) };
+    const edits = [{ key: 'rules', value: undefined, yaml: rules }, ...more];
+    const outcome = await config.apply(version ?? config.view().version, edits, { requester });
+    return { ...viewApplyResult(outcome), version: rulesState(config).version };
+  };
   return {
     plan: serve.unary(({ rules }, signal, _by, inTurn) => planner.plan(rules, { signal, inTurn })),
     getRules: serve.unary(() => ({
@@ -30,24 +68,27 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
     planCompatibility: serve.unary(({ level }, signal, _by, inTurn) =>
       planner.level(() => levelFacts(backend, level), { signal, inTurn }),
     ),
-    applyRules: serve.unary(async ({ expectedVersion, rules }, signal, by, inTurn) => {
-      const problems = await planner.check(rules, { signal, inTurn });
-      const present = rulesState(config);
-      if (present.version !== expectedVersion) {
-        throw new SyncerError('config.changed-meanwhile', {
-          expected: expectedVersion,
-          found: present.version,
-        });
-      }
-      const refused = { version: present.version, restartKeys: [] };
-      if (problems.length > 0) return { ...refused, problems };
-      const keys = changedKeys(present.rules, rules);
-      const locked = lockedAmong(config, keys);
-      if (locked.length > 0) return { ...refused, problems: locked.map(viewProblem) };
-      const requester = { by, reason: because('configured', { keys: keys.join(', ') || 'rules' }) };
-      const edits = [{ key: 'rules', value: undefined, yaml: rules }];
-      const outcome = await config.apply(config.view().version, edits, { requester });
-      return { ...viewApplyResult(outcome), version: rulesState(config).version };
+    applyRules: serve.unary((request, signal, by, inTurn) =>
+      apply(request, by, { signal, inTurn }),
+    ),
+    planCalls: serve.unary((change, signal) =>
+      planner.queued(() => planCalls(backend, change, signal)),
+    ),
+    changeCalls: serve.unary(async ({ change, expectedVersion }, signal, by, inTurn) => {
+      if (change === undefined) throw wrongArgument('change', '', 'an action and a site');
+      const [present, { version }] = [rulesState(config), config.view()];
+      const plan = await planCalls(backend, change, signal);
+      if (plan.version !== expectedVersion) throw new SyncerError('request.calls-changed');
+      if (!plan.changes) return { version: present.version, problems: [], restartKeys: [] };
+      const value = plan.serve.length === 0 ? undefined : plan.serve;
+      const more =
+        plan.serveAdded.length + plan.serveRemoved.length === 0
+          ? []
+          : [{ key: 'calls.serve', value }];
+      return apply({ expectedVersion: present.version, rules: plan.rules, more, version }, by, {
+        signal,
+        inTurn,
+      });
     }),
   } satisfies Partial<ControlServiceServer>;
 }

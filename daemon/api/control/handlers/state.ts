@@ -6,6 +6,7 @@ import { withLostServices } from '../../../model/outage.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/status/topology.ts';
 import { listActivity, listIncidents } from '../activity-list.ts';
+import { openCallsWith, requestedBy, siteCalls } from '../calls/state.ts';
 import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { impactOf } from '../impact.ts';
@@ -30,6 +31,10 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     watchState: serve.stream((request, signal, inTurn) =>
       watchState(backend, request, signal, inTurn),
     ),
+    getCalls: serve.unary(() => siteCalls(backend)),
+    getRequestedCalls: serve.unary(async ({ site }) => ({
+      serviceIds: await requestedBy(backend, site),
+    })),
     getTopology: serve.unary(async () => topologyOf(await viewSiteState(backend))),
     listServices: serve.unary((request) => {
       const { rows, total } = listServices(engine, request);
@@ -59,7 +64,17 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       requireText('subject', subject.trim());
       return why(backend, subject, service);
     }),
-    getImpact: serve.unary((request, signal) => impactOf(backend, request, signal)),
+    getImpact: serve.unary(async (request, signal) => {
+      // Not forwarded as a whole, because the leader asks no other replica on behalf of one.
+      const { replicaCalls } = backend;
+      const leader = replicaCalls?.otherLeader();
+      const leading =
+        leader === undefined
+          ? undefined
+          : await replicaCalls?.call(leader, 'getImpact', request).catch(() => undefined);
+      const impact = leading ?? (await impactOf(backend, request, signal));
+      return { ...impact, openCalls: await openCallsWith(backend, request.cluster) };
+    }),
     getServiceUse: serve.unary(({ id }, signal) => {
       requireText('id', id);
       return serviceUse(backend, id, signal);

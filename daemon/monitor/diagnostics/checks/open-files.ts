@@ -3,7 +3,7 @@
 import { isServiceDirectory } from '../../../../proto/service/paths.ts';
 import { ok, skipped, warn, type Check } from '../check.ts';
 
-const wanted = 1_024;
+const forSync = 1_024;
 
 /** The part of Node's report that is read here. */
 interface Report {
@@ -12,7 +12,7 @@ interface Report {
 
 export const openFiles: Check = {
   id: 'open-files',
-  async run({ running, dataDirectory }) {
+  async run({ running, dataDirectory, callFiles = 0 }) {
     if (process.platform === 'win32') return skipped('doctor.text.open-files-unknown');
     // The service gets its limit from systemd, and not from this shell.
     if (running === undefined && isServiceDirectory(dataDirectory)) {
@@ -25,8 +25,11 @@ export const openFiles: Check = {
     if (soft === undefined) return skipped('doctor.text.open-files-unknown');
     if (soft === 'unlimited') return ok('doctor.text.open-files-unlimited');
     const limit = Number(soft);
+    // The gateway of calls is another process, which inherits the limit.
+    const wanted = Math.max(forSync, callFiles);
+    const text = wanted > forSync ? 'doctor.text.open-files-calls' : 'doctor.text.open-files';
     return limit < wanted
-      ? warn('doctor.text.open-files', 'doctor.remedy.open-files', { limit, wanted })
-      : ok('doctor.text.open-files', { limit, wanted });
+      ? warn(text, 'doctor.remedy.open-files', { limit, wanted })
+      : ok(text, { limit, wanted });
   },
 };

@@ -11,6 +11,9 @@ export const protobufPackage = "syncer.control.v1";
 
 export const protobufFileName = "syncer/control/v1/calls.proto";
 
+export interface CallsRequest {
+}
+
 export interface Calls {
   /** By name. */
   sites: SiteCalls[];
@@ -41,7 +44,7 @@ export interface SiteCalls {
 }
 
 export interface OutgoingCalls {
-  /** `allowed`, `partly`, `waiting` (for the other operator), `unsupported` (an older version), `unknown`. */
+  /** `allowed`, `partly`, `waiting` (for the other operator), `unsupported` (an older version, or behind a mirror), `unknown`. */
   consent: string;
   /** `up`, `down`, `unknown` (not tried). */
   path: string;
@@ -83,6 +86,14 @@ export interface CallFailure {
   detail: string;
 }
 
+export interface RequestedCallsRequest {
+  site: string;
+}
+
+export interface RequestedCalls {
+  serviceIds: string[];
+}
+
 export interface CallsChange {
   /** Where the consumers run: `request`, `cancel`. Where the instances run: `allow`, `revoke`. */
   action: string;
@@ -108,6 +119,10 @@ export interface CallsPlan {
   endedCalls: number;
   /** The section `rules:` afterwards. */
   rules: string;
+  /** Titles of services that need a rule written by hand: a name has `*` or `?`, or only rules on single instances include them. */
+  skipped: string[];
+  /** For `revoke`: a pattern in `calls` becomes a list of the present sites, so sites that join later may not call. */
+  namesSites: boolean;
 }
 
 export interface CalledService {
@@ -130,11 +145,54 @@ export interface ChangeCallsRequest {
 
 /** The way of one call, tried now. */
 export interface CallChain {
-  /** The address of the copy, the relays, the site, and the address of the instance. */
+  /** The address of the copy, this site, the relays, its site, and the address of the instance. */
   steps: string[];
   /** The position of the first step that fails; absent: the instance has accepted a connection. */
   failedStep?: number | undefined;
 }
+
+function createBaseCallsRequest(): CallsRequest {
+  return {};
+}
+
+export const CallsRequest: MessageFns<CallsRequest> = {
+  encode(_: CallsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CallsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCallsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<CallsRequest>): CallsRequest {
+    return CallsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<CallsRequest>): CallsRequest {
+    const message = createBaseCallsRequest();
+    return message;
+  },
+};
 
 function createBaseCalls(): Calls {
   return { sites: [], address: "", freePorts: undefined, openHere: 0, missingReplicas: [] };
@@ -754,6 +812,116 @@ export const CallFailure: MessageFns<CallFailure> = {
   },
 };
 
+function createBaseRequestedCallsRequest(): RequestedCallsRequest {
+  return { site: "" };
+}
+
+export const RequestedCallsRequest: MessageFns<RequestedCallsRequest> = {
+  encode(message: RequestedCallsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RequestedCallsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRequestedCallsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RequestedCallsRequest>): RequestedCallsRequest {
+    return RequestedCallsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RequestedCallsRequest>): RequestedCallsRequest {
+    const message = createBaseRequestedCallsRequest();
+    message.site = object.site ?? "";
+    return message;
+  },
+};
+
+function createBaseRequestedCalls(): RequestedCalls {
+  return { serviceIds: [] };
+}
+
+export const RequestedCalls: MessageFns<RequestedCalls> = {
+  encode(message: RequestedCalls, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.serviceIds) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RequestedCalls {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRequestedCalls();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.serviceIds.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RequestedCalls>): RequestedCalls {
+    return RequestedCalls.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RequestedCalls>): RequestedCalls {
+    const message = createBaseRequestedCalls();
+    message.serviceIds = object.serviceIds?.map((e) => e) || [];
+    return message;
+  },
+};
+
 function createBaseCallsChange(): CallsChange {
   return { action: "", site: "", services: [], serve: [] };
 }
@@ -855,6 +1023,8 @@ function createBaseCallsPlan(): CallsPlan {
     serveRemoved: [],
     endedCalls: 0,
     rules: "",
+    skipped: [],
+    namesSites: false,
   };
 }
 
@@ -883,6 +1053,12 @@ export const CallsPlan: MessageFns<CallsPlan> = {
     }
     if (message.rules !== "") {
       writer.uint32(66).string(message.rules);
+    }
+    for (const v of message.skipped) {
+      writer.uint32(74).string(v!);
+    }
+    if (message.namesSites !== false) {
+      writer.uint32(80).bool(message.namesSites);
     }
     return writer;
   },
@@ -964,6 +1140,22 @@ export const CallsPlan: MessageFns<CallsPlan> = {
             message.rules = reader.string();
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.skipped.push(reader.string());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.namesSites = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -989,6 +1181,8 @@ export const CallsPlan: MessageFns<CallsPlan> = {
     message.serveRemoved = object.serveRemoved?.map((e) => e) || [];
     message.endedCalls = object.endedCalls ?? 0;
     message.rules = object.rules ?? "";
+    message.skipped = object.skipped?.map((e) => e) || [];
+    message.namesSites = object.namesSites ?? false;
     return message;
   },
 };

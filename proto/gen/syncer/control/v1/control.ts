@@ -20,7 +20,16 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { CallChain, Calls, CallsChange, CallsPlan, ChangeCallsRequest } from "./calls.ts";
+import {
+  CallChain,
+  Calls,
+  CallsChange,
+  CallsPlan,
+  CallsRequest,
+  ChangeCallsRequest,
+  RequestedCalls,
+  RequestedCallsRequest,
+} from "./calls.ts";
 import { RecordedChange } from "./changes.ts";
 import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
@@ -875,7 +884,7 @@ export interface WhyAnswer {
 export interface Probe {
   /**
    * Tried: `open`, `refused`, `silent`. Not tried: `not-yet`, `never` (see `reach.try`), `not-leader`,
-   * `not-offered`, `native`.
+   * `not-offered`, `native`. Through the pool also `no-port`, and the codes of `CallFailure`.
    */
   result: string;
   address: string;
@@ -17246,6 +17255,27 @@ export const ControlServiceService = {
     responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
+  /** The same as `Peers.calls` of the state. */
+  getCalls: {
+    path: "/syncer.control.v1.ControlService/GetCalls" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CallsRequest): Buffer => Buffer.from(CallsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CallsRequest => CallsRequest.decode(value),
+    responseSerialize: (value: Calls): Buffer => Buffer.from(Calls.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Calls => Calls.decode(value),
+  },
+  /** The services that a site asks to call. A follower needs them from its leader for a plan. */
+  getRequestedCalls: {
+    path: "/syncer.control.v1.ControlService/GetRequestedCalls" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RequestedCallsRequest): Buffer =>
+      Buffer.from(RequestedCallsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RequestedCallsRequest => RequestedCallsRequest.decode(value),
+    responseSerialize: (value: RequestedCalls): Buffer => Buffer.from(RequestedCalls.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RequestedCalls => RequestedCalls.decode(value),
+  },
   /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
   planCalls: {
     path: "/syncer.control.v1.ControlService/PlanCalls" as const,
@@ -17820,6 +17850,10 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   previewRules: handleUnaryCall<PreviewRulesRequest, PreviewRulesResponse>;
   /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
   applyRules: handleUnaryCall<ApplyRulesRequest, ApplyConfigResponse>;
+  /** The same as `Peers.calls` of the state. */
+  getCalls: handleUnaryCall<CallsRequest, Calls>;
+  /** The services that a site asks to call. A follower needs them from its leader for a plan. */
+  getRequestedCalls: handleUnaryCall<RequestedCallsRequest, RequestedCalls>;
   /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
   planCalls: handleUnaryCall<CallsChange, CallsPlan>;
   /** Edits the rules and `calls.serve`. Refused with ABORTED when the plan is no longer the one that was seen. */
@@ -18209,6 +18243,35 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  /** The same as `Peers.calls` of the state. */
+  getCalls(request: CallsRequest, callback: (error: ServiceError | null, response: Calls) => void): ClientUnaryCall;
+  getCalls(
+    request: CallsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Calls) => void,
+  ): ClientUnaryCall;
+  getCalls(
+    request: CallsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Calls) => void,
+  ): ClientUnaryCall;
+  /** The services that a site asks to call. A follower needs them from its leader for a plan. */
+  getRequestedCalls(
+    request: RequestedCallsRequest,
+    callback: (error: ServiceError | null, response: RequestedCalls) => void,
+  ): ClientUnaryCall;
+  getRequestedCalls(
+    request: RequestedCallsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RequestedCalls) => void,
+  ): ClientUnaryCall;
+  getRequestedCalls(
+    request: RequestedCallsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RequestedCalls) => void,
   ): ClientUnaryCall;
   /** What requesting, cancelling, allowing or revoking calls through the pool would change. */
   planCalls(request: CallsChange, callback: (error: ServiceError | null, response: CallsPlan) => void): ClientUnaryCall;

@@ -1,0 +1,235 @@
+// Plans a request, cancellation, consent or revocation of calls. The plan lists what the edited rules really change.
+
+import { isIP } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
+import type { CallsChange, CallsPlan } from '../../../../proto/gen/syncer/control/v1/calls.ts';
+import { editedRules } from '../../../../proto/rules/rules-text.ts';
+import { versionOf } from '../../../config/live/edit.ts';
+import { loadRulesInWorker } from '../../../config/rules-in-worker.ts';
+import { readServeEntry } from '../../../model/dial-policy.ts';
+import type { RuleInventory, RuleSubject } from '../../../model/rule-inventory.ts';
+import { serviceTitle } from '../../../model/service.ts';
+import { isNamed } from '../../../monitor/explain/question.ts';
+import { hostPort } from '../../../support/address.ts';
+import { endpointCheck } from '../../../sync/export/call-access.ts';
+import { admits, callersOf } from '../../../sync/rules/audience.ts';
+import { allowCalls, isExact, revokeCalls, routeCalls } from '../../../sync/rules/call-edits.ts';
+import {
+  compileRules,
+  nameUnder,
+  verdictOn,
+  type CompiledRules,
+} from '../../../sync/rules/rules.ts';
+import type { ControlBackend } from '../ports.ts';
+import { exportedEndpoints, missingEntries, needlessEntries } from './serve-list.ts';
+import { requestedBy, siteCalls } from './state.ts';
+
+const actions = ['request', 'cancel', 'allow', 'revoke'];
+
+export async function planCalls(
+  backend: ControlBackend,
+  change: CallsChange,
+  signal: AbortSignal,
+): Promise<CallsPlan> {
+  const { action, site } = change;
+  const begins = action === 'request' || action === 'allow';
+  const cluster = action === 'request' || action === 'cancel' ? site : '';
+  const text = backend.config.rulesText();
+  const inventory = backend.engine.ruleInventory();
+  const sites = backend.sites.status(true).peers.map((peer) => peer.cluster);
+  checkArguments(change);
+  if (begins && backend.gateway === undefined) throw refused('pool', site);
+  const unknownSite = new SyncerError('request.not-found', { kind: 'cluster', name: site });
+  if (begins && !sites.includes(site)) throw unknownSite;
+
+  // Edits go by position, so they are made for the rules of this very text.
+  const loaded = await loadRulesInWorker(text, 'YAML', signal);
+  if (!loaded.ok) throw new SyncerError('config.invalid', { count: loaded.problems.length });
+  const rules = { ...inventory.rules, export: loaded.rules.export, import: loaded.rules.import };
+  const before = compileRules(rules);
+  const subjects = inventory.subjects.filter((subject) => subject.cluster === cluster);
+  const crossing = subjects.filter(({ service }) => {
+    const { included, offeredTo } = verdictOn(before, service, cluster);
+    return included && admits(offeredTo, site);
+  });
+  const wanted = begins ? await wantedAmong(crossing, before, change, backend, inventory) : [];
+  const draft =
+    action === 'allow'
+      ? allowCalls(rules, site, servicesOf(wanted), servicesOf(subjects))
+      : action === 'revoke'
+        ? revokeCalls(rules, site, sites)
+        : routeCalls(
+            rules,
+            site,
+            begins ? 'pool' : undefined,
+            change.services.length > 0 ? servicesOf(wanted) : undefined,
+          );
+  // The rules may still name a site that has gone.
+  if (draft.edits.length === 0 && !sites.includes(site)) throw unknownSite;
+
+  const after = compileRules(draft.after);
+  const isCalled = (under: CompiledRules, { service }: RuleSubject): boolean => {
+    const { via, calls = [] } = verdictOn(under, service, cluster);
+    return via !== undefined || admits(calls, site);
+  };
+  const skipped = wanted.filter((each) => !isCalled(after, each));
+  const obstacle =
+    subjects.find(
+      (each) => !isDeepStrictEqual(otherEffects(before, each), otherEffects(after, each)),
+    ) ??
+    (begins ? undefined : crossing.find((each) => isCalled(after, each))) ??
+    (change.services.length > 0 || skipped.length === wanted.length ? skipped[0] : undefined);
+  if (obstacle !== undefined) throw refused('rules', site, titleOf(obstacle));
+
+  const granted = new Set(wanted.filter((each) => !skipped.includes(each)));
+  const affected = crossing
+    .filter((each) => granted.has(each) || isCalled(before, each) !== isCalled(after, each))
+    .sort((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1));
+  const { serve: present = [] } = rules;
+  const allowed =
+    action === 'allow' ? await addressesAllowed(backend, change, after, affected) : undefined;
+  const serveAdded = allowed?.added ?? [];
+  const isRevoked = action === 'revoke' && draft.edits.length > 0;
+  const serveRemoved =
+    isRevoked && !isServeLocked(backend) ? [...needlessEntries(after, affected, subjects)] : [];
+  const serve = [...present.filter((entry) => !serveRemoved.includes(entry)), ...serveAdded];
+  const edited = editedRules(text, draft.edits);
+  const open = begins
+    ? undefined
+    : (await siteCalls(backend)).sites.find((each) => each.site === site);
+  return {
+    version: versionOf(JSON.stringify([text, edited, serve, allowed && affected.map(titleOf)])),
+    changes: draft.edits.length + serveAdded.length > 0,
+    services: affected.map((subject, index) => ({
+      name: subject.service.name,
+      title: titleOf(subject),
+      instances: subject.size,
+      ...(allowed?.services[index] ?? { addresses: [], refusedAddresses: [] }),
+    })),
+    serve,
+    serveAdded,
+    serveRemoved,
+    endedCalls: (cluster === '' ? open?.incoming : open?.outgoing)?.counts?.open ?? 0,
+    rules: edited,
+    skipped: skipped.map(titleOf),
+    namesSites: patternsIn(after) < patternsIn(before),
+  };
+}
+
+function checkArguments({ action, site, services, serve }: CallsChange): void {
+  if (!actions.includes(action)) throw wrongArgument('action', action, actions.join(', '));
+  if (site === '' || !isExact(site)) throw wrongArgument('site', site, 'a name without * and ?');
+  for (const name of services) {
+    if (action === 'cancel' || action === 'revoke')
+      throw wrongArgument('service', name, `none with ${action}`);
+    if (!isExact(name)) throw wrongArgument('service', name, 'a name without * and ?');
+  }
+  for (const entry of serve) {
+    if (action !== 'allow') throw wrongArgument('serve', entry, `none with ${action}`);
+    if (readServeEntry(entry) === undefined)
+      throw wrongArgument('serve', entry, 'NETWORK:PORTS, such as 192.168.1.0/24:8000-8999');
+  }
+}
+
+/** A service may be named as it is at either end of the rules. */
+async function wantedAmong(
+  crossing: readonly RuleSubject[],
+  rules: CompiledRules,
+  { action, site, services }: CallsChange,
+  backend: ControlBackend,
+  inventory: RuleInventory,
+): Promise<readonly RuleSubject[]> {
+  const origin = action === 'allow' ? inventory.cluster : site;
+  const required = (found: readonly RuleSubject[], why: string, name?: string) => {
+    if (found.length > 0) return found;
+    throw inventory.unknownSites.includes(origin)
+      ? refused('unknown', origin)
+      : refused(why, site, name);
+  };
+  if (services.length > 0) {
+    const known = crossing.map((each) => ({
+      each,
+      keys: [each.service, nameUnder(rules, each.service, each.cluster)],
+    }));
+    const named = (name: string) =>
+      known.flatMap(({ each, keys }) =>
+        keys.some((key) => isNamed(name, key, false)) ? each : [],
+      );
+    return [...new Set(services.flatMap((name) => required(named(name), 'service', name)))];
+  }
+  if (action === 'request') return crossing;
+  const requested = new Set(await requestedBy(backend, site));
+  return required(
+    crossing.filter(({ service }) => requested.has(service.serviceId)),
+    'unasked',
+  );
+}
+
+async function addressesAllowed(
+  backend: ControlBackend,
+  change: CallsChange,
+  rules: CompiledRules,
+  subjects: readonly RuleSubject[],
+) {
+  const { serve = [] } = rules.source;
+  const endpoints = subjects.map((subject) => exportedEndpoints(rules, subject));
+  const facts = await backend.dialFacts(
+    endpoints.flat().flatMap(({ host }) => (isIP(host) === 0 ? host : [])),
+  );
+  const wanted =
+    change.serve.length > 0 ? change.serve : missingEntries(serve, endpoints.flat(), facts);
+  const added = [...new Set(wanted)].filter((entry) => !serve.includes(entry));
+  const check = endpointCheck({ ...facts.policy, serve: [...serve, ...added] }, facts.resolved);
+  const services = endpoints.map((all) => {
+    const those = (isDialled: boolean) => [
+      ...new Set(
+        all
+          .filter((each) => (check(each).refusal === undefined) === isDialled)
+          .map(({ host, port }) => hostPort(host, port)),
+      ),
+    ];
+    return { addresses: those(true), refusedAddresses: those(false) };
+  });
+  return { added, services };
+}
+
+/** What no edit may change. Moves give rules meanings that a narrower rule may not have. */
+function otherEffects(rules: CompiledRules, { service, cluster }: RuleSubject): unknown {
+  const { included, offeredTo, absence, unreachable, reserve, merge } = verdictOn(
+    rules,
+    service,
+    cluster,
+  );
+  return [
+    included,
+    offeredTo,
+    absence,
+    unreachable,
+    reserve,
+    merge,
+    nameUnder(rules, service, cluster),
+  ];
+}
+
+/** A variable that sets the list must not prevent a revocation. */
+function isServeLocked({ config }: ControlBackend): boolean {
+  return config.view().values.some(({ key, locked }) => key === 'calls.serve' && locked);
+}
+
+function patternsIn({ source }: CompiledRules): number {
+  return source.export.flatMap((rule) => callersOf(rule) ?? []).filter((name) => !isExact(name))
+    .length;
+}
+
+function servicesOf(subjects: readonly RuleSubject[]): RuleSubject['service'][] {
+  return subjects.map(({ service }) => service);
+}
+
+function titleOf({ service }: RuleSubject): string {
+  return serviceTitle(service);
+}
+
+function refused(why: string, site: string, name = ''): SyncerError {
+  return new SyncerError('request.calls-refused', { why, site, name });
+}

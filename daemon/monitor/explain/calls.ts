@@ -1,0 +1,136 @@
+// The answer for copies that are called through the pool: their chain is tried now.
+
+import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import type { CallFailure, CallGateway } from '../../model/calls.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { hostPort } from '../../support/address.ts';
+import type { CallChain, InstanceRow } from '../../sync/types.ts';
+import { failureTexts } from '../health/call-facts.ts';
+import { answer, isReachable, type Answer } from './answer.ts';
+import type { WhyFacts } from './facts.ts';
+import { answerFromInstances } from './present.ts';
+
+export interface ChainSources {
+  readonly gateway: Pick<CallGateway, 'portState' | 'try'> | undefined;
+  readonly chainsOf: (row: InstanceRow) => readonly CallChain[];
+  readonly nowMs: number;
+}
+
+/** Any viewer may ask, and each attempt is a connection at another site. */
+const limits = { instances: 8, endpoints: 4 };
+
+interface Attempt {
+  readonly steps: string[];
+  readonly result: string;
+  readonly failedStep?: number;
+  /** Set if consumers cannot make this call. */
+  readonly problem?: Answer;
+}
+
+/** Returns `undefined` if no instance has a chain. `answer` is set if a service cannot be called at all. */
+export async function tryChains(
+  facts: WhyFacts,
+  { gateway, chainsOf, nowMs }: ChainSources,
+): Promise<
+  (Pick<WhyAnswer, 'chain' | 'probe'> & { readonly answer: Answer | undefined }) | undefined
+> {
+  const all = facts.instances.map((row) => ({ row, chains: chainsOf(row) }));
+  const isUp = ({ instance, state }: InstanceRow) =>
+    instance.status === 'UP' && state !== 'left-out';
+  const tried = await Promise.all(
+    all
+      .filter(({ chains }) => chains.length > 0)
+      .sort((a, b) => Number(isUp(b.row)) - Number(isUp(a.row)))
+      .slice(0, limits.instances)
+      .map(async ({ row, chains }) => {
+        const asked = chains.find(
+          ({ local }) => local !== undefined && local.port === facts.question.address?.port,
+        );
+        const chosen = asked === undefined ? chains.slice(0, limits.endpoints) : [asked];
+        const attempts = await Promise.all(
+          chosen.map((chain) => attempt(row, chain, gateway, facts.cluster)),
+        );
+        return { row, attempts, problem: attempts[0]?.problem };
+      }),
+  );
+  const hasOtherWay = (name: string): boolean => {
+    const instances = [
+      ...all.filter(({ chains }) => chains.length === 0),
+      ...tried.filter(({ problem }) => problem === undefined),
+    ].flatMap(({ row }) => (row.key.name === name ? row : []));
+    return isReachable(answerFromInstances({ ...facts, instances })?.code ?? '');
+  };
+  const broken = tried.find(
+    ({ row, problem }) => problem !== undefined && !hasOtherWay(row.key.name),
+  );
+  const attempts = tried.flatMap((each) => each.attempts);
+  const shown =
+    broken?.attempts[0] ??
+    attempts.find(({ failedStep }) => failedStep !== undefined) ??
+    attempts[0];
+  if (shown === undefined) return undefined;
+  const { steps, failedStep, result, problem } = shown;
+  const chain = steps.join(' → ');
+  const text =
+    failedStep === undefined
+      ? textOf('why.chain.works', { chain })
+      : textOf('why.chain.fails', {
+          chain,
+          step: steps[failedStep] ?? '',
+          isSaid: String(broken !== undefined),
+          cause: problem?.sentence ?? '',
+        });
+  return {
+    answer: broken?.problem,
+    chain: { steps, failedStep },
+    probe: { result, address: steps[0] ?? '', atMs: nowMs, text },
+  };
+}
+
+async function attempt(
+  row: InstanceRow,
+  chain: CallChain,
+  gateway: ChainSources['gateway'],
+  own: string,
+): Promise<Attempt> {
+  const { local, destination, original, obstacle } = chain;
+  const { site } = destination;
+  const values = { service: serviceTitle(row.key), site };
+  const start = local === undefined ? [] : [hostPort(local.host, local.port)];
+  const stepsBy = (relays: readonly string[]) => [...start, own, ...relays, site, original];
+  const blocked =
+    obstacle && answer('call-blocked', { ...values, reason: obstacle }, 'show-calls', site);
+  if (local === undefined || gateway?.portState(local.port) !== 'open') {
+    const closed = answer('call-port', values, 'show-calls', site);
+    const problem = local === undefined || gateway === undefined ? (blocked ?? closed) : closed;
+    return { steps: stepsBy([]), result: 'no-port', failedStep: 0, problem };
+  }
+  const trial = await gateway.try(destination);
+  if (trial.failure === undefined) {
+    return { steps: stepsBy(trial.relays), result: 'open', ...(blocked && { problem: blocked }) };
+  }
+  const failure = causeOf(trial.failure, chain);
+  const { code } = failure;
+  const isOnWay = [own, ...trial.relays, site].includes(failure.site);
+  const steps = stepsBy(isOnWay ? trial.relays : [...trial.relays, failure.site]);
+  const isInstance = code === 'refused' || code === 'silent' || code === 'unresolved';
+  const verb = code === 'not-allowed' || code === 'not-listed' ? 'allow-there' : 'show-calls';
+  return {
+    steps,
+    result: code,
+    failedStep: isInstance ? steps.length - 1 : steps.indexOf(failure.site),
+    problem: answer('call-fails', { ...values, ...failureTexts(failure) }, verb, site),
+  };
+}
+
+/** A site that allows nothing runs no gateway, so its consent says more. */
+function causeOf(failure: CallFailure, { obstacle, destination }: CallChain): CallFailure {
+  const code = (['not-allowed', 'not-listed', 'forbidden'] as const).find(
+    (each) => obstacle?.key === `reason.pool-${each}`,
+  );
+  const isVague = failure.code === 'no-gateway' || failure.code === 'not-allowed';
+  return code !== undefined && isVague && failure.site === destination.site
+    ? { ...failure, code }
+    : failure;
+}

@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest';
+import { renderText } from '../../../proto/status/health.ts';
+import { noRoutes } from '../../mesh/directory/routes.ts';
+import { assess } from './assess.ts';
+import type { CallFacts } from './call-facts.ts';
+import { calledSite, importedCalls, requestFor, traffic } from './calls.fixture.ts';
+import { chinese, english, input, nowMs, peer } from './input.fixture.ts';
+import { overallOf } from './summary.ts';
+
+const called = (more: Partial<CallFacts['called'][number]> = {}) => ({
+  called: [{ ...calledSite(), path: { state: 'unknown' } as const, ...more }],
+});
+const working: CallFacts = {
+  isAvailable: true,
+  imported: importedCalls(),
+  requests: [],
+  traffic: [],
+  ...called(),
+};
+const path = {
+  state: 'down',
+  sinceMs: nowMs - 20_000,
+  failure: { code: 'no-relay', site: 'hub', detail: '' },
+} as const;
+const failedAt = (atMs: number) => ({
+  traffic: [traffic({ failing: { count: 3, atMs, code: 'refused' } })],
+});
+
+it.each<[string, Partial<CallFacts>, string]>([
+  ['unavailable', { isAvailable: false }, 'syncer secure'],
+  ['unsupported', called({ unable: 'unsupported', path }), 'calls cancel shanghai'],
+  ['waiting', called({ ...calledSite(false), path }), 'calls allow beijing'],
+  ['down', called({ path, outOfService: 1 }), 'peers.relayCalls'],
+  ['failing', failedAt(nowMs), 'syncer why'],
+  ['blocked', called({ outOfService: 1 }), 'syncer why'],
+  ['no-ports', called({ withoutPort: 2 }), 'calls.ports'],
+  ['unbound', { imported: importedCalls({ failedPorts: 1 }) }, 'calls.advertise'],
+  ['loopback', { imported: importedCalls({ remoteNative: '10.0.0.9' }) }, '10.0.0.9'],
+  ['unlisted', { requests: [requestFor(undefined, true)] }, '192.168.1.10:8080'],
+  ['requested', { requests: [requestFor()] }, 'calls allow shanghai'],
+])('reports calls-%s alone, with a remedy', (name, more, words) => {
+  const given = input({}, { calls: { ...working, ...more } });
+  const found = assess(given);
+  expect(found.map(({ code }) => code)).toEqual([`calls-${name}`]);
+  expect(overallOf(given.sync, found, nowMs)).toBe(name === 'requested' ? 'in-sync' : 'degraded');
+  for (const t of [english, chinese]) {
+    const said = found
+      .flatMap(({ text, remedy }) => [text, remedy])
+      .map((text) => renderText(text, t, nowMs))
+      .join(' ');
+    expect(said).toContain(words);
+    expect(said).not.toMatch(/[%{]/);
+  }
+});
+
+it('forgets old failures', () => {
+  expect(assess(input({}, { calls: { ...working, ...failedAt(nowMs - 61_000) } }))).toEqual([]);
+});
+
+it('offers calls to people in a closed pool', () => {
+  const offers = (isStrict: boolean, canCall: boolean) =>
+    assess(
+      input(
+        { conflicts: 1, peers: [peer({ unreachable: 1, conflicts: 1 })] },
+        {
+          isStrict,
+          canCall,
+          routes: { ...noRoutes, dialsOut: true },
+          privateCopies: [{ cluster: 'shanghai', networks: ['10.0.0.0/16'], rule: '' }],
+        },
+      ),
+    ).filter(({ remedy }) =>
+      renderText(remedy, english, nowMs).includes('syncer calls request shanghai'),
+    ).length;
+  expect([offers(true, true), offers(false, true), offers(true, false)]).toEqual([3, 0, 0]);
+});
