@@ -7,7 +7,7 @@ import { networkInterfaces } from 'node:os';
 import { Emitter } from '../../proto/system/emitter.ts';
 import type { Clock } from '../support/clock.ts';
 import type { DialFacts, DialScope } from '../sync/export/call-grants.ts';
-import type { ReservedPorts } from './reserved-ports.ts';
+import { thisMachine, type ReservedPorts } from './reserved-ports.ts';
 
 const resolveEveryMs = 30_000;
 
@@ -42,7 +42,9 @@ export class MachineScope implements DialScope {
 
   read(names: readonly string[]): DialFacts | undefined {
     if (this.#syncer === undefined) return undefined;
-    const reserved = this.#syncer.reserved();
+    const { ownPorts = [], reserved = [] } = Object.groupBy(this.#syncer.reserved(), ({ host }) =>
+      host === thisMachine ? 'ownPorts' : 'reserved',
+    );
     const own = reserved.map(({ host }) => host).filter((host) => isIP(host) === 0);
     const resolved = this.#resolve(new Set([...own, ...names]));
     this.#isComplete ||= own.every((name) => resolved.has(name));
@@ -54,7 +56,11 @@ export class MachineScope implements DialScope {
     const ownHosts = Object.values(networkInterfaces()).flatMap((list = []) =>
       list.map(({ address }) => address),
     );
-    return { policy: { ownHosts, denied }, resolved, isStopped: this.#syncer.isStopped() };
+    return {
+      policy: { ownHosts, ownPorts, denied },
+      resolved,
+      isStopped: this.#syncer.isStopped(),
+    };
   }
 
   /** Waits for the names, and leaves those alone that `read` follows. */

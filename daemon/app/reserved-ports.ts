@@ -10,6 +10,9 @@ export interface ReservedPorts extends PortRange {
   readonly host: string;
 }
 
+/** As a `host`, it stands for all addresses of this machine. */
+export const thisMachine = '127.0.0.1';
+
 /** Tells the second daemon of a move the `reservedPorts` of the first, whose flags it cannot read. */
 export const firstPortsVariable = 'FIRST_SYNCER_PORTS';
 
@@ -32,7 +35,6 @@ export function syncerPorts(config: Config, host: string): readonly ReservedPort
   return [...portsAt(host, [...ports, cluster.port]), { host, ...calls.ports }];
 }
 
-/** In a dial policy, loopback stands for all addresses of this machine. */
 export function reservedPorts(config: Config): readonly ReservedPorts[] {
   const { gossip, rpc, calls, registry, cluster } = config;
   const { kind, options } = registry;
@@ -44,7 +46,7 @@ export function reservedPorts(config: Config): readonly ReservedPorts[] {
   // Only the ZooKeeper driver does not use the port of the scheme.
   const usual = kind === 'zookeeper' ? usualPorts.get(kind) : undefined;
   return [
-    ...syncerPorts(config, '127.0.0.1'),
+    ...syncerPorts(config, thisMachine),
     ...(calls.advertise === undefined ? [] : syncerPorts(config, calls.advertise)),
     ...[gossip, rpc].flatMap(({ advertise: at }) => (at ? portsAt(at.host, [at.port]) : [])),
     ...registry.addresses.flatMap((url) => serverPorts(url, ofRegistry, usual)),

@@ -11,6 +11,7 @@ import {
   portsAt,
   reservedPorts,
   syncerPorts,
+  thisMachine,
   type ReservedPorts,
 } from './reserved-ports.ts';
 import type { StartContext } from './start-context.ts';
@@ -39,7 +40,7 @@ export function runningSyncer(
     isStopped: () => !claim.mayExport() || rules?.status().isUnreadable === true,
     reserved: () => [
       ...reservedPorts(config),
-      ...portsAt('127.0.0.1', [...ports, etcdClientPort(config.dataDir)]),
+      ...portsAt(thisMachine, [...ports, etcdClientPort(config.dataDir)]),
       ...ofSyncers(),
       ...ofSecond(),
       ...(JSON.parse(process.env[firstPortsVariable] ?? '[]') as readonly ReservedPorts[]),

@@ -72,9 +72,15 @@ function clausesOf(effect: SiteEffect): readonly Text[] {
       }),
     ];
   };
+  const calls = (called: SiteEffect['callsAllowed'], allowed: string): readonly Text[] =>
+    called === undefined
+      ? []
+      : [textOf('ui.rules.plan.calls', { who: where.sites, allowed, count: called.count })];
   return [
     ...services('losses'),
     ...services('gains'),
+    ...calls(effect.callsRevoked, 'false'),
+    ...calls(effect.callsAllowed, 'true'),
     ...(addressCount > 0 ? [textOf('change.addresses', { ...where, count: addressCount })] : []),
     ...(marked > 0 ? [textOf('ui.rules.plan.marked', { count: marked })] : []),
     ...(unmarked > 0 ? [textOf('ui.rules.plan.unmarked', { count: unmarked })] : []),

@@ -110,6 +110,22 @@ export function planParts({ changes }: RuleEffects, t: Translate): readonly Plan
       },
     ];
   };
+  const calls = (effect: SiteEffect): PlanPart[] =>
+    [effect.callsRevoked, effect.callsAllowed].flatMap((called) => {
+      if (called === undefined) return [];
+      const { who, note } = common(effect);
+      const allowed = called === effect.callsAllowed;
+      const before = t('ui.rules.plan.call-state', { allowed: !allowed });
+      const after = t('ui.rules.plan.call-state', { allowed });
+      return {
+        kind: 'change',
+        title: t('ui.rules.plan.calls', { who, allowed, count: called.count }),
+        aside: '',
+        note,
+        total: called.count,
+        lines: called.names.map((name) => ({ name, title: name, before, after, isBad: false })),
+      };
+    });
   const marks = (
     key: 'ui.rules.plan.marked' | 'ui.rules.plan.unmarked',
     count: number,
@@ -120,6 +136,7 @@ export function planParts({ changes }: RuleEffects, t: Translate): readonly Plan
   return [
     ...changes.flatMap((effect) => services('loss', effect, effect.losses)),
     ...changes.flatMap((effect) => services('gain', effect, effect.gains)),
+    ...changes.flatMap(calls),
     ...changes.flatMap(addresses),
     ...changes.flatMap(({ marked, unmarked }) => [
       ...marks('ui.rules.plan.marked', marked),

@@ -328,7 +328,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const text = file.read();
       const after = new ConfigFile({ ...input, levelInForce }, options.load).load(text);
       const inForce = rules.configAfter(rules.changeOf(settingsOf(after, text)));
-      return after.config && { ...after.config, ...inForce, compatibility: levelInForce };
+      return after.config && { ...withRules(after.config, inForce), compatibility: levelInForce };
     },
     mayTake() {
       if (options.knowsLosses?.() !== false) return true;

@@ -5,7 +5,7 @@ import type { ValueChange } from '../../../proto/gen/syncer/control/v1/changes.t
 import { itemChanges } from '../../../proto/rules/list-changes.ts';
 import { redact, redacted } from '../../../proto/text/redact.ts';
 import type { LoadedConfig } from '../load.ts';
-import { defaultRuleValues, differingKeys, isOfRules } from '../rule-values.ts';
+import { defaultRuleValues, differingKeys, isOfRules, serveKey } from '../rule-values.ts';
 import { comparable } from './diff.ts';
 import type { RuleStep } from './types.ts';
 
@@ -71,7 +71,7 @@ export function ruleChanges({ before, after }: RuleStep): readonly ValueChange[]
         (values): unknown => values[key] ?? defaultRuleValues[key],
       );
       const common = { key, secret: false, wasDefault: false, ofSite: true };
-      return Array.isArray(old) && Array.isArray(now)
+      return key !== serveKey && Array.isArray(old) && Array.isArray(now)
         ? itemChanges(old, now).map((item) => ({ ...common, ...item }))
         : [{ ...common, beforeJson: JSON.stringify(old), afterJson: JSON.stringify(now) }];
     });

@@ -171,3 +171,20 @@ describe('rules that name the predecessor of a site', () => {
     expect(nameUnder(rules, shop, 'new').app).toBe(app);
   });
 });
+
+it.each([{ predecessor: 'other' }, { successor: { site: 'other', services: [] } }])(
+  'calls the other site of a move directly, unless the rule names it (%j)',
+  (move) => {
+    const viaUnder = (cluster: string, site: string) =>
+      compileRules({
+        ...defaultRules,
+        import: [{ match: { cluster }, action: 'include', via: 'pool' }],
+        moves: { successions: new Map(), ...move },
+      }).importVerdict(blankService, site).via;
+    expect([viaUnder('*', 'other'), viaUnder('*', 'edge'), viaUnder('other', 'other')]).toEqual([
+      undefined,
+      'pool',
+      'pool',
+    ]);
+  },
+);

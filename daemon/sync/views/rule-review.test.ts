@@ -173,3 +173,16 @@ it.each([
     warns ? [{ kind: 'wider', index: 1, earlier: 0, value: 'payments' }] : [],
   );
 });
+
+it('says who may newly call through the pool, and who no longer, although no copy changes', () => {
+  const calledBy = (...calls: string[]): Partial<Rules> => ({
+    export: [{ match: { service: 'ledger' }, action: 'include', calls }],
+  });
+  const { effects, said } = review(calledBy('wuxi'), calledBy('shanghai', 'frankfrut'));
+  expect(said).toEqual([
+    'shanghai may call 1 service through the pool; ledger not allowed → allowed',
+    'wuxi may no longer call 1 service through the pool; ledger allowed → not allowed',
+  ]);
+  expect(effects.unchangedSites).toEqual(['frankfurt']);
+  expect(effects.warnings).toMatchObject([{ field: 'calls', suggestion: 'frankfurt' }]);
+});

@@ -1,6 +1,7 @@
 // What other rules would change: which site gains and loses which services, and which addresses change. Pure.
 
 import type {
+  CalledServices,
   RuleEffects,
   ServiceChanges,
   SiteEffect,
@@ -19,6 +20,7 @@ import {
   type ServiceKey,
 } from '../../model/service.ts';
 import type { Steps } from '../../support/steps.ts';
+import { admits } from '../rules/audience.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, compileRules, isOfferedTo, verdictOn } from '../rules/rules.ts';
@@ -27,6 +29,7 @@ import { ruleUses, ruleWarnings } from './rule-uses.ts';
 
 /** The longest list in an effect. */
 const maxListed = 1_000;
+const maxCalled = 50;
 /** Stands for the sites that join later: only `*` matches it. */
 const laterSite = '';
 
@@ -44,7 +47,7 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
   const other = compileRules({ ...rules, moves: inventory.rules.moves });
   const contentOf = memoised(({ sources, absence, unreachable }: RuleVerdict) =>
     JSON.stringify([
-      sources.map(({ name: _name, to: _to, except: _except, ...rest }) => rest),
+      sources.map(({ name: _name, to: _to, except: _except, calls: _calls, ...rest }) => rest),
       absence,
       unreachable,
     ]),
@@ -98,6 +101,7 @@ function* effectsElsewhere(
   const candidates = own.filter(
     ({ before, after, differs }) => differs || before.offeredTo?.join() !== after.offeredTo?.join(),
   );
+  const called = own.filter(({ before, after }) => (before.calls ?? after.calls) !== undefined);
   for (const site of [...sites, laterSite]) {
     yield;
     const goes = memoised(
@@ -110,15 +114,27 @@ function* effectsElsewhere(
         )
         .flatMap(namesOf),
     );
-    if (affected.size === 0) continue;
+    const mayCall = (verdict: RuleVerdict) => goes(verdict) && admits(verdict.calls ?? [], site);
+    const callsAllowed = namesIn(
+      called.filter((one) => mayCall(one.after) && !mayCall(one.before)),
+    );
+    const callsRevoked = namesIn(
+      called.filter((one) => mayCall(one.before) && !mayCall(one.after)),
+    );
+    if (affected.size === 0 && (callsAllowed ?? callsRevoked) === undefined) continue;
     // With the other versions of each name, which decide whether any instance is left.
     const related = own.filter((judged) => namesOf(judged).some((name) => affected.has(name)));
     const pattern = own
       .map(({ before, after }) => Number(goes(before)) * 2 + Number(goes(after)))
       .join('');
-    const effect =
+    const offered =
       computed.get(pattern) ?? (yield* summarise(compareOffers(related, goes, cluster), provided));
-    computed.set(pattern, effect);
+    computed.set(pattern, offered);
+    const effect = {
+      ...offered,
+      ...(callsAllowed && { callsAllowed }),
+      ...(callsRevoked && { callsRevoked }),
+    };
     const key = JSON.stringify(effect);
     const group = groups.get(key) ?? { sites: [], effect };
     groups.set(key, group);
@@ -131,6 +147,11 @@ function* effectsElsewhere(
       laterSites: members.includes(laterSite),
     }))
     .sort((a, b) => (b.losses?.instanceCount ?? 0) - (a.losses?.instanceCount ?? 0));
+}
+
+function namesIn(services: readonly Judged[]): CalledServices | undefined {
+  const names = [...new Set(services.map(({ subject }) => subject.service.name))].sort();
+  return names.length === 0 ? undefined : { names: names.slice(0, maxCalled), count: names.length };
 }
 
 /** Yields what one site is offered before and after, by exported name; `undefined` where other work may run. */
@@ -253,7 +274,9 @@ function listOf(
   };
 }
 
-function isChange({ losses, gains, addressCount, marked, unmarked }: SiteEffect): boolean {
+function isChange(effect: SiteEffect): boolean {
+  const { losses, gains, addressCount, marked, unmarked } = effect;
+  if ((effect.callsAllowed ?? effect.callsRevoked) !== undefined) return true;
   return (
     (losses?.serviceCount ?? 0) + (gains?.serviceCount ?? 0) + addressCount + marked + unmarked > 0
   );

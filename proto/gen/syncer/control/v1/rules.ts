@@ -77,6 +77,15 @@ export interface SiteEffect {
   /** Copies that would be marked out of service, or no longer. */
   marked: number;
   unmarked: number;
+  /** Services that these sites may newly call through the pool, or no longer. Absent: there are none. */
+  callsAllowed?: CalledServices | undefined;
+  callsRevoked?: CalledServices | undefined;
+}
+
+export interface CalledServices {
+  /** At most 50. */
+  names: string[];
+  count: number;
 }
 
 export interface ServiceChanges {
@@ -688,6 +697,8 @@ function createBaseSiteEffect(): SiteEffect {
     addressCount: 0,
     marked: 0,
     unmarked: 0,
+    callsAllowed: undefined,
+    callsRevoked: undefined,
   };
 }
 
@@ -719,6 +730,12 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     }
     if (message.unmarked !== 0) {
       writer.uint32(72).uint32(message.unmarked);
+    }
+    if (message.callsAllowed !== undefined) {
+      CalledServices.encode(message.callsAllowed, writer.uint32(82).fork()).join();
+    }
+    if (message.callsRevoked !== undefined) {
+      CalledServices.encode(message.callsRevoked, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -808,6 +825,22 @@ export const SiteEffect: MessageFns<SiteEffect> = {
             message.unmarked = reader.uint32();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.callsAllowed = CalledServices.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.callsRevoked = CalledServices.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -838,6 +871,79 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     message.addressCount = object.addressCount ?? 0;
     message.marked = object.marked ?? 0;
     message.unmarked = object.unmarked ?? 0;
+    message.callsAllowed = (object.callsAllowed !== undefined && object.callsAllowed !== null)
+      ? CalledServices.fromPartial(object.callsAllowed)
+      : undefined;
+    message.callsRevoked = (object.callsRevoked !== undefined && object.callsRevoked !== null)
+      ? CalledServices.fromPartial(object.callsRevoked)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseCalledServices(): CalledServices {
+  return { names: [], count: 0 };
+}
+
+export const CalledServices: MessageFns<CalledServices> = {
+  encode(message: CalledServices, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.count !== 0) {
+      writer.uint32(16).uint32(message.count);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CalledServices {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCalledServices();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.count = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<CalledServices>): CalledServices {
+    return CalledServices.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CalledServices>): CalledServices {
+    const message = createBaseCalledServices();
+    message.names = object.names?.map((e) => e) || [];
+    message.count = object.count ?? 0;
     return message;
   },
 };

@@ -1,0 +1,297 @@
+import { describe, expect, it, vi } from 'vitest';
+import { ExporterSession } from '../../mesh/replication/exporter-session.ts';
+import * as codec from '../../mesh/replication/frame-codec.ts';
+import type { ExporterFrame } from '../../mesh/replication/frames.ts';
+import { HeartbeatPolicy, type Liveness } from '../../mesh/replication/heartbeat-policy.ts';
+import { ImporterSession } from '../../mesh/replication/importer-session.ts';
+import { defaultLimits as limits } from '../../mesh/replication/limits.ts';
+import { newFigures } from '../../mesh/replication/stream-figures.ts';
+import type { GrantTable } from '../../model/calls.ts';
+import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
+import type { ExportSource, ImportSink } from '../../model/records.ts';
+import { defaultRules, type Rule, type Rules } from '../../model/rules.ts';
+import type { Instance } from '../../model/service.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { LocalView } from '../local/local-view.ts';
+import { canaryService } from '../measure/canary.ts';
+import { PeerState } from '../peers/peer-state.ts';
+import { compileRules } from '../rules/rules.ts';
+import { CallGrants, type DialFacts } from './call-grants.ts';
+import { Exporter } from './exporter.ts';
+import { FollowerLog } from './follower-log.ts';
+import { MirroredExports } from './mirrored-exports.ts';
+import { nullStore, OfferingLog } from './offers.ts';
+
+const allowing: Rule = { match: { service: 'orders' }, action: 'include', calls: ['b'] };
+const compiled = (rules: readonly Rule[], more?: Partial<Rules>) =>
+  compileRules({ ...defaultRules, export: rules, serve: ['10.0.0.0/24:80'], ...more });
+const facts: DialFacts = {
+  policy: { ownPorts: [{ from: 30_191, to: 30_191 }] },
+  resolved: new Map([
+    ['box', ['10.0.1.9']],
+    ['gone', []],
+  ]),
+  isStopped: false,
+};
+
+async function exportingSite(rules: readonly Rule[], leads = true) {
+  const log = new OfferingLog('a', nullStore);
+  await log.load(new Map());
+  const view = new LocalView();
+  const peers = { all: new Map<string, PeerState>(), withdrawn: false };
+  const state = {
+    cluster: 'a',
+    view,
+    peers,
+    rules: compiled(rules),
+    leads,
+    viewed: true,
+    isAnswering: true,
+  };
+  const exporter = new Exporter(log, view, state.rules);
+  const serve = vi.fn<(table: GrantTable) => void>();
+  const read = vi.fn<() => DialFacts | undefined>(() => facts);
+  const dialScope = { read, onChange: () => vi.fn() };
+  const grants = new CallGrants({ state, log, gateway: { serve }, dialScope, changed: vi.fn() });
+  if (!leads) exporter.follow();
+  exporter.condition({ state: 'answering' }, 1);
+  for (const site of ['b', 'c']) log.offerFor(site);
+  /** An instance has its address as its id. */
+  const register = (serviceId: string, added: string[], removed: string[] = []): void => {
+    const instances = added.map((instanceId): Instance => ({
+      serviceId,
+      instanceId,
+      endpoints: [`rest://${instanceId}`],
+      hostName: 'host',
+      status: 'UP',
+      properties: {},
+      version: '',
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
+    }));
+    const service = { ...canaryService, serviceId, name: serviceId };
+    const removedInstances = removed.map((instanceId) => ({
+      ...service,
+      instanceId,
+      proof: 'tombstone' as const,
+    }));
+    const change = {
+      services: [service],
+      instances,
+      removedInstances,
+      removedServices: [],
+      seenAtMs: 1,
+    };
+    view.apply(change);
+    grants.viewChanged(change);
+    exporter.changed(change);
+    grants.update();
+  };
+  const setRules = (...given: Parameters<typeof compiled>): void => {
+    state.rules = compiled(...given);
+    exporter.setRules(state.rules, 2);
+    grants.update();
+  };
+  const table = () => serve.mock.lastCall?.[0];
+  const granted = () => table()?.grants.map(({ sites, host }) => `${sites.join()} ${host}`);
+  return { log, peers, grants, serve, read, register, setRules, table, granted };
+}
+
+function importingSite(clock: VirtualClock) {
+  const site = { rules: compiled([], { import: [{ match: {}, action: 'include', via: 'pool' }] }) };
+  const lag = { windowSeconds: 0, samples: 0 } as ImportReport['lag'];
+  const serviceChanged = vi.fn();
+  const peer = new PeerState('a', undefined, clock, {
+    serviceChanged,
+    peerChanged: vi.fn(),
+    reportTo: ({ calls }) => ({ copies: 0, paused: false, lag, ...calls.request(site.rules) }),
+  });
+  return Object.assign(site, { peer, serviceChanged });
+}
+
+/** Returns the frames of the exporter, as they are sent. */
+function connect(
+  clock: VirtualClock,
+  source: ExportSource,
+  sink: ImportSink,
+  cluster = 'b',
+  liveness: Liveness = 'transport',
+) {
+  const frames: ExporterFrame[] = [];
+  const policy = new HeartbeatPolicy(liveness, limits, () => 1);
+  const common = { clock, limits, policy, node: 'n', registry: '', via: 'pull' } as const;
+  const exporter: ExporterSession = new ExporterSession({
+    ...common,
+    source,
+    figures: newFigures(),
+    admit: () => undefined,
+    port: {
+      end: vi.fn(),
+      send(frame) {
+        frames.push(frame);
+        const bytes = codec.encodeExporterFrame(frame);
+        clock.after(1, () => importer.receive(codec.decodeExporterFrame(bytes)));
+        return true;
+      },
+    },
+  });
+  const importer = new ImporterSession({
+    ...common,
+    sink,
+    cluster,
+    wantedRegistry: '',
+    figures: newFigures(),
+    port: {
+      end: vi.fn(),
+      send(frame) {
+        const bytes = codec.encodeImporterFrame(frame);
+        clock.after(1, () => exporter.receive(codec.decodeImporterFrame(bytes)));
+      },
+    },
+  });
+  exporter.start();
+  importer.start();
+  clock.advance(5_000);
+  return frames;
+}
+
+describe('grants', () => {
+  it('cost a site without calls nothing', async () => {
+    const { register, serve, read, log, granted } = await exportingSite([]);
+    register('orders', ['10.0.0.1:80']);
+    expect([granted(), serve.mock.calls.length, read.mock.calls]).toEqual([[], 1, []]);
+    expect(log.offerFor('b').health).not.toHaveProperty('calls');
+  });
+
+  it('have what goes to the site, at its registered address, before a stream hears of it', async () => {
+    const { register, granted, log, serve } = await exportingSite([
+      { match: { address: '10.0.0.2' }, action: 'exclude' },
+      { ...allowing, calls: true, to: ['b'], endpoints: [{ from: '10.0.', to: '10.9.' }] },
+    ]);
+    const seen: unknown[] = [];
+    log.offerFor('b').onChange(() => seen.push(granted()));
+    register('orders', ['10.0.0.1:80', '10.0.0.2:80']);
+    register('ledger', ['10.0.0.3:80']);
+    expect(seen[0]).toEqual(['b 10.0.0.1']);
+    expect(serve).toHaveBeenCalledOnce();
+    expect(log.offerFor('c').health).not.toHaveProperty('calls');
+  });
+
+  it('keep their hash through a deregistration, and change it with calls.serve', async () => {
+    const { register, granted, table, setRules } = await exportingSite([allowing]);
+    register('orders', ['10.0.0.1:80']);
+    const hash = table()?.rulesHash;
+    register('orders', [], ['10.0.0.1:80']);
+    expect([granted(), table()?.rulesHash]).toEqual([[], hash]);
+    setRules([allowing], { serve: [] });
+    expect(table()?.rulesHash).not.toBe(hash);
+  });
+
+  it('wait for the dial policy, and end while the syncer is a duplicate or withdrawn', async () => {
+    const { register, granted, read, grants, peers } = await exportingSite([allowing]);
+    const grantedWith = (found: DialFacts) => {
+      read.mockReturnValue(found);
+      grants.review();
+      return granted();
+    };
+    read.mockReturnValue(undefined);
+    register('orders', ['10.0.0.1:80']);
+    expect([granted(), grants.answerTo('b')?.isRepeated]).toEqual([undefined, true]);
+    expect(grantedWith({ ...facts, isStopped: true })).toEqual([]);
+    expect(grantedWith(facts)).toEqual(['b 10.0.0.1']);
+    peers.withdrawn = true;
+    expect(grantedWith(facts)).toEqual([]);
+  });
+
+  it.each([['old'], ['c*']])('do not pass to a successor by %s', async (pattern) => {
+    const { register, granted, setRules } = await exportingSite([]);
+    register('orders', ['10.0.0.1:80']);
+    const successions = new Map([['c', { predecessors: ['old'], isProven: true }]]);
+    setRules([{ ...allowing, calls: [pattern] }], { moves: { successions } });
+    expect(granted()).toEqual([]);
+  });
+
+  it('follow the leader at a follower, and its own registry once it has lost the leader', async () => {
+    const clock = new VirtualClock();
+    const leader = await exportingSite([allowing]);
+    const follower = await exportingSite([allowing], false);
+    const sink = new FollowerLog(follower.log, () => true, clock);
+    leader.register('orders', ['10.0.0.1:80']);
+    connect(clock, leader.log, sink, 'a');
+    leader.register('orders', ['10.0.0.2:80']);
+    clock.advance(10);
+    expect(follower.table()).toEqual(leader.table());
+    follower.register('orders', ['10.0.0.2:80']);
+    sink.link('silent', '');
+    expect(follower.granted()).toEqual(['b 10.0.0.2']);
+  });
+});
+
+describe('consent', () => {
+  it('lists a request with what calls.serve lacks, but no service that the site does not get', async () => {
+    const { register, grants } = await exportingSite([
+      { match: { service: 'ledger' }, action: 'include', to: ['c'] },
+    ]);
+    register('orders', ['10.0.0.1:80', '10.0.0.1:81', '127.0.0.1:30191', 'box:80', 'gone:80']);
+    register('ledger', ['10.0.2.1:80']);
+    grants.requested('b', ['orders', 'ledger'].map(serviceDigest));
+    expect(grants.requests()).toMatchObject([
+      {
+        site: 'b',
+        services: [{ service: { name: 'orders' }, isRequested: true, isAllowed: false }],
+        missingServe: ['10.0.0.1:81', '10.0.1.9:80'],
+        forbidden: ['127.0.0.1:30191'],
+      },
+    ]);
+  });
+
+  it.each(['transport', 'heartbeats'] as const)(
+    'is requested, given and revoked (%s)',
+    async (liveness) => {
+      const clock = new VirtualClock();
+      const [a, b] = [await exportingSite([]), importingSite(clock)];
+      const ids = ['10.0.0.1:80', '10.0.0.1:22', '127.0.0.1:30191'];
+      const consent = () => ids.map((id) => b.peer.callConsent('orders', id));
+      a.register('orders', ids);
+      expect(consent()[0]).toBe('unknown');
+      const frames = connect(clock, a.log, b.peer, 'b', liveness);
+      expect([consent()[0], a.grants.requests().length]).toEqual(['not-allowed', 1]);
+
+      a.setRules([{ ...allowing, match: {} }]);
+      clock.advance(1);
+      frames.length = 0;
+      a.register('orders', ['10.0.0.7:80']);
+      clock.advance(10_000);
+      expect(consent()).toEqual(['allowed', 'not-listed', 'forbidden']);
+      const beats = frames.filter((frame) => frame.type === 'heartbeat');
+      expect(new Set(beats.map(({ health }) => health.calls?.isRepeated))).toEqual(new Set([true]));
+
+      b.serviceChanged.mockImplementation(() => b.peer.callConsent('ledger', '10.0.0.8:80'));
+      a.register('ledger', ['10.0.0.8:80']);
+      clock.advance(1);
+      expect(b.serviceChanged).toHaveLastReturnedWith('allowed');
+
+      a.setRules([]);
+      b.rules = compiled([]);
+      clock.advance(5_000);
+      expect([consent()[0], a.grants.requests(), a.granted()]).toEqual(['not-allowed', [], []]);
+    },
+  );
+
+  it.each([
+    ['mirror', 'mirrored'],
+    ['heartbeats', 'unsupported'],
+  ] as const)('is not passed on by an exporter without calls (%s)', async (liveness, consent) => {
+    const clock = new VirtualClock();
+    const [a, b, c] = [await exportingSite([allowing]), importingSite(clock), importingSite(clock)];
+    const mirror = new MirroredExports(clock);
+    a.register('orders', ['10.0.0.1:80']);
+    connect(clock, a.log, mirror.keep(b.peer));
+    connect(clock, mirror.of('a')!, c.peer, 'c', liveness);
+    expect([b, c].map(({ peer }) => peer.callConsent('orders', '10.0.0.1:80'))).toEqual([
+      'allowed',
+      consent,
+    ]);
+    expect(c.peer.health).not.toHaveProperty('calls');
+  });
+});
