@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readConfigText, thisMachine } from '../../config/machine.ts';
 import { configOf, loadChecked } from '../load-checked.ts';
-import { secondEdits, secondSettings } from './second-settings.ts';
+import { secondEdits, secondSettings, type FirstDaemon } from './second-settings.ts';
 
 it('lets the new site name the move, and listen where the first daemon does', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-second-'));
@@ -23,5 +23,16 @@ it('lets the new site name the move, and listen where the first daemon does', as
     move: { from: 'old', to: 'new' },
     gossip: { bind: local },
     rpc: { bind: local },
+  });
+  expect(JSON.stringify(await secondEdits(first, 'new'))).not.toContain('calls');
+
+  const values = Object.entries({
+    'rules.import': [{ action: 'include', via: 'pool' }],
+    'calls.serve': ['10.0.0.1:80'],
+  }).map(([key, value]) => ({ key, value, source: 'file' }) as FirstDaemon['values'][number]);
+  const withCalls = secondSettings(input, dataDir, await secondEdits({ ...first, values }, 'new'));
+  expect(withCalls.config.calls).toMatchObject({
+    serve: ['10.0.0.1:80'],
+    ports: { from: 22_000, to: 22_999 },
   });
 });

@@ -187,6 +187,16 @@ describe('grants', () => {
     expect(table()?.rulesHash).not.toBe(hash);
   });
 
+  it('return with a record that the registry confirms late', async () => {
+    const { register, granted, log, grants } = await exportingSite([allowing]);
+    register('orders', ['10.0.0.1:80']);
+    log.markUnconfirmed(['i/orders/10.0.0.1:80']);
+    grants.requested('b', [1]);
+    expect(granted()).toEqual([]);
+    register('orders', ['10.0.0.1:80']);
+    expect(granted()).toEqual(['b 10.0.0.1']);
+  });
+
   it('wait for the dial policy, and end while the syncer is a duplicate or withdrawn', async () => {
     const { register, granted, read, grants, peers } = await exportingSite([allowing]);
     const grantedWith = (found: DialFacts) => {

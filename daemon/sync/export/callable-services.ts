@@ -39,6 +39,7 @@ export class CallableServices {
   readonly #selected = new Map<string, CallableService>();
   /** The keys of all records, by service id. */
   readonly #keys = new Map<string, Set<string>>();
+  #size = 0;
   readonly #dirty = new Set<string>();
   #at: Position | undefined;
 
@@ -70,23 +71,29 @@ export class CallableServices {
   }
 
   #followLog(): void {
-    const { epoch, revision } = this.#log;
-    if (this.#at?.epoch === epoch && this.#at.revision === revision) return;
-    const entries = this.#at && this.#log.since(this.#at, Infinity);
+    const { epoch, revision, size } = this.#log;
+    const isCurrent = this.#at?.epoch === epoch && this.#at.revision === revision;
+    const entries = isCurrent ? [] : this.#at && this.#log.since(this.#at, Infinity);
     this.#at = { epoch, revision };
-    if (entries === undefined) {
-      this.#keys.clear();
-      for (const serviceId of this.#selected.keys()) this.#dirty.add(serviceId);
-    }
-    for (const { key } of entries ?? this.#log.records()) {
-      const { serviceId = '' } = splitRecordKey(key) ?? {};
-      const keys = this.#keys.get(serviceId) ?? new Set();
-      if (this.#log.record(key) === undefined) keys.delete(key);
-      else keys.add(key);
-      if (keys.size === 0) this.#keys.delete(serviceId);
-      else this.#keys.set(serviceId, keys);
-      this.#dirty.add(serviceId);
-    }
+    for (const { key } of entries ?? []) this.#index(key);
+    // A record of the last run that the registry shows again keeps its revision, so no entry tells of it.
+    if (entries !== undefined && this.#size === size) return;
+    this.#keys.clear();
+    this.#size = 0;
+    for (const serviceId of this.#selected.keys()) this.#dirty.add(serviceId);
+    for (const { key } of this.#log.records()) this.#index(key);
+  }
+
+  #index(key: string): void {
+    const { serviceId = '' } = splitRecordKey(key) ?? {};
+    const keys = this.#keys.get(serviceId) ?? new Set();
+    const before = keys.size;
+    if (this.#log.record(key) === undefined) keys.delete(key);
+    else keys.add(key);
+    this.#size += keys.size - before;
+    if (keys.size === 0) this.#keys.delete(serviceId);
+    else this.#keys.set(serviceId, keys);
+    this.#dirty.add(serviceId);
   }
 
   #read(serviceId: string): CallableService | undefined {
