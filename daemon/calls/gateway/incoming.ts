@@ -89,7 +89,7 @@ export class Incoming {
     if (stream.closed || stream.destroyed) reset(socket);
     else if (result === 'connected' && !isTrial) {
       stream.respond();
-      splice(socket, stream, counter, session.received);
+      splice(socket, stream, counter, session);
     } else {
       socket.destroy();
       const answer = result === 'connected' ? {} : { ':status': 502, [headers.failure]: result };

@@ -104,7 +104,7 @@ export class Outgoing {
     }
     // The consumer's first bytes do not wait for the answer, which saves a round trip.
     const stream = request(session, {}, target, settle);
-    if (stream !== undefined) splice(socket, stream, counter, session.received);
+    if (stream !== undefined) splice(socket, stream, counter, session);
   }
 
   #pathTo(site: string): Path {

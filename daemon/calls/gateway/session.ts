@@ -1,7 +1,8 @@
 // What both ends of an HTTP/2 session do: notice silence, size the window, and bound the memory.
 
 import type { Http2Session, Http2Stream, ServerOptions } from 'node:http2';
-import type { TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
+import { keepReading } from './socket-handle.ts';
 import { aborted, ignore } from './splice.ts';
 import { ReceiveWindow } from './window.ts';
 
@@ -21,6 +22,8 @@ export const sessionOptions = {
   streamResetRate: 100_000,
 } as const satisfies ServerOptions;
 
+/** How long a pending write may hold up reading. */
+const maxUnreadMs = 10;
 const pingSeconds = 5;
 /** Both sides ping, so two messages are overdue by then. */
 const maxSilentSeconds = 9;
@@ -31,12 +34,17 @@ export class Session<Http2 extends Http2Session> {
   readonly http2: Http2;
   readonly #streams = new Set<Http2Stream>();
   readonly #window = new ReceiveWindow();
+  readonly #socket: Socket;
+  #sentAtMs = 0;
+  #isWatching = false;
 
-  constructor(http2: Http2, socket: TLSSocket) {
+  constructor(http2: Http2, socket: Socket) {
     this.http2 = http2;
+    this.#socket = socket;
     let [seconds, heardAt, bytesRead] = [0, 0, 0];
     // It counts ticks, so that a pause of this process is not taken for silence.
     const timer = setInterval(() => {
+      keepReading(socket);
       if (socket.bytesRead > bytesRead) {
         [heardAt, bytesRead] = [seconds, socket.bytesRead];
         this.#limitUnread();
@@ -66,11 +74,23 @@ export class Session<Http2 extends Http2Session> {
     stream.on('error', ignore).on('close', () => this.#streams.delete(stream));
   }
 
-  readonly received = (bytes: number): void => {
+  sent(): void {
+    this.#sentAtMs = performance.now();
+    if (!this.#isWatching) this.#watchWrites();
+  }
+
+  received(bytes: number): void {
     if (this.#window.received(bytes, performance.now()) && !this.http2.destroyed) {
       this.http2.setLocalWindowSize(this.#window.bytes);
     }
-  };
+  }
+
+  /** What was sent may still wait for the window, and fill the socket later. */
+  #watchWrites(): void {
+    keepReading(this.#socket);
+    this.#isWatching = performance.now() - this.#sentAtMs < 1_000;
+    if (this.#isWatching) setTimeout(() => this.#watchWrites(), maxUnreadMs);
+  }
 
   #limitUnread(): void {
     const waiting = [...this.#streams].filter(({ readableLength }) => readableLength > 0);

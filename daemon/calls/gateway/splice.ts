@@ -1,11 +1,10 @@
 // Copies the bytes of a call. An end arrives as an end, and any failure as a reset, so that a cut answer never looks whole.
 
-import { readSync } from 'node:fs';
 import type { Http2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { errorCode } from '../../../proto/error-message.ts';
+import { wasReset } from './socket-handle.ts';
 import type { Counter } from './traffic.ts';
 
 /** For consumers and instances. Without keep-alive, a machine that was switched off would hold its calls for good. */
@@ -18,23 +17,25 @@ export const socketOptions = {
 
 /** Without an error, HTTP/2 would report a clean end. */
 export const aborted = new Error('the call was aborted');
-const oneByte = Buffer.alloc(1);
 
 export function ignore(): void {
   // The `close` that follows each error is handled instead.
 }
 
-/** Connects the socket of a consumer or an instance with its stream. `received` is told of the stream's data. */
+/** Connects the socket of a consumer or an instance with its stream. `session` is told of the data. */
 export function splice(
   socket: Socket,
   stream: Http2Stream,
   counter: Counter,
-  received: (bytes: number) => void,
+  session: { sent(): void; received(bytes: number): void },
 ): void {
-  copy(socket, stream, (bytes) => (counter.sentBytes += bytes));
+  copy(socket, stream, (bytes) => {
+    counter.sentBytes += bytes;
+    session.sent();
+  });
   copy(stream, socket, (bytes) => {
     counter.receivedBytes += bytes;
-    received(bytes);
+    session.received(bytes);
   });
   socket.on('end', () => (wasReset(socket) ? stream.destroy(aborted) : stream.end()));
   stream.on('end', () => {
@@ -77,14 +78,4 @@ function copy(from: Duplex, to: Duplex, count: (bytes: number) => unknown): void
   });
   to.on('drain', () => from.resume());
   from.resume();
-}
-
-/** On Unix, libuv reports an end if a reset arrives together with data. Only one more read shows the difference. */
-function wasReset(socket: Socket): boolean {
-  const fd = (Reflect.get(socket, '_handle') as { readonly fd: number } | null)?.fd ?? -1;
-  try {
-    return fd >= 0 && readSync(fd, oneByte) > 0;
-  } catch (error) {
-    return errorCode(error) === 'ECONNRESET';
-  }
 }
