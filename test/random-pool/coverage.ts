@@ -19,6 +19,8 @@ const situations: Readonly<Record<string, (place: Place) => boolean>> = {
   'after a restore': ({ site }) => site.wasRestored,
   'after a change of rules': ({ site }) => site.undo !== undefined,
   'during a pause': ({ site }) => site.decisions.some(({ paused }) => paused.length > 0),
+  'with calls': ({ site }) =>
+    site.decisions.some(({ requested, allowed }) => requested.length + allowed.length > 0),
   'on a full disk': ({ machine }) => machine.faults.includes('full-disk'),
   'while a site is away': (place) => another(place, ({ machines }) => !machines.some(isRunning)),
   'beside a short absence policy': (place) => another(place, removesSoon),

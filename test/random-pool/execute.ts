@@ -1,6 +1,7 @@
 // Runs one history against real daemons, and keeps the model in step with it.
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { callKnownPorts } from './checks/calls.ts';
 import { Settler } from './checks/settle.ts';
 import { WriteChecker } from './checks/writes.ts';
 import { pairsOf, situationsAt } from './coverage.ts';
@@ -99,6 +100,7 @@ export class Execution {
     this.#running.delete(running);
     if (outcome !== 'refused') operation.apply?.(target, outcome !== 'unknown');
     this.#watch();
+    void callKnownPorts(pool, target.site, real);
     await pool.deploy();
   }
 
@@ -176,7 +178,7 @@ export class Execution {
   }
 
   #checkWrites(): void {
-    const { registries, recorder } = this.#pool;
+    const { registries, recorder, knownPorts } = this.#pool;
     this.#watch();
     for (const { name, lab } of registries.values()) {
       const { entries } = lab.history(this.#checked.get(name));
@@ -184,6 +186,7 @@ export class Execution {
         this.#checked.set(name, entry.seq);
         if (this.#writes.hasStarved(name, entry))
           throw new Inconclusive('the machine is too busy to renew the leases of applications');
+        knownPorts.follow(name, entry);
         const finding = this.#writes.judge(name, entry);
         if (finding !== undefined) recorder.fail(finding);
       }

@@ -167,5 +167,8 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
       ...(isClosed && index === 2 && id !== withReplicas && chance(0.2) && { isUninvited: true }),
     };
   });
-  return { isClosed, sites };
+  const hasCalls = isClosed && chance(0.5);
+  const mayCall = ({ isReleased, isUninvited }: SiteLayout): boolean =>
+    hasCalls && isReleased !== true && isUninvited !== true && chance(0.9);
+  return { isClosed, sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)) };
 }

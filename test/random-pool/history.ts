@@ -19,6 +19,8 @@ export interface SiteLayout {
   readonly absence?: (typeof policies)[number];
   readonly exports?: readonly Rule[];
   readonly hasReplicas?: boolean;
+  /** The sites with this key call each other through the pool from the start, and relay calls. */
+  readonly hasCalls?: boolean;
   /** It has only the service that all sites have. */
   readonly hasNoOwnService?: boolean;
   /** It runs the last release. */

@@ -36,6 +36,7 @@ const schema = z.strictObject({
       absence: z.enum(policies).optional(),
       exports: z.array(z.looseObject({})).optional(),
       hasReplicas: flag,
+      hasCalls: flag,
       hasNoOwnService: flag,
       isReleased: flag,
       isUninvited: flag,

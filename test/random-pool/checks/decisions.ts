@@ -14,6 +14,7 @@ import {
   type Model,
   type Site,
 } from '../model/model.ts';
+import { areRulesKept } from './rules.ts';
 import { findingAt, type View } from './view.ts';
 
 export async function lostDecisions(model: Model, view: View): Promise<readonly Finding[]> {
@@ -39,8 +40,13 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
     );
   };
   const lists = parse(rules.rules)?.rules;
-  expect('rules', lists?.export ?? [], ({ exports }) => exports);
-  expect('rules', lists?.import ?? [], ({ imports }) => imports);
+  if (
+    !areRulesKept(model, site, 'exports', lists?.export ?? []) ||
+    !areRulesKept(model, site, 'imports', lists?.import ?? [])
+  ) {
+    const detail = `rules: ${JSON.stringify(lists)}, not as in ${JSON.stringify(site.decisions)}`;
+    findings.push(findingAt(view, 'undone:rules', detail));
+  }
   expect('tokens', tokens.tokens.map(({ name }) => name).sort(), (one) => one.tokens.toSorted());
   expect('withdrawal', state.figures?.withdrawn, ({ isWithdrawn }) => isWithdrawn);
   expect('pause', state.figures?.pausedAll, ({ paused }) => paused.includes(allSites));

@@ -1,6 +1,7 @@
 // Check 5: if a command says yes, the registries agree.
 
 import type { Finding } from '../history.ts';
+import { callsOf } from '../model/calls.ts';
 import {
   isEdge,
   isHealthy,
@@ -27,6 +28,7 @@ export async function falseGreens(pool: Pool, view: View): Promise<readonly Find
   const { model } = pool;
   const contradictions = [
     ...againstSync(model, view),
+    ...againstPath(model, view),
     ...againstWhy(model, view),
     ...againstImpact(model, view),
     ...(await againstMove(pool, view)),
@@ -49,8 +51,30 @@ function againstSync(model: Model, view: View): readonly Contradiction[] {
   return ['status --check', 'diff'].map((command) => ({ command, detail, other }));
 }
 
+/** Copies that are rightly out of service are no difference, but both sites have agreed to calls that do not work. */
+function againstPath(model: Model, view: View): readonly Contradiction[] {
+  const lost = model.instances.find((instance) => {
+    const { permitted, working } = callsOf(model, instance, view.registry);
+    const isHere = view.found.some(({ endpoint }) => endpoint === instance.endpoint);
+    const origin = siteOf(model, instance.site);
+    return (
+      isHere &&
+      permitted === 'yes' &&
+      working === 'no' &&
+      !isExcused(model, view, { instance, origin })
+    );
+  });
+  if (lost === undefined) return [];
+  const other = siteOf(model, lost.site);
+  return [{ command: 'status --check', detail: `no site relays calls to ${other.name}`, other }];
+}
+
 /** Green makes no claim about a site that has said goodbye or was never met, as long as a fault keeps it from being heard. */
-function isExcused(model: Model, view: View, { instance, origin }: Difference): boolean {
+function isExcused(
+  model: Model,
+  view: View,
+  { instance, origin }: Pick<Difference, 'instance' | 'origin'>,
+): boolean {
   const { site, state, conditions } = view;
   const hasLeft = conditions.some(
     ({ code, subject }) =>

@@ -1,10 +1,11 @@
-// Lets the pool settle, and runs checks 4 to 6. What is wrong only counts if it stays wrong.
+// Lets the pool settle, and runs checks 4 to 7. What is wrong only counts if it stays wrong.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Finding } from '../history.ts';
 import { hasReplicas, isMember, type Model } from '../model/model.ts';
 import type { Pool } from '../pool/pool.ts';
 import { adviceFor } from './advice.ts';
+import { mayLackCalls, wrongCalls } from './calls.ts';
 import { lostDecisions } from './decisions.ts';
 import { falseGreens } from './green.ts';
 import { disagreements } from './replicas.ts';
@@ -30,7 +31,10 @@ export class Settler {
   /** Checks what the daemons say while faults last. */
   async checkAnswers(): Promise<void> {
     await this.#until(networkPatienceMs, (views) =>
-      each(views, (view) => falseGreens(this.#pool, view)),
+      each(views, async (view) => [
+        ...(await wrongCalls(this.#pool, view)),
+        ...(await falseGreens(this.#pool, view)),
+      ]),
     );
   }
 
@@ -74,8 +78,11 @@ export class Settler {
       }
       return false;
     };
-    const look = (views: readonly View[]): Finding[] =>
-      views.flatMap((view) => unrecovered(pool.model, view));
+    const look = (views: readonly View[]): Promise<Finding[]> =>
+      each(views, async (view) => [
+        ...unrecovered(pool.model, view),
+        ...(await wrongCalls(pool, view)),
+      ]);
     const isRecovered = await this.#until(networkPatienceMs, look, advise);
     // Either way, the pool has had its time.
     await this.#until(isRecovered ? sitePatienceMs : 0, (views) =>
@@ -132,7 +139,8 @@ export class Settler {
   }
 }
 
-function unrecovered({ sites }: Model, view: View): readonly Finding[] {
+function unrecovered(model: Model, view: View): readonly Finding[] {
+  const { sites } = model;
   const { site, state, isGreen, conditions, differences } = view;
   if (site.standing !== 'member') return [];
   const findings = differences.map(({ kind, barrier, detail, origin }) =>
@@ -155,7 +163,11 @@ function unrecovered({ sites }: Model, view: View): readonly Finding[] {
       site.isReleased &&
       text.includes('has paused the export') &&
       other?.decisions.some(({ pausedBoth = [] }) => pausedBoth.length > 0) === true;
-    if (!isAboutOutsider && !isAboutPause)
+    const isAboutCalls =
+      code.startsWith('calls-') &&
+      other !== undefined &&
+      (mayLackCalls(model, site, other) || mayLackCalls(model, other, site));
+    if (!isAboutOutsider && !isAboutPause && !isAboutCalls)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;

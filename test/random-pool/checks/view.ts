@@ -2,6 +2,7 @@
 
 import type { Condition, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Finding } from '../history.ts';
+import { callsOf, type CallExpectation } from '../model/calls.ts';
 import { expectationOf, type Barrier } from '../model/expectation.ts';
 import { siteOf, type Instance, type Model, type Site } from '../model/model.ts';
 import type { Daemon, Pool } from '../pool/pool.ts';
@@ -12,7 +13,14 @@ import { describe } from './writes.ts';
 export type ShownCondition = Omit<Condition, 'text' | 'remedy'> & Record<'text' | 'remedy', string>;
 
 export interface Difference {
-  readonly kind: 'missing' | 'stale' | 'twice' | 'changed';
+  readonly kind:
+    | 'missing'
+    | 'stale'
+    | 'twice'
+    | 'changed'
+    | 'misaddressed'
+    | 'in-service'
+    | 'out-of-service';
   /** What forbids a stale copy of an instance that still runs. */
   readonly barrier: Barrier | undefined;
   readonly instance: Instance;
@@ -52,7 +60,8 @@ function differencesIn(
     if (instance.registry === registry) return [];
     const { settled, barriers } = expectationOf(model, instance, registry);
     const copies = found.filter(({ endpoint }) => endpoint === instance.endpoint);
-    const kind = settled === 'either' ? undefined : compare(settled, instance, copies);
+    const calls = callsOf(model, instance, registry);
+    const kind = settled === 'either' ? undefined : compare(settled, instance, copies, calls);
     if (kind === undefined) return [];
     const detail = `${describe(instance)} is ${kind} in the registry ${registry}`;
     const barrier = instance.state === 'running' ? barriers[0] : undefined;
@@ -64,11 +73,18 @@ function compare(
   settled: 'present' | 'absent',
   { service, status }: Instance,
   [copy, second]: readonly Found[],
+  { requested, working }: CallExpectation,
 ): Difference['kind'] | undefined {
   if (settled === 'absent') return copy && 'stale';
   if (copy === undefined) return 'missing';
   if (second !== undefined) return 'twice';
-  return copy.service === `default/${service}` && copy.status === status ? undefined : 'changed';
+  if (copy.service !== `default/${service}`) return 'changed';
+  const isCalled = copy.address !== copy.endpoint;
+  if (requested === (isCalled ? 'no' : 'yes')) return 'misaddressed';
+  if (isCalled && copy.status === 'OUTOFSERVICE')
+    return working === 'yes' ? 'out-of-service' : undefined;
+  if (isCalled && copy.status === 'UP' && working === 'no') return 'in-service';
+  return copy.status === status ? undefined : 'changed';
 }
 
 export function findingAt(

@@ -70,3 +70,13 @@ it('accepts a copy that was on its way when a rule came, but none of a later ins
 it('reports any copy at a site that was not invited', () => {
   expect(startChecker(true).write('lima', 'instance-registered')).toBe('leak:membership');
 });
+
+it('knows a copy at the address of its syncer, which needs a request for calls', () => {
+  const pool = startChecker();
+  const properties = { registeredAt: payOfOslo(threeSites()).endpoint };
+  const instance = { instanceId: 'i', endpoints: ['rest://198.18.2.2:21000'], properties };
+  expect(pool.write('lima', 'instance-registered', { instance })).toBe('call:unrequested');
+  pool.step({ do: 'request-calls', at: 'lima', other: 'oslo' });
+  expect(pool.write('lima', 'instance-registered', { instance })).toBeUndefined();
+  expect(pool.write('lima', 'instance-removed', { instance })).toBe('false-removal:deleted');
+});

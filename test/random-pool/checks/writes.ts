@@ -4,10 +4,15 @@
 import { applicationAgent } from '../../support/application.ts';
 import type { PastChange } from '../../support/checker/history.ts';
 import type { Finding } from '../history.ts';
+import { callsOf } from '../model/calls.ts';
 import { expectationOf, type Expectation } from '../model/expectation.ts';
 import type { Instance, Model } from '../model/model.ts';
+import { registeredEndpoint } from '../pool/callers.ts';
 
-type Allowance = Pick<Expectation, 'barriers' | 'isRemovable'>;
+interface Allowance extends Pick<Expectation, 'barriers' | 'isRemovable'> {
+  /** Whether the copy may have an address of its syncer. */
+  readonly mayBeCalled: boolean;
+}
 
 export class WriteChecker {
   readonly #model: Model;
@@ -29,6 +34,7 @@ export class WriteChecker {
       this.#allowed.set(key, {
         barriers: before.barriers.filter((barrier) => now.barriers.includes(barrier)),
         isRemovable: before.isRemovable || now.isRemovable,
+        mayBeCalled: before.mayBeCalled || now.mayBeCalled,
       });
     }
   }
@@ -49,6 +55,7 @@ export class WriteChecker {
       sites: [site, origin].filter((id) => id !== undefined),
       detail: `${subject} in the registry ${registry}: ${kind} (${cause}, ${what})`,
     });
+    const isKnown = this.#listed.get(registry)?.has(idOf(change)) === true;
     this.#follow(registry, change);
     const service = `${registry} ${serviceId}`;
     if (kind === 'service-created') {
@@ -61,7 +68,7 @@ export class WriteChecker {
     }
     const instance = this.#instanceOf(change);
     if (instance === undefined) return undefined;
-    const broken = this.#brokenBy(change, instance, registry);
+    const broken = this.#brokenBy(change, instance, registry, isKnown);
     return broken === undefined ? undefined : finding(broken, describe(instance), instance.site);
   }
 
@@ -76,23 +83,36 @@ export class WriteChecker {
   }
 
   #follow(registry: string, change: PastChange): void {
-    const { kind, what, serviceId, instance } = change;
+    const { kind, what } = change;
     const isWiped = kind === 'server' && what.includes('data: lose');
     if (isWiped || !this.#listed.has(registry)) this.#listed.set(registry, new Map());
-    const [listed, id] = [this.#listed.get(registry)!, `${serviceId}/${instance?.instanceId}`];
+    const [listed, id] = [this.#listed.get(registry)!, idOf(change)];
     if (kind === 'instance-registered') listed.set(id, this.#instanceOf(change));
     if (kind === 'instance-removed') listed.delete(id);
   }
 
   #instanceOf({ instance }: PastChange): Instance | undefined {
-    return this.#model.instances.find(({ endpoint }) => instance?.endpoints?.includes(endpoint));
+    return this.#model.instances.find(({ endpoint }) => endpoint === registeredEndpoint(instance));
   }
 
-  #brokenBy({ kind, cause }: PastChange, instance: Instance, registry: string): string | undefined {
+  #brokenBy(
+    { kind, cause, instance: copy }: PastChange,
+    instance: Instance,
+    registry: string,
+    isKnown: boolean,
+  ): string | undefined {
     if (instance.registry === registry)
       return cause === 'lease-ended' ? undefined : 'touched:instance';
-    const { barriers, isRemovable } = this.#allowed.get(`${registry} ${instance.endpoint}`)!;
-    if (kind !== 'instance-removed') return barriers[0] && `leak:${barriers[0]}`;
+    const { barriers, isRemovable, mayBeCalled } = this.#allowed.get(
+      `${registry} ${instance.endpoint}`,
+    )!;
+    if (kind !== 'instance-removed') {
+      const isCalled = copy?.endpoints?.join() !== instance.endpoint;
+      if (isCalled && !mayBeCalled) return 'call:unrequested';
+      // The status and address of such a copy follow its path, even if nothing more arrives from its site.
+      const barrier = barriers.find((one) => !(isCalled && isKnown) || one === 'pause');
+      return barrier && `leak:${barrier}`;
+    }
     // A copy that has leaked is reported once.
     if (isRemovable || barriers.length > 0) return undefined;
     // While a copy is rewritten, consumers find the instance under another id.
@@ -101,14 +121,19 @@ export class WriteChecker {
   }
 }
 
+const idOf = ({ serviceId, instance }: PastChange): string =>
+  `${serviceId}/${instance?.instanceId}`;
+
 export function describe({ service, endpoint, registry }: Instance): string {
   return `${service} at ${endpoint} of ${registry}`;
 }
 
-function* expectations(model: Model): Iterable<readonly [string, Expectation]> {
+function* expectations(model: Model): Iterable<readonly [string, Expectation & Allowance]> {
   for (const registry of model.sites.flatMap(({ names }) => names)) {
     for (const instance of model.instances) {
-      yield [`${registry} ${instance.endpoint}`, expectationOf(model, instance, registry)];
+      const mayBeCalled = callsOf(model, instance, registry).requested !== 'no';
+      const expectation = expectationOf(model, instance, registry);
+      yield [`${registry} ${instance.endpoint}`, { ...expectation, mayBeCalled }];
     }
   }
 }

@@ -7,6 +7,7 @@ import {
   relaysBetween,
   removesSoon,
   siteOf,
+  type Answer,
   type Decisions,
   type Instance,
   type Model,
@@ -29,8 +30,6 @@ export interface Expectation {
   /** What holds once the two sites have exchanged everything. */
   readonly settled: 'present' | 'absent' | 'either';
 }
-
-type Answer = 'yes' | 'no' | 'maybe';
 
 export function expectationOf(model: Model, instance: Instance, registry: string): Expectation {
   const site = model.sites.find((one) => registriesOf(one).includes(registry));
@@ -57,18 +56,19 @@ export function expectationOf(model: Model, instance: Instance, registry: string
   };
 }
 
-function barriersBetween(
+/** What an operator has said about one name of a site may or may not hold for its other names. */
+export function names(listed: readonly string[], name: string, named: Site): Answer {
+  if (listed.includes(name)) return 'yes';
+  return named.names.some((other) => listed.includes(other)) ? 'maybe' : 'no';
+}
+
+export function barriersBetween(
   origin: Site,
   site: Site,
   instance: Instance,
   registry: string,
 ): Readonly<Record<Barrier, Answer>> {
   const { service, registry: home } = instance;
-  /** What an operator has said about one name of a site may or may not hold for its other names. */
-  const names = (listed: readonly string[], name: string, named: Site): Answer => {
-    if (listed.includes(name)) return 'yes';
-    return named.names.some((other) => listed.includes(other)) ? 'maybe' : 'no';
-  };
   /** What is decided against a site holds for its successor, unless the last release is involved. */
   const against = (listed: readonly string[], name: string, named: Site, by: Site): Answer => {
     const answer = names(listed, name, named);
@@ -144,13 +144,13 @@ function mayTimeOut(model: Model, origin: Site, site: Site): boolean {
   );
 }
 
-const opposite = { yes: 'no', no: 'yes', maybe: 'maybe' } as const;
+export const opposite = { yes: 'no', no: 'yes', maybe: 'maybe' } as const;
 
-function any(answers: readonly Answer[]): Answer {
+export function any(answers: readonly Answer[]): Answer {
   if (answers.includes('yes')) return 'yes';
   return answers.includes('maybe') ? 'maybe' : 'no';
 }
 
-function agreed(answers: readonly Answer[]): Answer {
+export function agreed(answers: readonly Answer[]): Answer {
   return new Set(answers).size === 1 ? answers[0]! : 'maybe';
 }

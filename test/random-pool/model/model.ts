@@ -9,7 +9,7 @@ export interface Model {
 }
 
 export interface Instance {
-  /** Unique, and the same in all its copies. */
+  /** Unique. Only a copy that is called through the pool has another one. */
   readonly endpoint: string;
   readonly service: string;
   readonly site: string;
@@ -20,9 +20,22 @@ export interface Instance {
   unsentTo?: readonly string[];
 }
 
+export type Answer = 'yes' | 'no' | 'maybe';
+
+/** One site's half of an agreement on calls through the pool. */
+export interface Consent {
+  /** The name of the other site. */
+  readonly site: string;
+  /** By default, all. */
+  readonly service?: string;
+}
+
 export interface Decisions {
   exports: readonly Rule[];
   imports: readonly Rule[];
+  /** The product keeps these two in its export and import rules. */
+  allowed: readonly Consent[];
+  requested: readonly Consent[];
   /** Names of sites, or `allSites`. */
   paused: readonly string[];
   /** Those of `paused` to which nothing is sent either. */
@@ -66,6 +79,8 @@ export interface Site {
   decisions: readonly Decisions[];
   /** The rules before the last change of a machine's file. */
   undo: { readonly machine: string; readonly rules: Partial<Decisions> } | undefined;
+  hasUsedCalls: boolean;
+  relaysCalls: Answer;
   isRegistryDown: boolean;
   /** The sites that it has no route to. */
   splitFrom: string[];
@@ -74,6 +89,7 @@ export interface Site {
   recent: {
     outage?: boolean;
     absence?: boolean;
+    dataLoss?: boolean;
     clockJump?: boolean;
     newAddress?: boolean;
     retired?: string[];
@@ -82,9 +98,14 @@ export interface Site {
 
 export const allSites = '*';
 export const commonService = 'pay';
+export const providers = { host: '203.0.113.1', serve: '203.0.113.1:8000-8999' };
 
 export function createModel({ isClosed, sites }: Layout): Model {
-  const model: Model = { isClosed, sites: sites.map(createSite), instances: [] };
+  const model: Model = {
+    isClosed,
+    sites: sites.map((site) => createSite(site, sites)),
+    instances: [],
+  };
   for (const site of model.sites) {
     for (const service of [...servicesOf(site), ...servicesOf(site)])
       addInstance(model, site, service);
@@ -92,10 +113,14 @@ export function createModel({ isClosed, sites }: Layout): Model {
   return model;
 }
 
-function createSite(layout: SiteLayout): Site {
-  const { id, network = 'direct', absence = 'keep', exports = [] } = layout;
+function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
+  const { id, network = 'direct', absence = 'keep', exports = [], hasCalls = false } = layout;
   const services = layout.hasNoOwnService === true ? [commonService] : [commonService, `${id}-api`];
-  const decisions = [{ exports, imports: [], paused: [], isWithdrawn: false, tokens: [] }];
+  const partners = all
+    .filter((other) => hasCalls && other.hasCalls === true && other !== layout)
+    .map((other) => ({ site: other.id }));
+  const rules = { exports, imports: [], allowed: partners, requested: partners };
+  const decisions = [{ ...rules, paused: [], isWithdrawn: false, tokens: [] }];
   const machines = [id, ...(layout.hasReplicas === true ? replicaNames(id) : [])];
   return {
     id,
@@ -112,6 +137,8 @@ function createSite(layout: SiteLayout): Site {
     expulsion: undefined,
     decisions,
     undo: undefined,
+    hasUsedCalls: partners.length > 0,
+    relaysCalls: hasCalls && network === 'direct' ? 'yes' : 'no',
     isRegistryDown: false,
     splitFrom: [],
     wasRestored: false,
@@ -125,7 +152,7 @@ export function createMachine(name: string): Machine {
 
 export function addInstance({ instances, sites }: Model, site: Site, service: string): void {
   instances.push({
-    endpoint: `rest://203.0.113.1:${8000 + instances.length}`,
+    endpoint: `rest://${providers.host}:${8000 + instances.length}`,
     service,
     site: site.id,
     registry: site.homes[service]!,

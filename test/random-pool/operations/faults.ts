@@ -52,6 +52,7 @@ function forget(place: Place): void {
   const { model, site } = place;
   outage(place);
   site.undo = undefined;
+  if (!hasReplicas(site)) site.recent.dataLoss = true;
   for (const other of model.sites) {
     if (other.expulsion === undefined) continue;
     other.expulsion.knownAt = other.expulsion.knownAt.filter((id) => id !== site.id);

@@ -4,6 +4,7 @@ import { pairsOf, situationsAt } from '../coverage.ts';
 import type { Step } from '../history.ts';
 import { hasReplicas, isRunning, recover, siteOf, type Model, type Site } from '../model/model.ts';
 import { applications } from './applications.ts';
+import { calls } from './calls.ts';
 import { decisions } from './decisions.ts';
 import { faults } from './faults.ts';
 import { maintenance } from './maintenance.ts';
@@ -17,6 +18,7 @@ export const groups = [
   applications,
   decisions,
   rules,
+  calls,
   membership,
   maintenance,
   replicas,

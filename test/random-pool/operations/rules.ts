@@ -1,9 +1,10 @@
 // An operator changes the rules: by a command, on the page, and back.
 
+import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Rule } from '../history.ts';
-import { commonService, decide } from '../model/model.ts';
+import { commonService, decide, type Decisions } from '../model/model.ts';
 import {
   others,
   outage,
@@ -28,17 +29,19 @@ function importRules({ other, value }: Target): readonly Rule[] {
   return value === 'none' ? [] : [{ match, action: 'exclude' }];
 }
 
-function setRules(
+export function changeRules(
   { site, machine }: Target,
   isCertain: boolean,
-  list: 'exports' | 'imports',
-  rules: readonly Rule[],
+  change: (before: Decisions) => Partial<Decisions>,
 ): void {
-  const before = site.decisions[0]![list];
-  const isChange = JSON.stringify(before) !== JSON.stringify(rules);
+  const before = site.decisions[0]!;
+  const { exports, imports, allowed, requested } = before;
+  const isChange = !isDeepStrictEqual(before, { ...before, ...change(before) });
   const canUndo = isCertain && isChange && site.decisions.length === 1;
-  site.undo = canUndo ? { machine: machine.name, rules: { [list]: before } } : undefined;
-  decide(site, isCertain, () => ({ [list]: rules }));
+  site.undo = canUndo
+    ? { machine: machine.name, rules: { exports, imports, allowed, requested } }
+    : undefined;
+  decide(site, isCertain, change);
 }
 
 const applied = (answer: ApplyConfigResponse | undefined): Outcome =>
@@ -57,7 +60,10 @@ export const rules: Operations = {
       return outcomeOf(syncer.run(`config set --yes rules.export=${list}`));
     },
     apply: (target, isCertain) =>
-      setRules(target, isCertain, 'exports', exportRules(target.value, target.other.name)),
+      changeRules(target, isCertain, () => ({
+        exports: exportRules(target.value, target.other.name),
+        allowed: [],
+      })),
   },
   'import-rule': {
     requests: ['applyRules'],
@@ -70,7 +76,8 @@ export const rules: Operations = {
       const request = { expectedVersion: shown.version, rules: JSON.stringify(draft) };
       return applied(await syncer.request('applyRules', request));
     },
-    apply: (target, isCertain) => setRules(target, isCertain, 'imports', importRules(target)),
+    apply: (target, isCertain) =>
+      changeRules(target, isCertain, () => ({ imports: importRules(target), requested: [] })),
   },
   'config-back': {
     requests: ['rollBackConfig'],

@@ -1,6 +1,6 @@
 // A machine with its own network namespace, host name and disk, on which the built program runs.
 
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,6 +12,14 @@ import { Console, type Recorder } from './console.ts';
 
 /** etcd reserves 128 MB. */
 const diskSize = '512m';
+
+/** Each filters a list of ids and titles. `daemons` includes etcd and the second daemon of a move. */
+const filters = {
+  processes: 'cat',
+  gateways: 'grep syncer-gateway',
+  daemons: 'grep -v syncer-gateway',
+};
+type Processes = keyof typeof filters;
 
 export class RealMachine {
   readonly name: string;
@@ -106,17 +114,16 @@ export class RealMachine {
     if (!(await this.endBy(shutDown))) await this.kill();
   }
 
-  async kill(): Promise<void> {
+  async kill(which?: Processes): Promise<void> {
     await this.endBy(() => {
-      this.signal('KILL');
+      this.signal('KILL', which);
       return true;
     });
   }
 
-  /** Signals all its processes, including etcd and the second daemon of a move. */
-  signal(name: 'KILL' | 'STOP' | 'CONT'): void {
-    this.#say(`kill -${name} ALL_ITS_PROCESSES`);
-    this.#run(this.#signalling(name));
+  signal(name: 'KILL' | 'STOP' | 'CONT', which: Processes = 'processes'): void {
+    this.#say(`kill -${name} ALL_ITS_${which.toUpperCase()}`);
+    this.#run(this.#signalling(name, which));
   }
 
   /** Takes a snapshot of the disk. As the manual says, it leaves out etcd. */
@@ -149,9 +156,18 @@ export class RealMachine {
     execFileSync(file, args, { cwd: this.#disk, stdio: 'pipe' });
   }
 
+  /** Returns what a script has printed on this machine, even if a fault of the machine has ended or frozen it. */
+  output(script: string): Promise<string> {
+    const [file = '', ...args] = this.host.wrap(['bash', '-c', script]);
+    return new Promise((resolve) => {
+      execFile(file, args, { timeout: 10_000, killSignal: 'SIGKILL' }, (_, out) => resolve(out));
+    });
+  }
+
   /** A process may end between the list and the signal. */
-  #signalling(name: string): string {
-    return `kill -${name} $(ip netns pids ${this.host.name}) || true`;
+  #signalling(name: string, which: Processes = 'processes'): string {
+    const titles = `for id in $(ip netns pids ${this.host.name}); do read title </proc/$id/comm && echo $id $title; done`;
+    return `kill -${name} $(${titles} | ${filters[which]} | cut -d' ' -f1) || true`;
   }
 
   #run(command: string): void {

@@ -5,7 +5,8 @@ import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { createInternet, type Router } from '../../support/internet.ts';
 import { releasedProgram, second } from '../../support/released-program.ts';
 import { startSquid } from '../../support/squid.ts';
-import { endFaults, isEdge, isRunning, type Model, type Site } from '../model/model.ts';
+import { endFaults, isEdge, isRunning, providers, type Model, type Site } from '../model/model.ts';
+import { KnownPorts } from './callers.ts';
 import type { Console, Recorder } from './console.ts';
 import { RealMachine } from './machine.ts';
 import { RealRegistry } from './registry.ts';
@@ -26,6 +27,7 @@ export class Pool {
   readonly internet = createInternet();
   readonly machines = new Map<string, RealMachine>();
   readonly registries = new Map<string, RealRegistry>();
+  readonly knownPorts = new KnownPorts();
   /** By the id of their site. */
   readonly routers = new Map<string, { readonly router: Router; readonly proxy?: string }>();
   #deployment = Promise.resolve();
@@ -81,6 +83,10 @@ export class Pool {
     const { router, proxy } = this.routers.get(site.id) ?? {};
     const machine = new RealMachine(name, (router ?? this.internet).addHost(), this.recorder);
     this.recorder.say(`${name}: a machine at ${machine.host.address} (${site.network})`);
+    // The providers run in this process.
+    machine.shell(
+      `iptables -t nat -A OUTPUT -d ${providers.host} -j DNAT --to ${this.internet.ownAddress}`,
+    );
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
     if (site.isReleased) machine.program = releasedProgram(second);
     machine.onCrash = (reason) => {

@@ -6,12 +6,15 @@ import type { LabRegistry } from '../../../daemon/lab/lab.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { readRegistry } from '../../support/checker/read-registry.ts';
 import type { Instance } from '../model/model.ts';
+import { registeredEndpoint, startProvider } from './callers.ts';
 import type { Recorder } from './console.ts';
 
 export interface Found {
   /** `app/name`. */
   readonly service: string;
+  /** What the application has registered, and what consumers get. */
   readonly endpoint: string;
+  readonly address: string;
   readonly status: string;
 }
 
@@ -47,7 +50,9 @@ export class RealRegistry {
     const verb = before === undefined ? 'registered' : state === 'running' ? status : state;
     this.#say(`${service} at ${endpoint}: ${verb}`);
     if (before === undefined) {
-      const wish = { instanceId, endpoints: [endpoint], healthCheck };
+      await startProvider(new URL(this.lab.url).hostname, instance);
+      const properties = { registeredAt: endpoint };
+      const wish = { instanceId, endpoints: [endpoint], properties, healthCheck };
       await applications.instance(await applications.service({ serviceName: service }), wish);
       return;
     }
@@ -62,9 +67,15 @@ export class RealRegistry {
     const seq = this.lab.history(this.#read.seq).next;
     if (seq === this.#read.seq) return this.#read.found;
     const { services, instances } = await readRegistry(this.lab.url);
-    const found = instances.map(({ serviceId, endpoints, status }) => {
+    const found = instances.map((instance) => {
+      const { serviceId, endpoints, status } = instance;
       const service = services.get(serviceId)!.key.split('|').slice(1, 3).join('/');
-      return { service, endpoint: endpoints.join(), status };
+      return {
+        service,
+        endpoint: registeredEndpoint(instance)!,
+        address: endpoints.join(),
+        status,
+      };
     });
     this.#read = { seq, found };
     return found;

@@ -1,6 +1,13 @@
 // Sets a pool up as the manual says.
 
-import { hasReplicas, isEdge, isMember, replicaNames, type Site } from '../model/model.ts';
+import {
+  hasReplicas,
+  isEdge,
+  isMember,
+  providers,
+  replicaNames,
+  type Site,
+} from '../model/model.ts';
 import type { Console, Reply } from './console.ts';
 import type { Pool } from './pool.ts';
 
@@ -42,10 +49,28 @@ function settingsOf(pool: Pool, site: Site): object {
     clusterName: site.name,
     // Fewer polls leave the processor to more pools.
     registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
-    rules: { absence: site.absence, export: site.decisions[0]!.exports },
+    rules: { absence: site.absence, ...rulesOf(site) },
+    ...(site.hasUsedCalls && { calls: { serve: [providers.serve] } }),
+    ...(site.relaysCalls === 'yes' && { peers: { relayCalls: true } }),
     ...(!isClosed && { gossip: { join, keys: [gossipKey(0)] } }),
     ...(!isClosed && hasReplicas(site) && { mode: 'cluster' }),
     ...(!isMember(site) && { gossip: { join } }),
+  };
+}
+
+function rulesOf({ decisions, hasUsedCalls }: Site): object {
+  const { exports, allowed, requested } = decisions[0]!;
+  if (!hasUsedCalls) return { export: exports };
+  const calls = allowed.map(({ site }) => site);
+  return {
+    export: [...exports, { match: {}, action: 'include' }].map((rule) =>
+      rule.action === 'include' ? { ...rule, calls } : rule,
+    ),
+    import: requested.map(({ site }) => ({
+      match: { cluster: site },
+      action: 'include',
+      via: 'pool',
+    })),
   };
 }
 

@@ -1,0 +1,50 @@
+// Whether the rules that a daemon shows are those that were decided. `syncer calls` chooses for itself which rules it
+// adds, so at a site that has used calls, only their meaning is compared.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Rule } from '../history.ts';
+import { covers } from '../model/calls.ts';
+import { servicesOf, type Decisions, type Model, type Site } from '../model/model.ts';
+
+interface ShownRule extends Omit<Rule, 'match'> {
+  readonly match?: Partial<Rule['match']>;
+  readonly calls?: readonly string[];
+  readonly via?: string;
+}
+
+export function areRulesKept(
+  model: Model,
+  site: Site,
+  list: 'exports' | 'imports',
+  shown: readonly ShownRule[],
+): boolean {
+  const meansTheSame = (decided: Decisions, other: Site, name: string): boolean =>
+    servicesOf(list === 'exports' ? site : other).every((service) => {
+      const rule = ruleFor(shown, service, name);
+      if (!isDeepStrictEqual(effectOf(rule), effectOf(ruleFor(decided[list], service, name))))
+        return false;
+      const consent = covers(
+        list === 'exports' ? decided.allowed : decided.requested,
+        service,
+        name,
+        other,
+      );
+      const isShown = rule.via === 'pool' || rule.calls?.includes(name) === true;
+      return rule.action === 'exclude' || consent !== (isShown ? 'no' : 'yes');
+    });
+  return site.decisions.some((decided) =>
+    site.hasUsedCalls
+      ? model.sites.every((other) =>
+          other.names.every((name) => meansTheSame(decided, other, name)),
+        )
+      : isDeepStrictEqual(decided[list], shown),
+  );
+}
+
+function ruleFor(rules: readonly ShownRule[], service: string, site: string): ShownRule {
+  const fits = ({ match }: ShownRule): boolean =>
+    (match?.service ?? service) === service && (match?.cluster ?? site) === site;
+  return rules.find(fits) ?? { action: 'include' };
+}
+
+const effectOf = ({ action, to, except }: ShownRule): unknown => [action, to, except];

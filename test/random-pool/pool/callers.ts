@@ -1,0 +1,79 @@
+// The providers behind the registered addresses, and consumers that never forget the port of a copy.
+
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { PastChange } from '../../support/checker/history.ts';
+import type { Instance, Site } from '../model/model.ts';
+import type { RealMachine } from './machine.ts';
+
+/** A port of a syncer that a copy has or has had. */
+export interface KnownPort {
+  readonly registry: string;
+  readonly port: number;
+  /** That of the instance. */
+  readonly endpoint: string;
+  /** Whether the registry has listed it without a break. */
+  isListed: boolean;
+}
+
+export const portOf = (endpoint: string): number => Number(new URL(endpoint).port);
+
+/** Returns the endpoint that the application has registered. It repeats it in a property, which copies keep. */
+export function registeredEndpoint(instance: PastChange['instance']): string | undefined {
+  return instance?.properties?.registeredAt ?? instance?.endpoints?.join();
+}
+
+export const greetingOf = ({ site, service, endpoint }: Instance): string =>
+  `${site} ${service} ${endpoint}`;
+
+/** It goes on answering after its instance has ended, so that a call which is still carried there shows. */
+export async function startProvider(host: string, instance: Instance): Promise<void> {
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined);
+    socket.once('data', () => socket.end(`${greetingOf(instance)}\n`));
+  });
+  await once(server.listen(portOf(instance.endpoint), host), 'listening');
+}
+
+/** Calls ports of a machine from that machine. Returns the greetings of those that answer. */
+export async function callPorts(
+  machine: RealMachine,
+  ports: readonly number[],
+): Promise<ReadonlyMap<number, string>> {
+  if (ports.length === 0) return new Map();
+  // A shell starts much faster than Node.
+  const call = `exec 3<>/dev/tcp/${machine.host.address}/$port && echo >&3 && read -t 3 -u 3 line && echo "$port=$line"`;
+  const lines = await machine.output(`for port in ${ports.join(' ')}; do (${call}) & done; wait`);
+  return new Map(
+    [...lines.matchAll(/^(\d+)=(.*)$/gm)].map(([, port, line]) => [Number(port), line!]),
+  );
+}
+
+export class KnownPorts {
+  #all: KnownPort[] = [];
+
+  /** Takes the changes of a registry in their order. */
+  follow(registry: string, { kind, what, instance }: PastChange): void {
+    const endpoint = registeredEndpoint(instance);
+    const [address] = instance?.endpoints ?? [];
+    const isCalled = address !== undefined && address !== endpoint && kind !== 'instance-removed';
+    const port = isCalled ? portOf(address) : undefined;
+    const isWiped = kind === 'server' && what.includes('data: lose');
+    const affected = this.#all.filter(
+      (one) => one.registry === registry && (isWiped || one.endpoint === endpoint),
+    );
+    for (const one of affected) one.isListed &&= isCalled;
+    if (port !== undefined && !affected.some((one) => one.port === port))
+      this.#all.push({ registry, port, endpoint: endpoint!, isListed: true });
+  }
+
+  /** A syncer that has lost data only knows the ports that it finds in its registry, so the others are forgotten here too. */
+  at({ name, names, recent }: Site): readonly KnownPort[] {
+    const isHere = ({ registry }: KnownPort): boolean => names.includes(registry);
+    if (recent.dataLoss === true)
+      this.#all = this.#all.filter(
+        (one) => !isHere(one) || (one.isListed && one.registry === name),
+      );
+    return this.#all.filter(isHere);
+  }
+}
