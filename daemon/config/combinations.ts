@@ -102,10 +102,10 @@ function callPortProblems(values: ReadonlyMap<string, RawValue>): readonly Confi
   const raw = values.get('calls.ports');
   const range = readPortRange(String(raw?.value));
   if (raw === undefined || range === undefined) return [];
-  const ports = listeners.map(
-    ([key, preset]) =>
-      [key, parseHostPort(String(values.get(key)?.value ?? preset))?.port ?? 0] as const,
-  );
+  const ports = listeners.map(([key, preset]) => {
+    const address: unknown = values.get(key)?.value ?? preset;
+    return [key, parseHostPort(String(address))?.port ?? 0] as const;
+  });
   if (values.get('mode')?.value === 'cluster')
     ports.push(['cluster.port', Number(values.get('cluster.port')?.value ?? memberPort)]);
   const [value, source] = [showValue(raw.value), sourceName(raw.source)];

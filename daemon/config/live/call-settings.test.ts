@@ -79,6 +79,13 @@ it('lets an older file narrow calls.serve, but not widen it', () => {
 
 it('brings back no entry that another replica has removed', () => {
   const rules = new ActiveRules({ node: 'n', settings: settingsAt(1, a) });
-  rules.adopt({ values: settingsAt(1, b).values, revision: 2, node: 'm', decided: [] });
+  rules.adopt({
+    values: settingsAt(1, b).values,
+    id: 'site',
+    isFromLeader: true,
+    revision: 2,
+    node: 'm',
+    decided: [],
+  });
   expect(rules.changeOf(settingsAt(2, a, c)).values).toEqual({ 'calls.serve': [b, c] });
 });
