@@ -111,3 +111,14 @@ it('names the line that was typed and the right key for “site”', () => {
     ],
   });
 });
+
+it('writes the section together with a nested key into an empty file', () => {
+  const edits = [
+    { key: 'rules', value: undefined, yaml: 'rules: { absence: keep }' },
+    { key: 'calls.serve', value: ['10.0.0.5:80'] },
+  ];
+  expect(parse(editedText('', edits))).toEqual({
+    rules: { absence: 'keep' },
+    calls: { serve: ['10.0.0.5:80'] },
+  });
+});

@@ -48,7 +48,7 @@ export function replaceRules(document: Document, text: string): void {
 
 /** Returns the pair `rules:` of a document, made independent of the rest, with keys like `rules.export` moved into it. */
 function takeSection(document: Document): { key: Scalar; value: YAMLMap } {
-  const top = isMap(document.contents) ? document.contents : new YAMLMap();
+  const top = isMap(document.contents) ? document.contents : new YAMLMap(document.schema);
   document.contents = top;
   const isOurs = ({ key }: Pair): boolean => `${nameOf(key)}.`.startsWith(prefix);
   for (const { value } of top.items.filter(isOurs)) expandAliases(document, value);
@@ -56,7 +56,7 @@ function takeSection(document: Document): { key: Scalar; value: YAMLMap } {
   let pair = top.items.find(({ key }) => nameOf(key) === 'rules');
   if (pair === undefined) top.items.push((pair = new Pair(new Scalar('rules'))));
   top.items = top.items.filter((each) => !dotted.includes(each));
-  const section = isMap(pair.value) ? pair.value : new YAMLMap();
+  const section = isMap(pair.value) ? pair.value : new YAMLMap(document.schema);
   if (isNode(pair.value) && pair.value !== section) {
     section.commentBefore = joined(pair.value.commentBefore, pair.value.comment);
   }
