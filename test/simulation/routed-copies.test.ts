@@ -82,7 +82,13 @@ function world(rules = rulesWith(), lastPort = 21_999) {
   let revision = 100;
   return {
     ...parts,
-    ...{ disk, gateway, now, connect, callPorts, wait, all },
+    disk,
+    gateway,
+    now,
+    connect,
+    callPorts,
+    wait,
+    all,
     start: (more: Partial<SyncEngineOptions> = {}) =>
       parts.start(disk, rules, undefined, { gateway, callPorts, ...more }),
     stop: (engine: ReplicaEngine) => Promise.all([engine.stop(0), wait()]),
@@ -239,6 +245,39 @@ describe('the port of a copy', () => {
       .upsert([record('s/t', encodeService({ ...service, serviceId: 't', name: 'pay' }), 1)], 1);
     await w.add(engine, 0, { serviceId: 't' });
     expect(w.shown()).toEqual(['21001 UP']);
+  });
+
+  it('cannot be claimed by a property from another site', async () => {
+    const w = world(rulesWith({ match: { cluster: 'c' } }));
+    const engine = await w.start();
+    await w.offer(engine, 0);
+    await w.add(engine, 1, { properties: { 'syncer-pool-ports': '21000-a' } });
+    expect([w.shown(), w.gateway.table?.ports]).toEqual([['80 UP'], []]);
+  });
+
+  it('is shared with an alias, and stays during a pause', async () => {
+    const w = world();
+    const engine = await w.start();
+    await w.offer(engine, 1);
+    const spelled = encodeService({ ...service, serviceId: 't', name: 'Orders' });
+    engine.peer('b').upsert([record('s/t', spelled, 1)], 1);
+    engine.peer('b').heartbeat({
+      position: { epoch: 'e', revision: 100 },
+      health: {
+        state: 'healthy',
+        reason: '',
+        registryNames: { kind: 'eureka', ignoresCase: true },
+      },
+      clockOffsetMs: 0,
+      roundTripMs: 1,
+      provenEqual: true,
+      receivedAtMs: w.clock.nowMs(),
+    });
+    await w.wait(10_000);
+    engine.pause('b');
+    await w.remove(engine, 0);
+    expect(w.shown()).toEqual(['21000 UP', '21000 UP']);
+    expect(w.gateway.table?.ports).toEqual([{ port: 21_000, to: to(0) }]);
   });
 
   it('moves if it is taken, and follows a new address', async () => {

@@ -29,6 +29,7 @@ async function run(name: string, directory: string, clock: VirtualClock) {
   const writer = operationWriter(database);
   const store: Pick<Store, 'audit' | 'flush' | 'loadState' | 'putState' | 'deleteState'> = {
     loadState: async () => new Map(readState(database)),
+    flush: async () => undefined,
     putState: (key, value) => writer.apply({ type: 'put-state', key, value }),
     deleteState: (key) => writer.apply({ type: 'delete-state', key }),
     audit: {

@@ -209,7 +209,7 @@ export function copyOf(
   minLeaseSeconds = 0,
 ): Instance {
   const { route } = options;
-  const copy = buildCopy(route === undefined ? original : routed(original, route), {
+  const copy = buildCopy(routed(original, route), {
     ...options,
     cluster: peer.cluster,
     endpoints: route === undefined ? verdict.endpoints : [],

@@ -110,7 +110,10 @@ export class PortTable {
   /** Gives an owner a port, if necessary one out of `free`: its former one, or else the first. */
   claim(owner: string, to: CallDestination, free: number[]): void {
     const former = this.#byOwner.get(owner) ?? 0;
-    if (this.isServed(owner)) return this.#set(former, { owner, to });
+    if (this.isServed(owner)) {
+      this.#set(former, { owner, to });
+      return;
+    }
     const [port] = free.splice(Math.max(0, free.indexOf(former)), 1);
     if (port === undefined) return;
     if (port !== former) this.#change(former, { isGivenUp: true });

@@ -61,9 +61,9 @@ const droppedKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the instance with the addresses of its route, and without those that have no port here. */
-export function routed(instance: Instance, route: Route): Instance {
+export function routed(instance: Instance, route: Route | undefined): Instance {
+  if (route?.ports[0] === undefined) return withoutPorts(instance);
   const { host, ports } = route;
-  if (ports[0] === undefined) return instance;
   const moved = (address: string, to: OwnedPort | undefined): string => {
     const { scheme, rest } = readAddress(address);
     return to === undefined ? '' : `${scheme}${hostPort(host, to.local)}${rest}`;
@@ -80,7 +80,7 @@ export function routed(instance: Instance, route: Route): Instance {
     Object.entries(instance.properties).filter(([key]) => !droppedKeys.has(key)),
   );
   const rewritten = rewriteMetadata(given, {
-    host: ports[0].host,
+    host: route.ports[0].host,
     changesEndpoints: true,
     // Metadata often has the name of the machine where the endpoint has its address.
     rewrite: (address) =>
@@ -99,6 +99,13 @@ export function routed(instance: Instance, route: Route): Instance {
     [stampKeys.ports]: stamp,
   };
   return { ...instance, endpoints, hostName: host, properties };
+}
+
+/** The port table believes the stamp, so none may come from another site. */
+function withoutPorts(instance: Instance): Instance {
+  if (!isRouted(instance)) return instance;
+  const { [stampKeys.ports]: _ports, ...properties } = instance.properties;
+  return { ...instance, properties };
 }
 
 /** Returns the properties with which a Service of Kubernetes keeps the port numbers that its callers know. */
