@@ -105,7 +105,9 @@ export class GatewayProcess {
         message.e instanceof Error ? { ...message, e: message.e.message } : message,
       eventNames: ['stop'],
       timeout: answerTimeoutMs,
-      onTimeoutError: (name) => void (name === 'configure' && child.kill('SIGKILL')),
+      onTimeoutError: (name) => {
+        if (name === 'configure') child.kill('SIGKILL');
+      },
     });
     const isRestart = this.#run !== undefined;
     this.#run = { child, rpc };

@@ -56,7 +56,7 @@ export async function start(
     join: async () => ({ joined: 0, failures: [] }),
   } as unknown as BlockingPool;
   const settings = { mayRelay: options.mayRelay ?? true, through: [], onRoute: () => undefined };
-  const { directory } = directoryWith({ site, node, closedPool, members: gossip.members });
+  const { directory } = directoryWith({ site, node, closedPool, members: () => gossip.members() });
   const links = new Links({
     closedPool,
     gossip,
