@@ -25,6 +25,8 @@ export interface PortTable {
   readonly from: readonly string[];
   /** A port without `to` stays bound, so that no other program gets its callers, and resets each connection. */
   readonly ports: readonly { readonly port: number; readonly to?: CallDestination | undefined }[];
+  /** The sites that allow some of these calls. One that has just done so has a gateway now, so its path is tried again. */
+  readonly allowedBy?: readonly string[];
   /**
    * A hash of the rules behind the table, equal across restarts. When it changes, open calls end unless the table still
    * allows them. Other changes only affect new calls, so that an instance that has deregistered can finish its work.

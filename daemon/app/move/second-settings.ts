@@ -8,10 +8,8 @@ import type { ConfigInput } from '../../config/input.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigAccess, ConfigEdit, ConfigView } from '../../config/live/types.ts';
-import { parseRuleValues, ruleValuesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import type { HostPort } from '../../config/values.ts';
-import type { PortRange } from '../../model/dial-policy.ts';
 import { maxPredecessors } from '../../model/succession.ts';
 import { hostPort } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
@@ -57,8 +55,6 @@ export async function secondEdits(
     // The data of a Go syncer in the working directory is that of the old site.
     'goSyncer.dataDir': 'none',
     'log.file': true,
-    // Earlier versions refuse the key, so only a site with calls gets it.
-    ...(hasPorts(values) && { 'calls.ports': nextRange(config.calls.ports) }),
     // Other sites only retire a site that has named the move itself.
     'move.from': config.clusterName,
     'move.to': name,
@@ -70,18 +66,6 @@ export async function secondEdits(
     ),
     ...Object.entries(settings).map(([key, value]) => ({ key, value })),
   ];
-}
-
-function hasPorts(values: FirstDaemon['values']): boolean {
-  const { import: rules = [] } = parseRuleValues(ruleValuesOf(values))?.rules ?? {};
-  return rules.some(({ via }) => via !== undefined);
-}
-
-/** The consumers of the old registry remember its ports, so those must not lead to other services. */
-function nextRange({ from, to }: PortRange): string {
-  const size = to - from + 1;
-  const first = to + size < 30_000 || from - size < 1_024 ? to + 1 : from - size;
-  return `${first}-${Math.min(first + size - 1, 65_535)}`;
 }
 
 export function predecessorsOfNewSite({ clusterName, move }: Config): readonly string[] {

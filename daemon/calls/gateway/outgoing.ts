@@ -38,10 +38,8 @@ export class Outgoing {
     this.#options = options;
   }
 
-  configure({ ports, from, rulesHash }: PortTable): void {
-    for (const { port, to } of ports) {
-      if (to && to.target !== this.#destinations.get(port)?.target) this.#pathTo(to.site).hurry();
-    }
+  configure({ ports, from, allowedBy = [], rulesHash }: PortTable): void {
+    for (const site of allowedBy) this.#pathTo(site).retryNow();
     this.#destinations = new Map(ports.map(({ port, to }) => [port, to]));
     this.#isConsumer = from.length === 0 ? undefined : inNetworks(from);
     this.#options.calls.review(rulesHash);

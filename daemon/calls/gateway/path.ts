@@ -42,7 +42,7 @@ export class Path {
   }
 
   /** Tries at once if it is down, because something has changed at that site. */
-  hurry(): void {
+  retryNow(): void {
     if (this.status.state !== 'down') return;
     this.#pauses.reset();
     this.#check();

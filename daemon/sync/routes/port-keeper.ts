@@ -286,7 +286,16 @@ export class PortKeeper {
     listeners.watch(new Set([...ports.map(({ port }) => port), ...sites]));
     if (this.#address === undefined) return;
     const from = this.#options.settings?.from ?? [];
-    listeners.listen(this.#address, { from, ports, rulesHash: this.#rulesHash });
+    const allowing = this.claims.flatMap(
+      ({ contribution: { peer, source }, source: { instanceId } }) =>
+        peer.callConsent(source.serviceId, instanceId) === 'allowed' ? peer.cluster : [],
+    );
+    listeners.listen(this.#address, {
+      from,
+      ports,
+      allowedBy: [...new Set(allowing)],
+      rulesHash: this.#rulesHash,
+    });
   }
 
   #save(): void {
