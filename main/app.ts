@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { app, autoUpdater, clipboard, dialog, nativeTheme, session, shell } from 'electron';
+import { app, autoUpdater, clipboard, nativeTheme, session, shell } from 'electron';
 import { errorMessage } from '../proto/error-message.ts';
 import { stateRoot } from '../proto/control/state-root.ts';
 import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
@@ -19,6 +19,7 @@ import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
 import { localeFor, translatorFor } from './desktop/language.ts';
+import { mayEndCalls, mayQuit } from './desktop/stop-questions.ts';
 import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
 import { layoutOf } from './layout.ts';
@@ -206,6 +207,12 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       openLogs: () => void openLogs().catch(reportFailure),
     });
 
+  const askFirst = (verb: string, stop: () => Promise<void>): void => {
+    mayEndCalls(link.state, verb, t)
+      .then((may) => (may ? stop() : undefined))
+      .catch(reportFailure);
+  };
+
   const act = (action: TrayAction): void => {
     switch (action.do) {
       case 'open':
@@ -220,14 +227,20 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         link.handlers.resume({ cluster: action.site }).catch(reportFailure);
         return;
       case 'start':
+        daemon.command('start').catch(reportFailure);
+        return;
       case 'stop':
+        askFirst(t('desktop.stop.stop'), () => daemon.command('stop'));
+        return;
       case 'restart':
-        daemon.command(action.do).catch(reportFailure);
+        askFirst(t('desktop.tray.restart'), () => daemon.command('restart'));
         return;
       case 'update':
         // The menu closes, so the result has to appear somewhere else.
         if (action.step !== 'install') window.show(desktopPage);
-        void updater.take(action.step);
+        if (action.step === 'install' && supervisor.ownsDaemon) {
+          askFirst(t('desktop.update.menu.install'), () => updater.take('install'));
+        } else void updater.take(action.step);
         return;
       case 'copy':
         clipboard.writeText(summaryOf(bundle, wholeSentence(known(), t, Date.now())));
@@ -279,15 +292,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       tray.destroy();
       return;
     }
-    const { response } = await dialog.showMessageBox({
-      type: 'question',
-      message: t('desktop.quit.title'),
-      detail: t('desktop.quit.detail'),
-      buttons: [t('desktop.quit.stop'), t('desktop.quit.cancel')],
-      defaultId: 1,
-      cancelId: 1,
-    });
-    if (response === 0) await quit();
+    if (await mayQuit(link.state, t)) await quit();
   };
 
   /** Lets our daemon stop gracefully, then quits. */

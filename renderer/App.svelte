@@ -3,6 +3,7 @@
   import { onMount, tick, untrack } from 'svelte';
   import Button from './components/Button.svelte';
   import Notice from './components/Notice.svelte';
+  import CallDialogs from './calls/CallDialogs.svelte';
   import Toasts from './components/Toasts.svelte';
   import { setHost } from './lib/context.ts';
   import { access } from './lib/access.svelte.ts';
@@ -119,6 +120,7 @@
         </svelte:boundary>
       {/key}
     </main>
+    <CallDialogs />
     <Toasts />
   </div>
 </div>

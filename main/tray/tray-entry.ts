@@ -63,6 +63,8 @@ export function submenu(label: string, entries: readonly TrayEntry[]): Submenu {
 export function withoutMeasurements(menu: readonly TrayEntry[]): readonly TrayEntry[] {
   return menu.map((entry) => {
     if (entry.kind === 'submenu') return { ...entry, entries: withoutMeasurements(entry.entries) };
-    return entry.kind === 'item' && entry.isMeasured === true ? { ...entry, label: '' } : entry;
+    return entry.kind !== 'separator' && entry.isMeasured === true
+      ? { ...entry, label: '' }
+      : entry;
   });
 }

@@ -163,8 +163,10 @@ function pauseEntries(state: State, first: Action | undefined, t: Translate): re
 
 /** The submenu states the consequence before the click that causes it. */
 function stopMenu(state: State | undefined, t: Translate): TrayEntry {
+  const count = state?.peers?.calls?.openHere ?? 0;
   return submenu(t('desktop.tray.stop'), [
     ...consequencesOfStop(state, t),
+    ...(count === 0 ? [] : [{ ...line(t('desktop.tray.calls-end', { count })), isMeasured: true }]),
     separator,
     item(t('desktop.stop.stop'), { do: 'stop' }),
     item(t('desktop.tray.restart'), { do: 'restart' }),

@@ -40,6 +40,9 @@ const measures: ReadonlySet<string> = new Set([
   'clockOffsetMs',
   'roundTripMs',
   'leasesLastRoundMs',
+  'counts',
+  'relayed',
+  'openHere',
 ]);
 /** Smaller changes of the clock offset are ignored, because they come from the network delay. */
 const clockJumpMs = 300;

@@ -89,12 +89,16 @@ export function additionsTo(
       ? [
           ...add(t('ui.rules.add.to'), ['to', end('to')]),
           ...add(t('ui.rules.add.except'), ['except', end('except')]),
+          ...(typeof rule.calls === 'boolean'
+            ? []
+            : add(t('ui.rules.add.calls'), ['calls', end('calls')])),
         ]
       : [
           ...add(t('ui.rules.add.reserve'), ['reserve'], 1),
           ...add(t('ui.rules.add.absence'), ['absence'], 'keep'),
           ...add(t('ui.rules.add.unreachable'), ['unreachable'], 'show'),
           ...add(t('ui.rules.add.merge'), ['merge'], true),
+          ...add(t('ui.rules.add.via'), ['via'], 'pool'),
         ]),
     ...nameFields.flatMap((field) =>
       add(

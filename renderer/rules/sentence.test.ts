@@ -16,6 +16,17 @@ const forms: readonly (readonly [Direction, string, string])[] = [
   ['export', 'action: include, except: [wuxi]', 'Offer everything to all sites except wuxi'],
   [
     'export',
+    'action: include, to: [a], calls: true',
+    'Offer everything only to a and allow calls through the pool from all these sites',
+  ],
+  [
+    'export',
+    'action: include, calls: [a, lab-*]',
+    'Offer everything to all sites and allow calls through the pool from a lab-*',
+  ],
+  ['import', 'action: include, via: pool', 'Take everything and call them through the pool'],
+  [
+    'export',
     'name: bank, match: { tag: { tier: gold } }, action: include, to: "a, b"',
     'Offer tag tier = gold only to a b rule name bank',
   ],

@@ -31,6 +31,8 @@ const knownKeys = [
   'absence',
   'unreachable',
   'merge',
+  'calls',
+  'via',
 ];
 
 /** Whether the rule is about single instances. Such a rule can only include or exclude. */
@@ -73,6 +75,7 @@ export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate):
   const what = conditions.length > 0 ? conditions : say('everything');
   const sites = (key: string) => listOf(rule[key]).map((_, index) => slot([key, index], 'site'));
   const [to, except] = [sites('to'), sites('except')];
+  const callers = typeof rule.calls === 'boolean' ? [slot(['calls'], 'calls')] : sites('calls');
   const names = Object.keys(recordOf(rule.rename)).map((field) =>
     labelled(['rename', field], field),
   );
@@ -107,7 +110,7 @@ export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate):
         : [...say('from-reach', { site, ...first.ends }), ...first.ports];
   }
 
-  const setting = (key: 'reserve' | 'absence' | 'unreachable') =>
+  const setting = (key: 'reserve' | 'absence' | 'unreachable' | 'via') =>
     key in rule ? say(key, { value: [slot([key], key)] }) : [];
   const effects = [
     ...(to.length > 0 ? say('only-to', { sites: to }) : []),
@@ -118,6 +121,8 @@ export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate):
       ...say(direction === 'export' ? 'publish' : 'reach', ends),
       ...ports,
     ]),
+    ...(callers.length > 0 ? say('calls', { sites: callers }) : []),
+    ...setting('via'),
     ...setting('absence'),
     ...setting('unreachable'),
     ...('merge' in rule ? say('same-name', { value: [slot(['merge'], 'merge')] }) : []),
@@ -151,11 +156,15 @@ export const choices: Readonly<Record<string, readonly string[] | undefined>> = 
   absence: ['keep', 'grace 10m', 'quarantine', 'quarantine 1h', 'drop'],
   unreachable: ['show', 'leave-out', 'mark'],
   merge: ['true', 'false'],
+  calls: ['true', 'false'],
+  via: ['pool'],
 };
 
 /** Returns a value of one of those fields in words. */
 export function choiceWords(field: string, text: string, t: Translate): string {
-  return field === 'merge' ? t('ui.rules.merge', { value: text }) : policyWords(text, t);
+  return field === 'merge' || field === 'calls' || field === 'via'
+    ? t(`ui.rules.${field}`, { value: text })
+    : policyWords(text, t);
 }
 
 /** Returns an absence policy, or one for unreachable copies, in words. */

@@ -76,9 +76,11 @@ export function withText(rule: TypedRule, path: Path, text: string): TypedRule {
       Object.fromEntries(pairs.map(([from = '', to = '']) => [from, numberOr(to)])),
     );
   }
-  if (path[0] === 'merge' && /^(true|false)$/.test(text)) {
+  const key = path.join('.');
+  if ((key === 'merge' || key === 'calls') && /^(true|false)$/.test(text)) {
     return withValue(rule, path, text === 'true');
   }
+  if (key === 'calls') return withValue(rule, path, listOf(text));
   return withValue(rule, path, path[0] === 'reserve' ? numberOr(text) : text);
 }
 
@@ -93,6 +95,6 @@ export function pathOfName(
   rule: TypedRule,
   { field, value }: { readonly field: string; readonly value: string },
 ): Path {
-  if (field !== 'to' && field !== 'except') return ['match', field];
+  if (!['to', 'except', 'calls'].includes(field)) return ['match', field];
   return [field, listOf(rule[field]).findIndex((site) => textOf(site) === value)];
 }

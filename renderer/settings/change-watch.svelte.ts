@@ -2,6 +2,7 @@
 // the syncer stays healthy, and how to undo it.
 
 import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
+import { mayEndCalls } from '../calls/dialogs.svelte.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
@@ -51,6 +52,7 @@ export const changeWatch = new ChangeWatch();
 /** Restarts the syncer through the program that started it. Returns whether the request was accepted. */
 export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const { t } = language;
+  if (!(await mayEndCalls(t('ui.watch.restart')))) return false;
   const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
   const order = isOurs ? desktop.restart({}) : daemon.restart({});
   changeWatch.begin();

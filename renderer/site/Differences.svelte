@@ -1,5 +1,6 @@
 <!-- What consumers here find otherwise than those at another site, and why; nothing where there is nothing. -->
 <script lang="ts">
+  import CallsButton from '../calls/CallsButton.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import StateBadge from '../components/StateBadge.svelte';
@@ -35,6 +36,7 @@
 
 {#if proposal !== undefined}
   <Card title={t('ui.site.rewrite.title', { inferred: proposal.inferred === true })} padded>
+    {#snippet actions()}<CallsButton action="request" site={cluster} />{/snippet}
     <p class="second">
       {t('ui.site.rewrite.about', { cluster, inferred: proposal.inferred === true })}
     </p>

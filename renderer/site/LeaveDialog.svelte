@@ -1,6 +1,7 @@
 <!-- A planned stop of this syncer, which the other sites are told about. -->
 <script lang="ts">
   import { formatDuration } from '../../proto/status/health.ts';
+  import { openCalls } from '../calls/dialogs.svelte.ts';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
@@ -49,4 +50,7 @@
   <p class="note" data-tone="warn">
     {t('ui.clusters.leave-copies', { count: daemonState.state?.figures?.foreignInstances ?? 0 })}
   </p>
+  {#if openCalls() > 0}
+    <p class="note" data-tone="warn">{t('ui.calls.ends', { count: openCalls() })}</p>
+  {/if}
 </Dialog>

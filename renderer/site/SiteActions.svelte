@@ -1,6 +1,8 @@
 <!-- What a person can do with a site. Whatever removes something is in the last menu, apart from the pause. -->
 <script lang="ts">
   import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { callDialogs } from '../calls/dialogs.svelte.ts';
+  import { callsActions } from '../calls/view.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import type { MenuItem } from '../components/menu.ts';
@@ -45,6 +47,11 @@
     const isConnected = peer.link === 'connected';
     return [
       activity,
+      ...callsActions(current, name).map((action): MenuItem => ({
+        text: `${t('ui.calls.verb', { action })} …`,
+        does: 'changeCalls',
+        onselect: () => (callDialogs.change = { action, site: name }),
+      })),
       {
         ...opening('expel', t('ui.expel.do')),
         hint: t('ui.site.expel-hint', { possible: isClosed }),

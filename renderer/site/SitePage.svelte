@@ -2,6 +2,8 @@
 <script lang="ts">
   import { formatDuration, renderText } from '../../proto/status/health.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
+  import SiteCalls from '../calls/SiteCalls.svelte';
+  import { callsWith } from '../calls/view.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
@@ -62,6 +64,7 @@
   const members = $derived(
     current?.members?.members.filter(({ cluster }) => cluster === name) ?? [],
   );
+  const calls = $derived(callsWith(current, name));
 
   const history = new Resource(() => daemon.siteHistory({ site: name }));
   const occasion = $derived(`${site?.kind ?? overall} ${Math.floor(clock.daemonMs / refreshMs)}`);
@@ -116,6 +119,11 @@
   <Conditions conditions={troubles} />
   {#if site !== undefined && isCutOff(site)}
     {#key name}<Impact site={name} isCutOff />{/key}
+  {/if}
+  {#if calls !== undefined}
+    <div class="two">
+      {#key name}<SiteCalls {calls} />{/key}
+    </div>
   {/if}
   {#if history.error !== undefined && !isOutdated}
     <Failed

@@ -3,6 +3,7 @@
   import type { WhyAction, WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { whyNotes } from '../../proto/text/why-notes.ts';
+  import Chain from '../calls/Chain.svelte';
   import Button from '../components/Button.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -29,6 +30,7 @@
 
 <div class="said" role="status">
   <p class="sentence">{sentence === undefined ? '' : renderText(sentence, t, clock.daemonMs)}</p>
+  {#if answer.chain !== undefined}<Chain chain={answer.chain} />{/if}
   {#each whyNotes(answer) as note, index (index)}
     <p class="quiet">{renderText(note, t, clock.daemonMs)}</p>
   {/each}

@@ -5,6 +5,8 @@ import type { ControlMethod } from '../../proto/control/requests.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import { englishCatalogue, translatorOf } from '../../proto/text/translator.ts';
+import { callDialogs } from '../calls/dialogs.svelte.ts';
+import { callsActions } from '../calls/view.ts';
 import { access } from '../lib/access.svelte.ts';
 import { canSend } from '../lib/can-send.ts';
 import type { Host } from '../lib/host.ts';
@@ -39,7 +41,13 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
   const { desktop } = host;
   const help =
     desktop && action('help', language.t('desktop.menu.help'), () => void desktop.openHelp({}));
-  return [...opening, ...(help ? [help] : []), ...appearance(), ...pauses(host, state)];
+  return [
+    ...opening,
+    ...(help ? [help] : []),
+    ...appearance(),
+    ...pauses(host, state),
+    ...calls(state),
+  ];
 }
 
 function appearance(): readonly Result[] {
@@ -77,6 +85,18 @@ function pauses({ daemon }: Host, state: State | undefined): readonly Result[] {
       });
     })
     .map((result) => Object.assign(result, { needsWholeWord: true }));
+}
+
+function calls(state: State | undefined): readonly Result[] {
+  if (!isPossible('changeCalls')) return [];
+  return (state?.peers?.peers ?? []).flatMap(({ cluster: site }) =>
+    callsActions(state, site).map((verb) => {
+      const change = { action: verb, site };
+      const label = `${language.t('ui.calls.change', change)} …`;
+      const result = action('calls', label, () => (callDialogs.change = change));
+      return Object.assign(result, { needsWholeWord: true });
+    }),
+  );
 }
 
 function isPossible(method: ControlMethod): boolean {

@@ -1,0 +1,27 @@
+<!-- Shows the open dialog about calls, on whichever page. -->
+<script lang="ts">
+  import Dialog from '../components/Dialog.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import ChangeDialog from './ChangeDialog.svelte';
+  import { callDialogs, openCalls } from './dialogs.svelte.ts';
+
+  const { t } = language;
+  const { change, stop } = $derived(callDialogs);
+</script>
+
+{#if change !== undefined}
+  {#key change}
+    <ChangeDialog {...change} onclose={() => (callDialogs.change = undefined)} />
+  {/key}
+{/if}
+{#if stop !== undefined}
+  <Dialog
+    title={t('ui.calls.end-title')}
+    verb={stop.verb}
+    danger
+    onconfirm={() => stop.answer(true)}
+    oncancel={() => stop.answer(false)}
+  >
+    <p>{t('ui.calls.ends', { count: openCalls() })}</p>
+  </Dialog>
+{/if}
