@@ -21,7 +21,7 @@ export async function mayEndCalls(
 
 function endedCalls(state: State | undefined, t: Translate): string {
   const count = state?.peers?.calls?.openHere ?? 0;
-  return count === 0 ? '' : t('ui.calls.ends', { count });
+  return count === 0 ? '' : t('cli.calls.ends', { count });
 }
 
 async function ask(message: string, detail: string, verb: string, t: Translate): Promise<boolean> {

@@ -197,3 +197,16 @@ describe('causes', () => {
     expect(causesOf({ ...process, state, reason }, [])).toEqual([daemon]);
   });
 });
+
+it('reports a request for calls, although it is no fault', () => {
+  const process: DaemonProcess = {
+    state: 'running',
+    pid: 7,
+    sinceMs: 0,
+    restarts: 0,
+    reason: '',
+    lastLines: [],
+  };
+  const request = { ...conditionOf('calls-requested', 'lab-2'), severity: 'info' };
+  expect(causesOf(process, [request]).map(routeOf)).toEqual(['overview']);
+});

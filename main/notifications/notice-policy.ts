@@ -35,9 +35,11 @@ const silenceCodes = [
 
 /** Returns the category of a condition of proto/status/health.ts; `undefined`: not for a notification. */
 function categoryOf({ code, severity }: Condition): Category | undefined {
+  // No fault, but it waits for a person here.
+  if (code === 'calls-requested') return 'peers';
   if (severity !== 'warning' && severity !== 'error') return undefined;
   if (code === 'held-removals') return 'held';
-  if (/^(?:peer|join|pool|name|clock|replica|no-peers)\b/.test(code)) return 'peers';
+  if (/^(?:peer|join|pool|name|clock|replica|no-peers|calls)\b/.test(code)) return 'peers';
   return 'registry';
 }
 

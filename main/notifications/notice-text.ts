@@ -75,6 +75,10 @@ export function wordsOf(
     return { title, body: t('desktop.notice.registry-body', { time }) };
   }
   const say = (text: Text): string => renderText(text, t, nowMs);
+  if (key === 'calls-requested') {
+    const texts = conditions.slice(0, maxNamed).flatMap(({ text }) => text ?? []);
+    return { title: t('desktop.notice.calls-requested'), body: texts.map(say).join(' ') };
+  }
   const outages = outageWords(conditions);
   if (outages !== undefined) {
     return { title: say(outages.headline), body: outages.named.map(say).join(' ') };
@@ -120,7 +124,7 @@ export function routeOf({ category, conditions: [first, ...others] }: Cause): st
     case 'held':
       return 'held';
     case 'peers':
-      if (others.length > 0) return 'overview';
+      if (others.length > 0 || first?.code.startsWith('calls-') === true) return 'overview';
       return first?.code.startsWith('peer-') === true
         ? routeOfAction({ do: 'site', site: first.subject })
         : 'clusters';

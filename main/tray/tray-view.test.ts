@@ -107,3 +107,12 @@ it('says that a syncer has crashed while it waits to restart it', () => {
     'The syncer is starting: it ended unexpectedly, and is being restarted.',
   );
 });
+
+it('says how many calls a stop ends, without a new menu for each call', () => {
+  const menuWith = (openHere: number) => {
+    const calls = { sites: [], address: '', openHere, missingReplicas: [] };
+    return viewOf({ ...stateOf({ peers: [] }), peers: { peers: [], calls } }).menu;
+  };
+  expect(JSON.stringify(menuWith(3))).toContain('3 open calls end');
+  expect(withoutMeasurements(menuWith(3))).toEqual(withoutMeasurements(menuWith(4)));
+});

@@ -28,6 +28,7 @@ export interface Action {
     | 'expel'
     | 'accept'
     | 'reopen'
+    | 'allow-calls'
     | 'confirm-rules'
     | 'rules'
     | 'add-rule'
@@ -110,6 +111,7 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
       return { do: 'services', site: '' };
     case 'withdrawn':
       return { do: 'reopen', site: '' };
+    case 'calls-unavailable':
     case 'pool-expelled':
     case 'pool-waiting':
       return { do: 'sites', site: '' };
@@ -123,6 +125,19 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
       return { do: 'move', site: '' };
     case 'notify-failing':
       return { do: 'settings', site: '', query: { section: 'alerts' } };
+    case 'calls-requested':
+    case 'calls-unlisted':
+      return { do: 'allow-calls', site: subject };
+    case 'calls-no-ports':
+      return { do: 'settings', site: '', query: { key: 'calls.ports' } };
+    case 'calls-unbound':
+    case 'calls-loopback':
+      return { do: 'settings', site: '', query: { key: 'calls.advertise' } };
+    case 'calls-unsupported':
+    case 'calls-waiting':
+    case 'calls-down':
+    case 'calls-failing':
+    case 'calls-blocked':
     case 'peer-stopped':
     case 'unreachable-copies':
       return { do: 'site', site: subject };
@@ -389,6 +404,7 @@ export function routeOfAction(action: Action): string {
     case 'expel':
     case 'accept':
     case 'reopen':
+    case 'allow-calls':
     case 'confirm-rules':
     case 'resume':
     case 'stop-waiting':

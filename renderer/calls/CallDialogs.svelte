@@ -22,6 +22,6 @@
     onconfirm={() => stop.answer(true)}
     oncancel={() => stop.answer(false)}
   >
-    <p>{t('ui.calls.ends', { count: openCalls() })}</p>
+    <p>{t('cli.calls.ends', { count: openCalls() })}</p>
   </Dialog>
 {/if}

@@ -5,7 +5,7 @@
   import StateBadge from '../components/StateBadge.svelte';
   import { language } from '../lib/language.svelte.ts';
 
-  const { chain, isOld = false }: { chain: CallChain; isOld?: boolean } = $props();
+  const { chain }: { chain: CallChain } = $props();
   const { t } = language;
   const { steps, failedStep = Infinity } = $derived(chain);
 </script>
@@ -15,7 +15,7 @@
     {@const tone = index < failedStep ? 'good' : index === failedStep ? 'bad' : 'unknown'}
     <li class="row">
       {#if index > 0}<ArrowRight size={14} />{/if}
-      <StateBadge calm tone={isOld ? 'unknown' : tone} word={step} />
+      <StateBadge calm {tone} word={step} />
       <span class="spoken">{t('ui.calls.step', { tone })}</span>
     </li>
   {/each}

@@ -54,11 +54,16 @@
   {:else if plan.value === undefined}
     <Loading text={t('ui.rules.planning')} brief />
   {:else}
-    {@const { changes, services, serveAdded, serveRemoved, endedCalls } = plan.value}
-    <p>{changes ? t('ui.calls.about', { action, site }) : t('ui.calls.no-change')}</p>
+    {@const { changes, services, serveAdded, serveRemoved, endedCalls, skipped, namesSites } =
+      plan.value}
+    <p>{changes ? t('ui.calls.about', { action, site }) : t('cli.calls.unchanged', { site })}</p>
     {#if endedCalls > 0}
-      <p class="note" data-tone="warn">{t('ui.calls.ends', { count: endedCalls })}</p>
+      <p class="note" data-tone="warn">{t('cli.calls.ends', { count: endedCalls })}</p>
     {/if}
+    {#if namesSites}<p class="note">{t('cli.calls.names-sites')}</p>{/if}
+    {#if skipped.length > 0}<p class="note" data-tone="warn">
+        {t('cli.calls.skipped', { list: skipped.join(', ') })}
+      </p>{/if}
     {#if services.length > 0}
       <h3>{t('ui.page.services')}</h3>
       <dl class="pairs">

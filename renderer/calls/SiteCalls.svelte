@@ -7,7 +7,6 @@
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { dependOn } from '../lib/depend-on.ts';
   import { formatBytes, formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
@@ -29,10 +28,10 @@
     const plan = await daemon.planCalls({ action: 'cancel', site, services: [], serve: [] });
     return [...new Set(plan.services.map(({ name }) => name))];
   });
-  const isCalling = $derived(outgoing !== undefined);
+  // A plan is costly, so it is not renewed with each change of the state.
+  const occasion = $derived(outgoing && `${outgoing.consent} ${outgoing.ports}`);
   $effect(() => {
-    dependOn(daemonState.pulse);
-    if (isCalling) untrack(() => void called.refresh());
+    if (occasion !== undefined) untrack(() => void called.refresh());
   });
 </script>
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import { routeOfAction, type Action } from '../../proto/status/verdict.ts';
+  import { callDialogs } from '../calls/dialogs.svelte.ts';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
@@ -66,6 +67,13 @@
   </Button>
 {:else if action.do === 'reopen'}
   <Button {...look} does="closeSite" onclick={reopen} children={label} />
+{:else if action.do === 'allow-calls'}
+  <Button
+    {...look}
+    does="changeCalls"
+    onclick={() => (callDialogs.change = { action: 'allow', site: action.site })}
+    children={label}
+  />
 {:else if action.do === 'confirm-rules'}
   <RulesDue />
 {:else if action.do === 'retire' || action.do === 'expel' || action.do === 'accept' || action.do === 'dismiss'}

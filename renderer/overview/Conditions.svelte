@@ -2,7 +2,13 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderSentence, renderText, timeOfDay } from '../../proto/status/health.ts';
+  import {
+    renderSentence,
+    renderText,
+    textArgument,
+    timeOfDay,
+  } from '../../proto/status/health.ts';
+  import CallsButton from '../calls/CallsButton.svelte';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
@@ -81,6 +87,9 @@
           {/if}
         </span>
         <span class="first actions">
+          {#if remedy?.key === 'health.calls-offer'}
+            <CallsButton action="request" site={textArgument(remedy, 'site') ?? ''} />
+          {/if}
           {#if code === 'config-restart'}
             <RestartDue />
           {:else if code === 'config-waits'}

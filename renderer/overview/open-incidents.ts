@@ -49,7 +49,7 @@ export function openIncidents(
   const rank = ({ code, severity }: Condition): number =>
     [
       severity === 'error',
-      code.startsWith('held-'),
+      code.startsWith('held-') || code === 'calls-requested',
       states[code]?.[0] === 'silent',
       outageCodes.includes(code),
       true,
@@ -68,6 +68,7 @@ function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'wor
   if (state !== undefined) return { tone: state[0], word: textOf(`health.site.word.${state[1]}`) };
   if (outageCodes.includes(code))
     return { tone: 'bad', word: textOf('ui.overview.nothing-up-word') };
+  if (code === 'calls-requested') return { tone: 'held', word: textOf('ui.calls.requested') };
   if (code === 'link-between') return { tone: 'warn', word: textOf('ui.overview.link-broken') };
   if (severity === 'error') return { tone: 'bad', word: textOf('ui.state.error') };
   if (severity === 'warning') return { tone: 'warn', word: textOf('ui.state.warning') };

@@ -1,4 +1,4 @@
-<!-- What is wrong with a service, in the words of `syncer why`, and what to do. A service that is well shows nothing. -->
+<!-- What is wrong with a service, in the words of `syncer why`, and what to do. Also the chain of a call through the pool. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { healthTone } from '../../proto/control/service-health.ts';
@@ -6,7 +6,9 @@
   import { renderText } from '../../proto/status/health.ts';
   import type { MessageKey } from '../../proto/text/translate.ts';
   import { whyNotes } from '../../proto/text/why-notes.ts';
+  import Chain from '../calls/Chain.svelte';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
@@ -26,16 +28,26 @@
   const calmCodes = ['here', 'kept-home'];
   /** The page has buttons for these anyway. */
   const shownVerbs = ['show-instances', 'show-services', 'show-activity'];
+  /** An answer with a chain connects to instances at another site, so it is not renewed with each change. */
+  const chainRefreshMs = 30_000;
 
   const why = new Resource(() =>
     daemon.why({ subject: app === '' ? name : `${app}/${name}`, service: row?.id }),
   );
   const registryReason = $derived(daemonState.state?.registry?.reason);
+  const chainOccasion = $derived(
+    `${Math.floor(clock.daemonMs / chainRefreshMs)} ${row?.health ?? ''}`,
+  );
+  let askedAt = '';
   $effect(() => {
     dependOn(registryReason);
     // Without instances, every other site has to answer.
     if (row !== undefined && row.instances + row.homes.length > 0) dependOn(daemonState.pulse);
-    untrack(() => void why.refresh());
+    untrack(() => {
+      if (why.value?.chain !== undefined && askedAt === chainOccasion) return;
+      askedAt = chainOccasion;
+      void why.refresh();
+    });
   });
 
   const answer = $derived(why.error === undefined ? why.value : undefined);
@@ -90,4 +102,19 @@
       {/if}
     {/snippet}
   </Notice>
+{/if}
+{#if answer?.chain !== undefined}
+  {@const { atMs = 0, text: outcome } = answer.probe ?? {}}
+  <Card
+    title={t('ui.calls.title')}
+    hint={formatTime(atMs, clock.todayMs, language.locale)}
+    padded
+    divided
+  >
+    {#snippet actions()}<Button size="low" onclick={() => void why.refresh()}>
+        {t('ui.do.retry')}
+      </Button>{/snippet}
+    <Chain chain={answer.chain} />
+    {#if outcome !== undefined}<p class="second">{renderText(outcome, t, clock.daemonMs)}</p>{/if}
+  </Card>
 {/if}

@@ -51,6 +51,6 @@
     {t('ui.clusters.leave-copies', { count: daemonState.state?.figures?.foreignInstances ?? 0 })}
   </p>
   {#if openCalls() > 0}
-    <p class="note" data-tone="warn">{t('ui.calls.ends', { count: openCalls() })}</p>
+    <p class="note" data-tone="warn">{t('cli.calls.ends', { count: openCalls() })}</p>
   {/if}
 </Dialog>

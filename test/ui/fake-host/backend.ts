@@ -10,6 +10,7 @@ import type { JoinState } from '../../../daemon/mesh/membership/join-loop.ts';
 import type { CheckContext } from '../../../daemon/monitor/diagnostics/check.ts';
 import { createAuth } from '../../../daemon/api/auth/auth.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import { callsOf } from './calls.ts';
 import { openConfiguration } from './configuration.ts';
 import { engineOf } from './engine.ts';
 import { heldSourcesOf } from './held.ts';
@@ -44,9 +45,11 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
   const { siteServices, ...move } = moveOf(situation);
   const members = () => membersOf(situation, ownSyncers.replicas === undefined ? 1 : 3);
   const importStatuses = () => importStatusesOf(situation);
+  const calls = scenario === 'calls' ? callsOf(situation, () => configuration.rules()) : undefined;
   const base = fixtureBackend(folder, {
     engine: {
       ...engineOf(situation, () => base.changed()),
+      ...calls?.engine,
       siteServices,
       ruleInventory: () => ruleInventoryOf(situation, configuration.rules()),
     },
@@ -66,6 +69,7 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
   const backend: ControlBackend = {
     ...base,
     ...move,
+    gateway: calls?.gateway,
     identity: { cluster: ownCluster, node, version, startedMs, dataDirectory: '/var/lib/syncer' },
     clock,
     auth: createAuth(folder, clock, base.logger),

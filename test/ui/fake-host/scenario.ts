@@ -20,6 +20,8 @@ export const scenarios = [
   'sites-180',
   /** This site dials out through a proxy. Two edges are behind relays, and one site is not heard. */
   'edge',
+  /** The same sites, ready for calls through the pool in both directions. */
+  'calls',
   /** The only other site has been silent for a day. */
   'cut-off',
   /** Moving from a Eureka to a Nacos: under way, and with nothing left to do. */

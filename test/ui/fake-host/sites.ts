@@ -139,6 +139,7 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
         ...Array.from({ length: 8 }, (_, at) => well(`region-${at + 1}`, 30, 70 + at)),
         ...Array.from({ length: 168 }, (_, at) => store(at + 1)),
       ];
+    case 'calls':
     case 'edge':
       return [
         shanghai,
