@@ -159,7 +159,13 @@ export const requests = {
   getImpact: {
     role: 'viewer',
     replicas: 'merged',
-    routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
+    routes: {
+      impact: body({
+        cluster: name,
+        limit: z.int().min(0).max(100_000),
+        strict: z.boolean().optional(),
+      }),
+    },
   },
   getServiceUse: { role: 'viewer', replicas: 'leader', routes: { serviceUse: body({ id: name }) } },
   // Like the self-checks, it takes no address from the caller.
