@@ -1,9 +1,9 @@
 <!-- The application: side bar, page and notes. The address selects the page (lib/router.svelte.ts). -->
 <script lang="ts">
   import { onMount, tick, untrack } from 'svelte';
+  import CallDialogs from './calls/CallDialogs.svelte';
   import Button from './components/Button.svelte';
   import Notice from './components/Notice.svelte';
-  import CallDialogs from './calls/CallDialogs.svelte';
   import Toasts from './components/Toasts.svelte';
   import { setHost } from './lib/context.ts';
   import { access } from './lib/access.svelte.ts';

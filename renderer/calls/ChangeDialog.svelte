@@ -6,7 +6,9 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import { applyChange } from '../settings/apply-change.ts';
+  import { changeWatch } from '../settings/change-watch.svelte.ts';
   import type { CallsAction } from './view.ts';
 
   interface Props {
@@ -25,7 +27,13 @@
   async function apply(): Promise<void> {
     busy = true;
     const request = daemon.changeCalls({ change, expectedVersion: plan.value?.version ?? '' });
-    if (await applyChange(request)) onclose();
+    const isDone = await applyChange(request);
+    if (isDone && action === 'request') {
+      // The watch would report the wait for consent as damage.
+      changeWatch.end();
+      toasts.done(t('ui.calls.sent', { site }));
+    }
+    if (isDone) onclose();
     else await plan.refresh();
     busy = false;
   }
@@ -66,7 +74,8 @@
       </p>{/if}
     {#if services.length > 0}
       <h3>{t('ui.page.services')}</h3>
-      <dl class="pairs">
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard has to scroll a long list) -->
+      <dl class="pairs" tabindex="0">
         {#each services as { title, instances, addresses, refusedAddresses }, index (index)}
           <dt>{title}</dt>
           <dd>

@@ -101,7 +101,10 @@
           })}
         </dd>
       {/if}
-      {@render services(t('ui.page.services'), called.value ?? [])}
+      {#if called.error === undefined}
+        {@render services(t('ui.page.services'), called.value ?? [])}
+      {:else}<dt>{t('ui.page.services')}</dt>
+        <dd>{t('ui.state.unknown')}</dd>{/if}
     </dl>
   </Card>
 {/if}

@@ -82,14 +82,13 @@
           {#if dismissal !== undefined}
             <!-- Its text has the time. -->
             <ActionButton action={dismissal} {subject} />
+          {:else if remedy?.key === 'health.calls-offer'}
+            <CallsButton action="request" site={textArgument(remedy, 'site') ?? ''} />
           {:else if sinceMs !== undefined}
             {t('ui.overview.since', { time: timeOfDay(sinceMs, t, clock.todayMs) })}
           {/if}
         </span>
         <span class="first actions">
-          {#if remedy?.key === 'health.calls-offer'}
-            <CallsButton action="request" site={textArgument(remedy, 'site') ?? ''} />
-          {/if}
           {#if code === 'config-restart'}
             <RestartDue />
           {:else if code === 'config-waits'}

@@ -1,4 +1,4 @@
-// The scenario `calls`: lab-1 has private addresses and allows calls, and shenzhen asks to call two services here.
+// The scenario `calls`: lab-1 has private addresses and allows calls, and shenzhen asks to call a service here.
 
 import type { ControlBackend } from '../../../daemon/api/control/ports.ts';
 import type { Rules } from '../../../daemon/model/rules.ts';
@@ -36,7 +36,16 @@ export function callsOf(situation: Situation, rules: () => Rules) {
   };
   const engine: Partial<SyncEngine> = {
     importedCalls: () => (isCalling() ? imported : undefined),
-    callRequests: () => [{ ...requestFor(at('').slice(0, 2), isAllowed()), site: caller }],
+    callRequests: () => {
+      const request = requestFor(at('').slice(0, 1), isAllowed());
+      return [
+        {
+          ...request,
+          site: caller,
+          services: request.services.map((each) => Object.assign(each, { addresses: [] })),
+        },
+      ];
+    },
     callChains: ({ originCluster }) => (originCluster === called ? [chain] : []),
   };
   const gateway: ControlBackend['gateway'] = {
