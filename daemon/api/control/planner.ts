@@ -35,7 +35,7 @@ const maxStepMs = 1_000;
 /** The limit for a whole plan. */
 const maxPlanMs = 60_000;
 
-export interface Turn {
+interface Turn {
   readonly signal: AbortSignal;
   readonly inTurn: InTurn;
 }
@@ -45,8 +45,6 @@ export interface Planner {
   plan(text: string | undefined, turn: Turn): Promise<PlanResponse>;
   preview(request: PreviewRulesRequest, turn: Turn): Promise<PreviewRulesResponse>;
   level(facts: () => Promise<LevelFacts>, turn: Turn): Promise<CompatibilityPlan>;
-  /** Runs other work of that kind in its turn. */
-  queued<Result>(work: () => Promise<Result>): Promise<Result>;
   /** Returns what is wrong with rules that were typed on the page. */
   check(text: string, turn: Turn): Promise<ConfigProblem[]>;
 }
@@ -132,7 +130,6 @@ export function createPlanner({
     return answer;
   };
   return {
-    queued,
     plan: (text, turn) => queued(() => plan(text, turn)),
     preview: (request, turn) => queued(() => preview(request, turn)),
     level: (facts, turn) => queued(async () => compute(planLevel(await facts()), false, turn)),

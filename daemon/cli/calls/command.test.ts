@@ -169,7 +169,7 @@ describe('with called copies', () => {
 
   it('begins with its own port', async () => {
     portState = 'failed';
-    expect((await why()).out).toContain('fails at 10.0.0.5:21001');
+    expect((await why()).out).toMatch(/fails\s+at\s+10.0.0.5:21001/);
   });
 
   it('names the missing consent instead of the missing gateway', async () => {

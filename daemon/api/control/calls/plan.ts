@@ -6,7 +6,7 @@ import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type { CallsChange, CallsPlan } from '../../../../proto/gen/syncer/control/v1/calls.ts';
 import { editedRules } from '../../../../proto/rules/rules-text.ts';
 import { versionOf } from '../../../config/live/edit.ts';
-import { loadRulesInWorker } from '../../../config/rules-in-worker.ts';
+import { loadRules } from '../../../config/rules-file.ts';
 import { readServeEntry } from '../../../model/dial-policy.ts';
 import type { RuleInventory, RuleSubject } from '../../../model/rule-inventory.ts';
 import { serviceTitle } from '../../../model/service.ts';
@@ -27,11 +27,7 @@ import { requestedBy, siteCalls } from './state.ts';
 
 const actions = ['request', 'cancel', 'allow', 'revoke'];
 
-export async function planCalls(
-  backend: ControlBackend,
-  change: CallsChange,
-  signal: AbortSignal,
-): Promise<CallsPlan> {
+export async function planCalls(backend: ControlBackend, change: CallsChange): Promise<CallsPlan> {
   const { action, site } = change;
   const begins = action === 'request' || action === 'allow';
   const cluster = action === 'request' || action === 'cancel' ? site : '';
@@ -44,7 +40,7 @@ export async function planCalls(
   if (begins && !sites.includes(site)) throw unknownSite;
 
   // Edits go by position, so they are made for the rules of this very text.
-  const loaded = await loadRulesInWorker(text, 'YAML', signal);
+  const loaded = loadRules(text, 'YAML');
   if (!loaded.ok) throw new SyncerError('config.invalid', { count: loaded.problems.length });
   const rules = { ...inventory.rules, export: loaded.rules.export, import: loaded.rules.import };
   const before = compileRules(rules);

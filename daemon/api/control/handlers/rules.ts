@@ -1,7 +1,10 @@
 // Requests that read, try out and change the rules, and plan the compatibility level that decides what they mean.
 
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
-import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  ConfigProblem,
+  ControlServiceServer,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
 import type {
   ApplyRulesRequest,
   RulesState,
@@ -20,7 +23,7 @@ import { because } from '../../../model/reason.ts';
 import { planCalls } from '../calls/plan.ts';
 import { levelFacts } from '../compatibility-facts.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
-import { createPlanner, type Turn } from '../planner.ts';
+import { createPlanner } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 
@@ -36,9 +39,8 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
   const apply = async (
     { expectedVersion, rules, more = [], version }: RulesChange,
     by: Requester['by'],
-    turn: Turn,
+    problems: ConfigProblem[] = [],
   ) => {
-    const problems = await planner.check(rules, turn);
     const present = rulesState(config);
     if (present.version !== expectedVersion) {
       throw new SyncerError('config.changed-meanwhile', {
@@ -68,16 +70,14 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
     planCompatibility: serve.unary(({ level }, signal, _by, inTurn) =>
       planner.level(() => levelFacts(backend, level), { signal, inTurn }),
     ),
-    applyRules: serve.unary((request, signal, by, inTurn) =>
-      apply(request, by, { signal, inTurn }),
+    applyRules: serve.unary(async (request, signal, by, inTurn) =>
+      apply(request, by, await planner.check(request.rules, { signal, inTurn })),
     ),
-    planCalls: serve.unary((change, signal) =>
-      planner.queued(() => planCalls(backend, change, signal)),
-    ),
-    changeCalls: serve.unary(async ({ change, expectedVersion }, signal, by, inTurn) => {
+    planCalls: serve.unary((change) => planCalls(backend, change)),
+    changeCalls: serve.unary(async ({ change, expectedVersion }, _signal, by) => {
       if (change === undefined) throw wrongArgument('change', '', 'an action and a site');
       const [present, { version }] = [rulesState(config), config.view()];
-      const plan = await planCalls(backend, change, signal);
+      const plan = await planCalls(backend, change);
       if (plan.version !== expectedVersion) throw new SyncerError('request.calls-changed');
       if (!plan.changes) return { version: present.version, problems: [], restartKeys: [] };
       const value = plan.serve.length === 0 ? undefined : plan.serve;
@@ -85,10 +85,7 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
         plan.serveAdded.length + plan.serveRemoved.length === 0
           ? []
           : [{ key: 'calls.serve', value }];
-      return apply({ expectedVersion: present.version, rules: plan.rules, more, version }, by, {
-        signal,
-        inTurn,
-      });
+      return apply({ expectedVersion: present.version, rules: plan.rules, more, version }, by);
     }),
   } satisfies Partial<ControlServiceServer>;
 }
