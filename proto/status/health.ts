@@ -171,6 +171,16 @@ export const oneWayCodes: readonly string[] = [
   'go-not-pulling',
 ];
 
+/** The conditions under which calls through the pool do not reach the site that is their subject. */
+export const uncallableCodes: readonly string[] = [
+  'calls-down',
+  'calls-failing',
+  'calls-waiting',
+  'calls-unsupported',
+  'calls-blocked',
+  'calls-no-ports',
+];
+
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =
   | 'starting'

@@ -9,7 +9,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
-import { isPausedReason, stopsWriting, textOf, type TextValue } from './health.ts';
+import { isPausedReason, stopsWriting, textOf, uncallableCodes, type TextValue } from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */
 const tones = {
@@ -263,10 +263,10 @@ function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   if (state === 'silent' || has('export-unread') !== undefined)
     return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
-  const isRefused = has('writes-refused') !== undefined;
+  const isRefused = ['writes-refused', ...uncallableCodes].some(has);
   if (isRefused || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)
     return { kind: 'differs', values: {} };
-  if (has('impaired-there') !== undefined || facts.hasUnexported) {
+  if (['impaired-there', 'calls-unlisted'].some(has) || facts.hasUnexported) {
     return { kind: 'differs-there', values: {} };
   }
   const isBehind = peer.catchingUp === true || has('backlog-there') !== undefined;

@@ -2,7 +2,7 @@
 // tray and the command line all show these words.
 
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
-import { oneWayCodes, textArgument, textOf } from './health.ts';
+import { oneWayCodes, textArgument, textOf, uncallableCodes } from './health.ts';
 import { outageWords } from './outages.ts';
 import {
   isInTrouble,
@@ -174,6 +174,8 @@ export function actionOf({ code, subject, severity, text }: Condition): Action |
     case 'private-copies':
       return subject === '' ? undefined : { do: 'site', site: subject };
     default:
+      if (code.startsWith('calls-'))
+        return { do: subject === '' ? 'settings' : 'site', site: subject };
       if (severity === 'info') return undefined;
       return { do: code.startsWith('config-') ? 'settings' : 'diagnose', site: '' };
   }
@@ -293,8 +295,8 @@ const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
   'refused-there': ['refused-there'],
   'one-way': oneWayCodes,
   foreign: ['peer-foreign-version'],
-  differs: ['writes-refused', 'impaired-copies', 'unexported-there'],
-  'differs-there': ['impaired-there', 'unexported-services'],
+  differs: [...uncallableCodes, 'writes-refused', 'impaired-copies', 'unexported-there'],
+  'differs-there': ['impaired-there', 'unexported-services', 'calls-unlisted'],
   paused: ['peer-paused'],
   'paused-there': ['paused-there'],
   unknown: ['peer-stale'],

@@ -7,7 +7,12 @@ import type { CallFailure } from '../../model/calls.ts';
 import { because } from '../../model/reason.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';
 import { defaultRules } from '../../model/rules.ts';
-import { importedCalls, requestFor, traffic } from '../../monitor/health/calls.fixture.ts';
+import {
+  calledSite,
+  importedCalls,
+  requestFor,
+  traffic,
+} from '../../monitor/health/calls.fixture.ts';
 import type { CallChain } from '../../sync/types.ts';
 import { inventoryOf, subjectAt } from '../../sync/views/rule-inventory.fixture.ts';
 import { cliFixture } from '../run-cli.fixture.ts';
@@ -148,6 +153,13 @@ describe('with called copies', () => {
     expect((await say('status')).out).toMatch(/→ hub → shanghai +● up +12\sms +2 /);
     expect((await say('impact shanghai')).out).toContain('9 open calls');
     expect((await say('leave')).out).toContain('9 open calls');
+  });
+
+  it('does not show a site as in sync while its calls cannot work', async () => {
+    vi.spyOn(backend.engine, 'importedCalls').mockReturnValue(
+      importedCalls({ sites: [calledSite(false)] }),
+    );
+    expect((await say('status')).out).toMatch(/shanghai +▲ .*not allowed yet/s);
   });
 
   it('tries the whole chain', async () => {

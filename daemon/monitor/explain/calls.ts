@@ -115,12 +115,15 @@ async function attempt(
   const isOnWay = [own, ...trial.relays, site].includes(failure.site);
   const steps = stepsBy(isOnWay ? trial.relays : [...trial.relays, failure.site]);
   const isInstance = code === 'refused' || code === 'silent' || code === 'unresolved';
+  const isUnable = /^reason\.pool-(unsupported|mirrored)$/.test(obstacle?.key ?? '');
   const verb = code === 'not-allowed' || code === 'not-listed' ? 'allow-there' : 'show-calls';
   return {
     steps,
     result: code,
     failedStep: isInstance ? steps.length - 1 : steps.indexOf(failure.site),
-    problem: answer('call-fails', { ...values, ...failureTexts(failure) }, verb, site),
+    problem:
+      (isUnable ? blocked : undefined) ??
+      answer('call-fails', { ...values, ...failureTexts(failure) }, verb, site),
   };
 }
 

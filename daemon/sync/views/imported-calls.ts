@@ -72,6 +72,10 @@ function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'>
       const answers = all.map(isAllowed);
       return { ...keyOf(service), isAllowed: answers.includes(false) ? false : answers[0] };
     }),
+    unable: claims
+      .slice(0, 1)
+      .map(consentTo)
+      .find((each) => each === 'unsupported' || each === 'mirrored'),
     copies: copies.length,
     outOfService: copies.filter(({ route }) => route.obstacle !== undefined).length,
     withoutPort: claims.filter(({ route }) => route.leftOut?.reason.key === 'reason.pool-no-port')
@@ -79,12 +83,16 @@ function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'>
   };
 }
 
-function isAllowed({
-  contribution: { peer, source },
-  source: { instanceId },
-}: Claim): boolean | undefined {
-  const consent = peer.callConsent(source.serviceId, instanceId);
-  return consent === 'unknown' ? undefined : consent === 'allowed';
+function consentTo({ contribution: { peer, source }, source: { instanceId } }: Claim) {
+  return peer.callConsent(source.serviceId, instanceId);
+}
+
+/** By the rules of its site, which may still refuse its address. */
+function isAllowed(claim: Claim): boolean | undefined {
+  const consent = consentTo(claim);
+  return consent === 'unknown'
+    ? undefined
+    : ['allowed', 'not-listed', 'forbidden'].includes(consent);
 }
 
 /** Ends with the first instance on another machine, so it only passes those of this one. */
