@@ -186,7 +186,9 @@ describe('with called copies', () => {
 
   it('names the missing consent instead of the missing gateway', async () => {
     failure = { code: 'no-gateway', site: 'shanghai', detail: '' };
-    chainWith({ obstacle: because('pool-not-allowed', { cluster: 'shanghai' }) });
-    expect((await why()).out).toContain('syncer calls allow beijing');
+    const obstacle = because('pool-not-allowed', { cluster: 'shanghai' });
+    chainWith({ obstacle });
+    backend.rows = [{ ...row, state: 'quarantined', stateReason: obstacle }];
+    expect((await why()).out).toMatch(/syncer calls allow beijing.*1 out of service here/s);
   });
 });

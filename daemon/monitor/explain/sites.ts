@@ -22,6 +22,13 @@ const none: Counts = { count: 0, up: 0, leftOut: 0 };
 export function siteLines(facts: WhyFacts): readonly SiteLine[] {
   const { cluster, sites, instances, traces, question, registry } = facts;
   const counts = new Map<string, Counts>();
+  const blocked = Map.groupBy(
+    instances.filter(
+      ({ state, stateReason }) =>
+        state === 'quarantined' && stateReason?.key.startsWith('reason.pool-') === true,
+    ),
+    ({ originCluster }) => originCluster,
+  );
   let lost = 0;
   for (const row of instances) {
     const { originCluster, instance, state } = row;
@@ -44,7 +51,8 @@ export function siteLines(facts: WhyFacts): readonly SiteLine[] {
       : undefined;
   const lines = sites.flatMap((site) => {
     const text =
-      lineOf(site, countsOf(site.cluster)) ?? unexportedAt(site.cluster, site.unexported?.services);
+      lineOf(site, countsOf(site.cluster), blocked.get(site.cluster)?.length) ??
+      unexportedAt(site.cluster, site.unexported?.services);
     return text === undefined ? [] : [{ cluster: site.cluster, text }];
   });
   const listed = new Set(lines.map((line) => line.cluster));
@@ -69,7 +77,7 @@ export function siteLines(facts: WhyFacts): readonly SiteLine[] {
 const maxNamed = 3;
 
 /** Returns nothing for a site that answers and does not have it. */
-function lineOf(site: Site, counts: Counts): Text | undefined {
+function lineOf(site: Site, counts: Counts, blocked = 0): Text | undefined {
   if (site.withholds === true) return textOf('why.site.keeps-back');
   if (site.link !== 'connected') {
     const since = { elapsedSinceMs: silentSince(site) };
@@ -81,5 +89,7 @@ function lineOf(site: Site, counts: Counts): Text | undefined {
   if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;
   if (site.paused) return textOf('why.site.paused', { ...counts });
+  // The status of these copies is ours, and says nothing about their originals.
+  if (blocked > 0) return textOf('why.site.uncallable', { count: counts.count, blocked });
   return textOf(counts.leftOut > 0 ? 'why.site.left-out' : 'why.site.offers', { ...counts });
 }
