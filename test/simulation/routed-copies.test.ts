@@ -303,6 +303,7 @@ describe('the port of a copy', () => {
     expect(w.gateway.table).toEqual({
       hosts: ['10.9.0.1'],
       from: [],
+      allowedBy: [],
       ports: [{ port: 21_000, to: to(0) }],
     });
   });

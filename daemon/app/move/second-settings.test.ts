@@ -33,6 +33,6 @@ it('lets the new site name the move, and listen where the first daemon does', as
   const withCalls = secondSettings(input, dataDir, await secondEdits({ ...first, values }, 'new'));
   expect(withCalls.config.calls).toMatchObject({
     serve: ['10.0.0.1:80'],
-    ports: { from: 22_000, to: 22_999 },
+    ports: { from: 21_000, to: 21_999 },
   });
 });
