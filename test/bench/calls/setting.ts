@@ -83,7 +83,7 @@ export async function startSetting(
   const serviceId = await exporter.applications.service({ serviceName });
   for (const port of ports) {
     const endpoints = [`rest://${providerHost.address}:${port}`];
-    await exporter.applications.instance(serviceId, { hostName: serviceName, endpoints });
+    await exporter.applications.instance(serviceId, { endpoints, properties: { serviceName } });
   }
 
   const ssh = prepareSsh(stack);
@@ -112,11 +112,15 @@ export async function startSetting(
 }
 
 /** Throws unless all are in service. */
-async function findCopies({ url, name }: Site, count: number): Promise<readonly Address[]> {
+async function findCopies({ url, name, daemon }: Site, count: number): Promise<readonly Address[]> {
   const found = (await readRegistry(url)).instances
-    .filter(({ hostName, status }) => hostName === serviceName && status === 'UP')
+    .filter(({ properties, status }) => properties.serviceName === serviceName && status === 'UP')
     .flatMap(({ endpoints }) => endpoints.map((endpoint) => new URL(endpoint)));
-  if (found.length < count)
-    throw new Error(`${name} has ${found.length} of ${count} copies in service`);
+  if (found.length < count) {
+    const log = daemon.log.slice(-10).map((line) => JSON.stringify(line));
+    throw new Error(
+      [`${name} has ${found.length} of ${count} copies in service`, ...log].join('\n'),
+    );
+  }
   return found.map(({ hostname, port }) => ({ host: hostname, port: Number(port) }));
 }
