@@ -1,12 +1,11 @@
 // The answer for copies that are called through the pool: their chain is tried now.
 
-import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Text, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import type { CallFailure, CallGateway } from '../../model/calls.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import type { CallChain, InstanceRow } from '../../sync/types.ts';
-import { failureTexts } from '../health/call-facts.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerFromInstances } from './present.ts';
@@ -124,6 +123,16 @@ async function attempt(
     problem:
       (isUnable ? blocked : undefined) ??
       answer('call-fails', { ...values, ...failureTexts(failure) }, verb, site),
+  };
+}
+
+export function failureTexts({
+  code,
+  site,
+}: Pick<CallFailure, 'code' | 'site'>): Record<'failure' | 'remedy', Text> {
+  return {
+    failure: textOf(`calls.failure.${code}`, { site }),
+    remedy: textOf(`calls.remedy.${code}`, { site }),
   };
 }
 

@@ -3,7 +3,8 @@
 import { textArgument, textOf } from '../../../proto/status/health.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { CallRequest } from '../../model/call-consent.ts';
-import { failureTexts, namesIn, type CallFacts } from './call-facts.ts';
+import { failureTexts } from '../explain/calls.ts';
+import { namesIn, type CallFacts } from './call-facts.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
 

@@ -1,9 +1,7 @@
-// What one syncer knows of calls through the pool, and the words for a failure.
+// What one syncer knows of calls through the pool.
 
-import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../../proto/status/health.ts';
 import type { CallRequest } from '../../model/call-consent.ts';
-import type { CallFailure, CallPath, CallTraffic } from '../../model/calls.ts';
+import type { CallPath, CallTraffic } from '../../model/calls.ts';
 import type { CalledSite, ImportedCalls } from '../../sync/types.ts';
 
 export interface CallFacts {
@@ -31,14 +29,4 @@ export function namesIn({ services }: CallRequest): Record<'allowed' | 'waiting'
     ),
   ];
   return { allowed: names(true), waiting: names(false) };
-}
-
-export function failureTexts({
-  code,
-  site,
-}: Pick<CallFailure, 'code' | 'site'>): Record<'failure' | 'remedy', Text> {
-  return {
-    failure: textOf(`calls.failure.${code}`, { site }),
-    remedy: textOf(`calls.remedy.${code}`, { site }),
-  };
 }
