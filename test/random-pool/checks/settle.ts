@@ -167,7 +167,9 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
       code.startsWith('calls-') &&
       other !== undefined &&
       (mayLackCalls(model, site, other) || mayLackCalls(model, other, site));
-    if (!isAboutOutsider && !isAboutPause && !isAboutCalls)
+    // It repeats a condition of the second daemon, which is judged there.
+    const isRepeated = code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
+    if (!isAboutOutsider && !isAboutPause && !isAboutCalls && !isRepeated)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;

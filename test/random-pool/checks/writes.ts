@@ -55,7 +55,6 @@ export class WriteChecker {
       sites: [site, origin].filter((id) => id !== undefined),
       detail: `${subject} in the registry ${registry}: ${kind} (${cause}, ${what})`,
     });
-    const isKnown = this.#listed.get(registry)?.has(idOf(change)) === true;
     this.#follow(registry, change);
     const service = `${registry} ${serviceId}`;
     if (kind === 'service-created') {
@@ -68,7 +67,7 @@ export class WriteChecker {
     }
     const instance = this.#instanceOf(change);
     if (instance === undefined) return undefined;
-    const broken = this.#brokenBy(change, instance, registry, isKnown);
+    const broken = this.#brokenBy(change, instance, registry);
     return broken === undefined ? undefined : finding(broken, describe(instance), instance.site);
   }
 
@@ -83,10 +82,10 @@ export class WriteChecker {
   }
 
   #follow(registry: string, change: PastChange): void {
-    const { kind, what } = change;
+    const { kind, what, serviceId, instance } = change;
     const isWiped = kind === 'server' && what.includes('data: lose');
     if (isWiped || !this.#listed.has(registry)) this.#listed.set(registry, new Map());
-    const [listed, id] = [this.#listed.get(registry)!, idOf(change)];
+    const [listed, id] = [this.#listed.get(registry)!, `${serviceId}/${instance?.instanceId}`];
     if (kind === 'instance-registered') listed.set(id, this.#instanceOf(change));
     if (kind === 'instance-removed') listed.delete(id);
   }
@@ -99,20 +98,14 @@ export class WriteChecker {
     { kind, cause, instance: copy }: PastChange,
     instance: Instance,
     registry: string,
-    isKnown: boolean,
   ): string | undefined {
     if (instance.registry === registry)
       return cause === 'lease-ended' ? undefined : 'touched:instance';
     const { barriers, isRemovable, mayBeCalled } = this.#allowed.get(
       `${registry} ${instance.endpoint}`,
     )!;
-    if (kind !== 'instance-removed') {
-      const isCalled = copy?.endpoints?.join() !== instance.endpoint;
-      if (isCalled && !mayBeCalled) return 'call:unrequested';
-      // The status and address of such a copy follow its path, even if nothing more arrives from its site.
-      const barrier = barriers.find((one) => !(isCalled && isKnown) || one === 'pause');
-      return barrier && `leak:${barrier}`;
-    }
+    if (!mayBeCalled && copy?.endpoints?.join() !== instance.endpoint) return 'call:unrequested';
+    if (kind !== 'instance-removed') return barriers[0] && `leak:${barriers[0]}`;
     // A copy that has leaked is reported once.
     if (isRemovable || barriers.length > 0) return undefined;
     // While a copy is rewritten, consumers find the instance under another id.
@@ -120,9 +113,6 @@ export class WriteChecker {
     return `false-removal:${cause === 'lease-ended' ? 'expired' : 'deleted'}`;
   }
 }
-
-const idOf = ({ serviceId, instance }: PastChange): string =>
-  `${serviceId}/${instance?.instanceId}`;
 
 export function describe({ service, endpoint, registry }: Instance): string {
   return `${service} at ${endpoint} of ${registry}`;

@@ -67,13 +67,17 @@ export class KnownPorts {
       this.#all.push({ registry, port, endpoint: endpoint!, isListed: true });
   }
 
-  /** A syncer that has lost data only knows the ports that it finds in its registry, so the others are forgotten here too. */
-  at({ name, names, recent }: Site): readonly KnownPort[] {
+  /**
+   * Forgets what no syncer of the site can know: after a loss of data, the ports that its registry does not list, and in a
+   * move, those of the registries that earlier moves have left behind.
+   */
+  at({ name, names, movingTo, recent }: Site): readonly KnownPort[] {
     const isHere = ({ registry }: KnownPort): boolean => names.includes(registry);
-    if (recent.dataLoss === true)
-      this.#all = this.#all.filter(
-        (one) => !isHere(one) || (one.isListed && one.registry === name),
-      );
+    const isKnown = ({ registry, isListed }: KnownPort): boolean =>
+      [name, movingTo].includes(registry)
+        ? isListed || recent.dataLoss !== true
+        : movingTo === undefined && recent.dataLoss !== true;
+    this.#all = this.#all.filter((one) => !isHere(one) || isKnown(one));
     return this.#all.filter(isHere);
   }
 }
