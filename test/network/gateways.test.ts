@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { patiently, start, startHubWithEdges } from '../../daemon/mesh/links/links.fixture.ts';
 import { allowCalls, echoOf, endOf, gatewayOf } from './gateways.ts';
 
@@ -133,6 +133,17 @@ it('dials only what is granted to that site now, and names each refusal', async 
   server.close();
   to.serve(grants);
   await tried().toBe('refused');
+});
+
+it('has no path to a gateway that does not know its grants yet', async () => {
+  const { hub, north } = await startHubWithEdges();
+  const [from, to] = [gatewayOf(north), gatewayOf(hub, { mayRelay: true })];
+  const serve = vi.spyOn(to, 'serve').mockReturnValueOnce();
+  const { grants } = await allowCalls(from, to);
+  expect(from.pathTo(to.site).state).toBe('down');
+  serve.mockRestore();
+  to.serve(grants);
+  await expect.poll(() => from.pathTo(to.site).state, patiently).toBe('up');
 });
 
 it('keeps open calls and ports for the next daemon, where an expulsion still ends them', async () => {

@@ -45,6 +45,31 @@ describe('a copy through the pool', () => {
     expect(w.shown()).toEqual(['21000 OUTOFSERVICE']);
   });
 
+  it.each(['consent', 'table'])('is marked without its record if the %s is gone', async (gone) => {
+    const w = world();
+    const first = await w.start();
+    await w.offer(first, 1);
+    await w.stop(first);
+    if (gone === 'table') w.disk.wipe();
+    else w.now.consent = 'not-allowed';
+    await w.start();
+    expect(w.shown()).toEqual(['21000 OUTOFSERVICE']);
+  });
+
+  it.each([false, true])(
+    'leads nowhere without its rule and record (registry down: %s)',
+    async (isDown) => {
+      const w = world();
+      const first = await w.start();
+      await w.offer(first, 1);
+      await w.stop(first);
+      if (isDown) w.registry.manner = 'down';
+      (await w.start()).setRules(rulesWith({ match: { cluster: 'c' } }), defaultGuardLimits);
+      await w.wait(6_000);
+      expect(w.gateway.table?.ports).toEqual([{ port: 21_000 }]);
+    },
+  );
+
   it('is out of service without a gateway', async () => {
     const w = world();
     const engine = await w.start({ gateway: undefined });

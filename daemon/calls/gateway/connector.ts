@@ -7,6 +7,7 @@ import { maxRelays } from '../../mesh/links/limits.ts';
 import { readBytes } from '../../mesh/transport/read-bytes.ts';
 import { withHandshakeTimeout } from '../../mesh/transport/tls-client.ts';
 import type { Hop } from '../../mesh/transport/types.ts';
+import type { CallFailure } from '../../model/calls.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { dial } from '../../support/dial.ts';
 import { race } from '../../support/proxy/race.ts';
@@ -27,6 +28,7 @@ export interface ConnectorOptions {
   readonly site: string;
   readonly daemon: DaemonQueries;
   readonly traffic: Traffic;
+  canServe(): boolean;
   /** Takes a connection over which a site wants to call. */
   serve(caller: Secured): void;
 }
@@ -142,7 +144,10 @@ export class Connector {
     return expected !== undefined && this.#expected.delete(expected);
   }
 
-  async #serve(from: Secured, { relays }: Request): Promise<void> {
+  async #serve(from: Secured, { site, relays }: Request): Promise<void> {
+    // The caller then tries another replica, or takes its copies out of service.
+    if (!this.#options.canServe())
+      return refuse(from.socket, { code: 'no-gateway', site, detail: '' });
     await send(from.socket, { $case: 'accepted', accepted: { relays: [] } });
     this.#options.serve(relays === 0 ? from : await this.#tls.asServer(from.socket));
   }
@@ -162,8 +167,7 @@ export class Connector {
     } catch (error) {
       const failure = failureOf(error, site);
       counter.record(failure.code, startMs);
-      await send(from.socket, { $case: 'failure', failure });
-      from.socket.destroySoon();
+      await refuse(from.socket, failure);
     }
   }
 
@@ -178,6 +182,11 @@ function send(socket: TLSSocket, content: Setup['content']): Promise<unknown> {
   const body = Setup.encode({ content }).finish();
   const length = Buffer.of(body.length >> 8, body.length);
   return new Promise((resolve) => void socket.write(Buffer.concat([length, body]), resolve));
+}
+
+async function refuse(socket: TLSSocket, failure: CallFailure): Promise<void> {
+  await send(socket, { $case: 'failure', failure });
+  socket.destroySoon();
 }
 
 /** Returns `undefined` if no message comes. */

@@ -28,7 +28,7 @@ export class Incoming {
   readonly #calls: OpenCalls;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #log = new Map<string, LoggedCalls>();
-  #grants = new Map<string, Grant>();
+  #grants: ReadonlyMap<string, Grant> | undefined;
   #refusalOf: ReturnType<typeof compileDialPolicy> = () => 'not-listed';
   #isDraining = false;
 
@@ -42,6 +42,9 @@ export class Incoming {
     this.#refusalOf = compileDialPolicy(policy);
     this.#calls.review(rulesHash);
   }
+
+  /** False after a start, until the daemon has read its registry. */
+  readonly canServe = (): boolean => this.#grants !== undefined;
 
   readonly serve = ({ socket, site }: Secured): void => {
     const http2 = performServerHandshake(socket, sessionOptions);
@@ -115,7 +118,7 @@ export class Incoming {
   }
 
   #grantOf(site: string, target: string): Grant | undefined {
-    const grant = this.#grants.get(target);
+    const grant = this.#grants?.get(target);
     return grant?.sites.includes(site) === true ? grant : undefined;
   }
 

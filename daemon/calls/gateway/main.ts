@@ -53,7 +53,13 @@ const daemon = createBirpc<DaemonApi, GatewayApi>(
 const traffic = new Traffic();
 const [callsIn, callsOut] = [new OpenCalls(maxConnections), new OpenCalls(maxConnections)];
 const incoming = new Incoming(traffic, callsIn);
-const connector: Connector = new Connector({ site, daemon, traffic, serve: incoming.serve });
+const connector: Connector = new Connector({
+  site,
+  daemon,
+  traffic,
+  canServe: incoming.canServe,
+  serve: incoming.serve,
+});
 const outgoing: Outgoing = new Outgoing({
   connector,
   traffic,

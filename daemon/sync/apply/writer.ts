@@ -147,7 +147,7 @@ export class Writer {
     const { instance, stamp } = copy;
     const peer = state.peers.all.get(stamp.originCluster);
     if (instance.status !== 'UP' || peer === undefined) return false;
-    if (!peer.isQuarantined && !router.isBroken(copy)) return false;
+    if (!peer.isQuarantined && !router.isBroken(copy, peer)) return false;
     // A registry may know no other status.
     return driver.normalise({ ...instance, status: 'OUTOFSERVICE' }).status !== 'UP';
   }

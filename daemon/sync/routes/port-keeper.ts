@@ -257,7 +257,7 @@ export class PortKeeper {
     const isWithdrawn = ({ stamp }: LocalCopy): boolean => {
       const source = peers.all.get(stamp.originCluster)?.service(stamp.originService);
       const verdict = source && desired.contributionOf(source)?.verdict;
-      if (verdict === undefined) return !rules.hasVia;
+      if (verdict === undefined) return !rules.hasViaFor(stamp.originCluster);
       return verdict.via === undefined || source?.instances.has(stamp.originInstance) === true;
     };
     return this.#copies()
@@ -273,6 +273,11 @@ export class PortKeeper {
     const called = copies.filter(({ instance }) => instance.status === 'UP');
     for (const { local, owner } of called.flatMap(({ instance }) => stampedPorts(instance))) {
       if (table.entries.get(local)?.owner !== owner) closed.add(local);
+    }
+    // The rules also hold while the registry has not shown any copy yet.
+    for (const [site, entries] of Map.groupBy(table.entries, ([, { to }]) => to?.site)) {
+      if (site === undefined || this.#options.state.rules.hasViaFor(site)) continue;
+      for (const [port] of entries) closed.add(port);
     }
     const ports = [...table.entries]
       .filter(([, entry]) => entry.owner !== '' && entry.isGivenUp !== true && table.isInUse(entry))
@@ -306,6 +311,7 @@ export class PortKeeper {
   }
 
   #signatureOf(keyText: string, routes: readonly (Route | undefined)[]): string {
+    const { router, state } = this.#options;
     return JSON.stringify([
       routes.map(
         (route) =>
@@ -316,7 +322,9 @@ export class PortKeeper {
             route.leftOut?.code,
           ],
       ),
-      this.#copiesIn(keyText).filter((copy) => this.#options.router.isBroken(copy)).length,
+      this.#copiesIn(keyText).filter((copy) =>
+        router.isBroken(copy, state.peers.all.get(copy.stamp.originCluster)),
+      ).length,
     ]);
   }
 

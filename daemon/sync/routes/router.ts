@@ -92,16 +92,20 @@ export class Router {
   }
 
   /** Whether calls of a copy fail as it is in the registry. For those that cannot be written from their record. */
-  isBroken({ instance, stamp }: LocalCopy): boolean {
+  isBroken({ instance, stamp }: LocalCopy, peer: Contribution['peer'] | undefined): boolean {
     if (!isRouted(instance)) return false;
     if (this.open === undefined || this.isStopping) return true;
+    const consent = peer?.callConsent(stamp.originService, stamp.originInstance) ?? 'unknown';
+    if (consent !== 'allowed' && consent !== 'unknown') return true;
     const { table, listeners } = this.open;
     if (this.host !== undefined && hostOf(instance.endpoints[0] ?? '') !== this.host) return true;
     const ports = stampedPorts(instance);
     const isLost = ({ local, owner }: OwnedPort): boolean => {
       const entry = table.entries.get(local);
       return (
-        entry !== undefined && (entry.isGivenUp === true || ![owner, ''].includes(entry.owner))
+        entry !== undefined &&
+        (entry.isGivenUp === true ||
+          (entry.owner === owner ? entry.to === undefined : entry.owner !== ''))
       );
     };
     const locals = ports.map(({ local }) => local);

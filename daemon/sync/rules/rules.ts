@@ -40,6 +40,8 @@ export interface CompiledRules {
   /** Whether some export rule allows calls through the pool, and whether some import rule requests them. */
   readonly hasCalls: boolean;
   readonly hasVia: boolean;
+  /** Whether some import rule may request calls of this site, whatever its services are. */
+  hasViaFor(cluster: string): boolean;
   /** Whether other export rules may apply to a service after its tags or properties have changed. */
   readonly readServices: boolean;
 }
@@ -71,6 +73,7 @@ export function compileRules(rules: Rules): CompiledRules {
   const imported = importingMoved(byImportRules, exported, rules.moves);
   const former = new FormerIndex(rules.moves?.formerNames);
   const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
+  const routing = importing.filter(({ verdict }) => verdict.via !== undefined);
   return {
     source: rules,
     former,
@@ -85,7 +88,8 @@ export function compileRules(rules: Rules): CompiledRules {
     policies: [rules.absence, ...importing.map(({ verdict }) => verdict.absence)],
     hasFallbacks: rules.import.some(({ reserve }) => reserve !== undefined),
     hasCalls: exporting.some(({ verdict }) => verdict.calls !== undefined),
-    hasVia: rules.import.some(({ via }) => via !== undefined),
+    hasVia: routing.length > 0,
+    hasViaFor: (cluster) => routing.some(({ matchesSite }) => matchesSite(cluster)),
     readServices: rules.export.some(({ match }) => (match.tag ?? match.property) !== undefined),
   };
 }
@@ -113,6 +117,7 @@ export function isOfferedTo(cluster: string, patterns: readonly string[] | undef
 interface CompiledRule {
   readonly service: ServiceMatch['service'];
   readonly matches: (service: Tagged, cluster: string) => boolean;
+  readonly matchesSite: (cluster: string) => boolean;
   /** Whether the rule may have given a service of `cluster` this name. */
   readonly mayName: CompiledRule['matches'];
   /** Whether the rule applies to an instance; `undefined` if it applies to whole services. */
@@ -178,6 +183,8 @@ function compileRule(
   return {
     service: rule.match.service,
     matches: bySite(compileMatch(rule.match, level, rule.action)),
+    matchesSite: (cluster) =>
+      compilePattern(rule.match.cluster ?? '*')(inherited?.get(cluster) ?? cluster) !== undefined,
     mayName: bySite(compileNewNames(rule, level)),
     fits: compileChoice(rule, level),
     verdict: {

@@ -168,7 +168,8 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
       other !== undefined &&
       (mayLackCalls(model, site, other) || mayLackCalls(model, other, site));
     // It repeats a condition of the second daemon, which is judged there.
-    const isRepeated = code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
+    const isRepeated =
+      code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
     if (!isAboutOutsider && !isAboutPause && !isAboutCalls && !isRepeated)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
