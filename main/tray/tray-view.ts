@@ -119,7 +119,7 @@ function menuOf(known: Known, t: Translate, nowMs: number) {
     state === undefined ? lastKnownEntries(known, t) : siteEntries(sites, t, nowMs),
     [
       ...(state === undefined ? [] : pauseEntries(state, action, t)),
-      ...(isUp(process) ? [stopMenu(known.lastState, t)] : []),
+      ...(isUp(process) ? [stopMenu(known, t)] : []),
     ],
     programEntries(known, t),
   ];
@@ -162,10 +162,10 @@ function pauseEntries(state: State, first: Action | undefined, t: Translate): re
 }
 
 /** The submenu states the consequence before the click that causes it. */
-function stopMenu(state: State | undefined, t: Translate): TrayEntry {
+function stopMenu({ state, lastState }: Known, t: Translate): TrayEntry {
   const count = state?.peers?.calls?.openHere ?? 0;
   return submenu(t('desktop.tray.stop'), [
-    ...consequencesOfStop(state, t),
+    ...consequencesOfStop(lastState, t),
     ...(count === 0 ? [] : [{ ...line(t('desktop.tray.calls-end', { count })), isMeasured: true }]),
     separator,
     item(t('desktop.stop.stop'), { do: 'stop' }),

@@ -4,14 +4,13 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { callDialogs } from './dialogs.svelte.ts';
-  import { callsActions, canRequest, type CallsAction } from './view.ts';
+  import { callsActions, type CallsAction } from './view.ts';
 
   const { action, site }: { action: CallsAction; site: string } = $props();
   const { t } = language;
 </script>
 
-<!-- A site that is called for some services may have others that cannot be reached. -->
-{#if action === 'request' ? canRequest(daemonState.state) : callsActions(daemonState.state, site).includes(action)}
+{#if callsActions(daemonState.state, site).includes(action)}
   <Button does="changeCalls" size="low" onclick={() => (callDialogs.change = { action, site })}>
     {t('ui.calls.verb', { action })} …<span class="spoken"> {site}</span>
   </Button>

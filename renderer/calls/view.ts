@@ -9,15 +9,11 @@ export function callsWith(state: State | undefined, site: string): SiteCalls | u
   return state?.peers?.calls?.sites.find((one) => one.site === site);
 }
 
-export function canRequest(state: State | undefined): boolean {
-  return state?.pool?.standing === 'closed';
-}
-
 export function callsActions(state: State | undefined, site: string): readonly CallsAction[] {
   const { outgoing, incoming } = callsWith(state, site) ?? {};
   const actions: CallsAction[] = [];
   if (outgoing !== undefined) actions.push('cancel');
-  else if (canRequest(state)) actions.push('request');
+  else if (state?.pool?.standing === 'closed') actions.push('request');
   if (incoming === undefined) return actions;
   if (incoming.waitingCount > 0) actions.push('allow');
   // A rule may allow a service that is not registered now.
