@@ -7,7 +7,7 @@ import type { Section } from '../renderer/manual/search.ts';
 
 export interface ContentsEntry {
   readonly title: string;
-  /** Such as `docs/rules.md`. */
+  /** Such as `docs/guides/rules.md`. */
   readonly page: string;
 }
 

@@ -1,4 +1,4 @@
-# Builds, installs and publishes the packages of a version tag. See docs/releasing.md.
+# Builds, installs and publishes the packages of a version tag. See docs/reference/releasing.md.
 name: Release
 
 on:

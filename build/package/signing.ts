@@ -1,4 +1,4 @@
-// Decides from environment variables whether and how packages are signed (docs/releasing.md). If signing is
+// Decides from environment variables whether and how packages are signed (docs/reference/releasing.md). If signing is
 // requested, a failure to sign ends the build.
 
 import type { WindowsConfiguration } from 'electron-builder';

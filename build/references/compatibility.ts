@@ -1,4 +1,4 @@
-// The table of what each compatibility level changes (docs/compatibility.md).
+// The table of what each compatibility level changes (docs/reference/older-versions.md).
 
 import { changes, type Change } from '../../proto/compatibility.ts';
 import type { Locale } from '../../proto/text/translate.ts';

@@ -24,18 +24,38 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
   const folder = locale === 'en' ? 'docs' : `docs/${locale}`;
   const say = createTranslator(locale);
   return [
-    { path: `${folder}/commands.md`, mark: 'commands', generate: () => commandReference(locale) },
     {
-      path: `${folder}/compatibility.md`,
+      path: `${folder}/reference/commands.md`,
+      mark: 'commands',
+      generate: () => commandReference(locale),
+    },
+    {
+      path: `${folder}/reference/older-versions.md`,
       mark: 'changes',
       generate: () => compatibilityReference(locale),
     },
-    { path: `${folder}/configuration.md`, mark: 'keys', generate: () => configReference(say) },
-    { path: `${folder}/http-api.md`, mark: 'methods', generate: () => httpApiReference(locale) },
-    { path: `${folder}/metrics.md`, mark: 'metrics', generate: () => metricReference(locale) },
-    { path: `${folder}/operate.md`, mark: 'files', generate: () => dataFileReference(locale) },
     {
-      path: `${folder}/registries.md`,
+      path: `${folder}/reference/configuration.md`,
+      mark: 'keys',
+      generate: () => configReference(say),
+    },
+    {
+      path: `${folder}/reference/http-api.md`,
+      mark: 'methods',
+      generate: () => httpApiReference(locale),
+    },
+    {
+      path: `${folder}/reference/metrics.md`,
+      mark: 'metrics',
+      generate: () => metricReference(locale),
+    },
+    {
+      path: `${folder}/guides/upgrade-and-backup.md`,
+      mark: 'files',
+      generate: () => dataFileReference(locale),
+    },
+    {
+      path: `${folder}/reference/registry-options.md`,
       mark: 'options',
       generate: () => optionReference(say, locale),
     },

@@ -16,7 +16,7 @@ import { releaseNotes, withAbsoluteLinks } from './notes.ts';
 import { compareWithOfficialNode } from './official-node.ts';
 import { createSbom } from './sbom.ts';
 
-const usage = `Runs one step of a release. npm run package builds the packages (docs/releasing.md).
+const usage = `Runs one step of a release. npm run package builds the packages (docs/reference/releasing.md).
 
 node build/release/run.ts STEP [OPTION]…
 

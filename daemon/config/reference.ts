@@ -1,5 +1,5 @@
-// Tables for the manual: all keys (docs/configuration.md), and the options of each kind of registry
-// (docs/registries.md).
+// Tables for the manual: all keys (docs/reference/configuration.md), and the options of each kind of registry
+// (docs/reference/registry-options.md).
 
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { kinds } from '../registry/catalog/kinds.ts';

@@ -7,19 +7,24 @@ import { loadRules } from './rules-file.ts';
 const rule = 'import:\n  - match: { service: "lab-*" }\n    action: exclude\n';
 
 describe('a file of rules', () => {
-  it.each(['rules.md', 'zh-CN/rules.md'])('may hold each example of %s', (name) => {
+  it.each(['guides/rules.md', 'zh-CN/guides/rules.md'])('may hold each example of %s', (name) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n([^`]*)```/g)].map(([, text = '']) => text);
     expect(examples.length).toBe(9);
     for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
   });
 
-  it.each(['connectivity.md', 'zh-CN/connectivity.md'])('may hold the rules of %s', (name) => {
-    const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
-    const examples = [...page.matchAll(/```yaml\n(rules:[^`]*)```/g)].map(([, text = '']) => text);
-    expect(examples.length).toBe(3);
-    for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
-  });
+  it.each(['reference/connectivity.md', 'zh-CN/reference/connectivity.md'])(
+    'may hold the rules of %s',
+    (name) => {
+      const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
+      const examples = [...page.matchAll(/```yaml\n(rules:[^`]*)```/g)].map(
+        ([, text = '']) => text,
+      );
+      expect(examples.length).toBe(3);
+      for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
+    },
+  );
 
   it('holds them alone or under `rules:`', () => {
     const alone = loadRules(rule, 'r.yaml');

@@ -1,5 +1,5 @@
 // The schema of the configuration: every key with its check, its default and its flag. The
-// typed `Config`, `--help`, the variables and the table in docs/configuration.md all come from it.
+// typed `Config`, `--help`, the variables and the table in docs/reference/configuration.md all come from it.
 
 import * as z from 'zod';
 import { defaultLevel, levels } from '../../proto/compatibility.ts';

@@ -36,7 +36,7 @@ import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { PoolSetup } from './security-mode.ts';
 
-/** The members of the pool, and everything that changes them (docs/security.md). */
+/** The members of the pool, and everything that changes them (docs/concepts/security.md). */
 export interface PoolAdmin {
   view(): Pool;
   /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */

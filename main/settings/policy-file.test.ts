@@ -55,8 +55,11 @@ it('takes no feed from a file that an ordinary user could have written', async (
   });
 });
 
-it.each(['desktop.md', 'zh-CN/desktop.md'])('accepts the example of %s', async (page) => {
-  const manual = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
-  const policy = await read(/```yaml\n(.*?)```/s.exec(manual)?.[1]);
-  expect(policy).toMatchObject({ values: { startAtLogin: true }, problems: [] });
-});
+it.each(['start/desktop.md', 'zh-CN/start/desktop.md'])(
+  'accepts the example of %s',
+  async (page) => {
+    const manual = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
+    const policy = await read(/```yaml\n(.*?)```/s.exec(manual)?.[1]);
+    expect(policy).toMatchObject({ values: { startAtLogin: true }, problems: [] });
+  },
+);

@@ -39,9 +39,9 @@ describeShell('the next start', () => {
     const opened = shell.app.waitForEvent('window', { timeout: timeoutMs });
     await page.getByRole('button', { name: 'Help' }).click();
     const manual = await opened;
-    await manual.waitForURL('**/troubleshoot.html#logs-and-reports');
+    await manual.waitForURL('**/guides/troubleshooting.html#logs-and-reports');
     expect(await axeFindings(manual)).toEqual([]);
     await manual.keyboard.type('/webhook\n');
-    await manual.waitForURL('**/monitor.html#webhook');
+    await manual.waitForURL('**/guides/monitoring.html#webhook');
   });
 });

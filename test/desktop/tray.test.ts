@@ -118,7 +118,7 @@ describeShell('the tray', () => {
     await manual.waitForFunction('document.images[0].naturalWidth > 0');
     expect(await manual.evaluate('typeof syncerHost')).toBe('undefined');
     await manual.getByRole('link', { name: 'build it' }).first().click();
-    await manual.waitForURL('**/docs/install.html');
+    await manual.waitForURL('**/docs/start/install.html');
 
     await shell.call('desktop', 'changeSettings', { changes: { language: 'zh-CN' } });
     await stage.tray.click('帮助');

@@ -59,7 +59,9 @@ it.each([
   ['README.md', 'docs/'],
   ['README.zh-CN.md', 'docs/zh-CN/'],
 ])('%s leads to every page of %s', (readme, folder) => {
-  const ofFolder = pages.filter((page) => path.dirname(page) === path.dirname(`${folder}x`));
+  const ofFolder = pages.filter((page) =>
+    new RegExp(`^${folder}(?:start|guides|registries|concepts)/`).test(page),
+  );
   const text = read(readme);
   expect(ofFolder.filter((page) => !text.includes(`](${page}`))).toEqual([]);
 });

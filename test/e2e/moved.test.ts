@@ -1,4 +1,4 @@
-// Backup and restore as in docs/operate.md: a site that has lost its machine continues on another one, with a
+// Backup and restore as in docs/guides/upgrade-and-backup.md: a site that has lost its machine continues on another one, with a
 // backup from before the last changes. Nothing is removed anywhere, and the others recognise it.
 
 import { cp, mkdtemp, rm } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// `syncer cluster invite`, `switch` and `cancel`: from one syncer to three (docs/three-syncers.md).
+// `syncer cluster invite`, `switch` and `cancel`: from one syncer to three (docs/guides/high-availability.md).
 
 import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';

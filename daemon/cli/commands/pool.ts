@@ -1,4 +1,4 @@
-// `syncer invite`, `join`, `expel` and `secure`: who belongs to the pool (docs/security.md).
+// `syncer invite`, `join`, `expel` and `secure`: who belongs to the pool (docs/concepts/security.md).
 
 import { setTimeout } from 'node:timers/promises';
 import { renderUnicodeCompact } from 'uqr';

@@ -1,4 +1,4 @@
-// The guided way from one syncer to three: invitations, arrivals, checks, and the switch last (docs/three-syncers.md).
+// The guided way from one syncer to three: invitations, arrivals, checks, and the switch last (docs/guides/high-availability.md).
 
 import { rmSync } from 'node:fs';
 import { errorMessage } from '../../../proto/error-message.ts';

@@ -3,7 +3,7 @@
 
 /** The heap that a syncer needs without any instances. */
 const ownBytes = 32 * 2 ** 20;
-/** The heap that a copy of usual size needs while it is imported (docs/performance.md). */
+/** The heap that a copy of usual size needs while it is imported (docs/concepts/performance.md). */
 const bytesEach = 3_000;
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;

@@ -289,7 +289,7 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const { serviceId } = value(await observed.driver.ensureService(service, 'south', never));
     const copy = copyUnder(serviceId, { endpoints: ['rest://10.0.0.9:8080'] });
     value(await observed.driver.putInstance(service, copy, never));
-    const manual = await readFile('docs/consul.md', 'utf8');
+    const manual = await readFile('docs/registries/consul.md', 'utf8');
     const query = /\/v1\/query -d '([^']*)'/.exec(manual)?.[1] ?? '';
     expect((await call(consul.url, 'POST', '/query', JSON.parse(query) as object)).status).toBe(
       200,

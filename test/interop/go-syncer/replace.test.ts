@@ -1,4 +1,4 @@
-// Replaces two real Go syncers one after the other, as docs/migrate.md says, while applications come and go.
+// Replaces two real Go syncers one after the other, as docs/guides/replace-go-syncer.md says, while applications come and go.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Makes the text of docs/callers.md, which says which applications can call which, from the results of `callers.test.ts`.
+// Makes the text of docs/reference/callers.md, which says which applications can call which, from the results of `callers.test.ts`.
 
 import { formatMarkdown } from '../../../build/format-markdown.ts';
 
@@ -23,12 +23,12 @@ export type Run = { readonly title: string } & (
 
 const head = `# Compatibility: which applications can call which
 
-[中文](zh-CN/callers.md)
+[中文](../zh-CN/reference/callers.md)
 
 A test starts a real server of every kind of registry, with an application beside it. Each application finds the others in
 its own registry, with the client library that is usual there, and calls them. \`npm run test:nightly -- kinds/callers\`
 runs it, and writes this page to \`dist/callers.md\`. Dubbo has its own protocol: Dubbo consumers call Dubbo providers at any
-[ZooKeeper](zookeeper.md) or Nacos.
+[ZooKeeper](../registries/zookeeper.md) or Nacos.
 `;
 
 /** Returns the formatted page. */

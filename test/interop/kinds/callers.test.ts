@@ -1,5 +1,5 @@
 // An application at each of six kinds of registry calls one at every other, with the client library of its own
-// registry. It prefers its own site. The results are written to dist/callers.md, the next version of docs/callers.md.
+// registry. It prefers its own site. The results are written to dist/callers.md, the next version of docs/reference/callers.md.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -124,7 +124,7 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
     },
   );
 
-  it('the results are written to docs/callers.md', async () => {
+  it('the results are written to docs/reference/callers.md', async () => {
     expect(outcomes).toHaveLength(pairs.length);
     const runs: Run[] = [];
     for (const title of titles) {

@@ -1,4 +1,4 @@
-// Takes commands and settings from docs/move.md, and runs the commands in a shell, as an operator does.
+// Takes commands and settings from docs/guides/change-registry.md, and runs the commands in a shell, as an operator does.
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -20,10 +20,11 @@ export const speed = process.env.TEST_SHORT_CACHES === '1' ? 10 : 1;
 
 /** Returns the first code block or code span that contains `part`. Both languages must agree on it. */
 export function fromManual(part: string): string {
-  const [english, chinese] = ['move.md', 'zh-CN/move.md'].map((page) =>
-    codeOf(page).find((code) => code.includes(part)),
+  const [english, chinese] = ['guides/change-registry.md', 'zh-CN/guides/change-registry.md'].map(
+    (page) => codeOf(page).find((code) => code.includes(part)),
   );
-  if (english === undefined) throw new Error(`docs/move.md has no code with "${part}"`);
+  if (english === undefined)
+    throw new Error(`docs/guides/change-registry.md has no code with "${part}"`);
   expect(chinese).toBe(english);
   return english;
 }

@@ -17,7 +17,9 @@ const skipped = skipNote(eurekaMissing ?? nacosMissing ?? javaMissing);
 const host = '127.0.0.1';
 
 it('has the same commands and settings in both languages', () => {
-  expect(blocksOf('zh-CN/move.md')).toEqual(blocksOf('move.md'));
+  expect(blocksOf('zh-CN/guides/change-registry.md')).toEqual(
+    blocksOf('guides/change-registry.md'),
+  );
 });
 
 it.skipIf(skipped !== '')(

@@ -1,5 +1,5 @@
 // Upgrades a running site from the first release, downgrades it and upgrades it again with the same data, as described
-// in docs/operate.md. Consumers always find every provider, and the settings and decisions of people stay.
+// in docs/guides/upgrade-and-backup.md. Consumers always find every provider, and the settings and decisions of people stay.
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
