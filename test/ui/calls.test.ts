@@ -27,6 +27,13 @@ it('requests, allows, shows and revokes calls through the pool', async ({ open }
   await dialog.getByRole('combobox').fill('revoke calls');
   await dialog.getByRole('option', { name: 'Revoke calls from shenzhen' }).click();
   await confirm('Revoke calls', 'This ends 2 open calls');
+
+  await visit('settings?key=calls.ports');
+  await page.locator('[data-key="calls.ports"]').getByRole('textbox').fill('22000-22999');
+  await page.getByRole('button', { name: /^Review/ }).click();
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await page.getByRole('button', { name: 'Restart now' }).click();
+  await confirm('Restart now', 'This ends 7 open calls');
   expect(complaints).toEqual([]);
 });
 

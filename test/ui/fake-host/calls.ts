@@ -33,6 +33,7 @@ export function callsOf(situation: Situation, rules: () => Rules) {
     destination: { site: called, target: '' },
     original: '192.168.1.7:8080',
     obstacle: undefined,
+    isAllowed: true,
   };
   const engine: Partial<SyncEngine> = {
     importedCalls: () => (isCalling() ? imported : undefined),
