@@ -50,7 +50,7 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
       generate: () => metricReference(locale),
     },
     {
-      path: `${folder}/guides/upgrade-and-backup.md`,
+      path: `${folder}/reference/operations.md`,
       mark: 'files',
       generate: () => dataFileReference(locale),
     },

@@ -7,10 +7,15 @@ import { loadRules } from './rules-file.ts';
 const rule = 'import:\n  - match: { service: "lab-*" }\n    action: exclude\n';
 
 describe('a file of rules', () => {
-  it.each(['guides/rules.md', 'zh-CN/guides/rules.md'])('may hold each example of %s', (name) => {
+  it.each([
+    ['guides/rules.md', 6],
+    ['zh-CN/guides/rules.md', 6],
+    ['reference/rules.md', 4],
+    ['zh-CN/reference/rules.md', 4],
+  ])('may hold each example of %s', (name, count) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n([^`]*)```/g)].map(([, text = '']) => text);
-    expect(examples.length).toBe(9);
+    expect(examples.length).toBe(count);
     for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
   });
 

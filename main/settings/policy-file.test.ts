@@ -55,7 +55,7 @@ it('takes no feed from a file that an ordinary user could have written', async (
   });
 });
 
-it.each(['start/desktop.md', 'zh-CN/start/desktop.md'])(
+it.each(['reference/desktop.md', 'zh-CN/reference/desktop.md'])(
   'accepts the example of %s',
   async (page) => {
     const manual = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');

@@ -117,7 +117,7 @@ describeShell('the tray', () => {
     await manual.getByRole('heading', { level: 1, name: 'The desktop program' }).waitFor();
     await manual.waitForFunction('document.images[0].naturalWidth > 0');
     expect(await manual.evaluate('typeof syncerHost')).toBe('undefined');
-    await manual.getByRole('link', { name: 'build it' }).first().click();
+    await manual.getByRole('link', { name: 'Install', exact: true }).first().click();
     await manual.waitForURL('**/docs/start/install.html');
 
     await shell.call('desktop', 'changeSettings', { changes: { language: 'zh-CN' } });
