@@ -1,6 +1,7 @@
 // Keeps the memory of a daemon near what it needs. By default, V8 sizes its heap by the memory of the machine, as if it
 // had that for itself. The settings are made here, because a daemon is started in many ways, some without flags for Node.
 
+import { Buffer } from 'node:buffer';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 
@@ -10,6 +11,8 @@ const garbagePercent = 40;
 const youngBytes = 32 * 2 ** 20;
 /** If collections follow each other sooner, the space for new objects is too small for the present work. */
 const crowdedMs = 250;
+/** Small buffers are cut from blocks of this size, and each TLS connection keeps one block alive. Node 24 takes 64 KB. */
+const bufferPoolBytes = 8 * 1024;
 /** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
 const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
 
@@ -26,8 +29,9 @@ export function heapLimitBytes(
   return limit - Math.min(maxYoungMb.bytes, limit * maxYoungMb.share);
 }
 
-/** Applies to all threads of this process. Call it before the program is loaded. */
+/** The flags apply to all threads of this process. Call it before the program is loaded. */
 export function keepHeapSmall(): void {
+  Buffer.poolSize = bufferPoolBytes;
   setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);
   // Optimising the HTTP parser takes 11 MB that are never given back, and saves next to nothing.
   // `--liftoff-only` stands for these two flags only on the command line.

@@ -1,6 +1,6 @@
 // The two ends of a stream in a tunnel, on a virtual clock: they say nothing while nothing happens, and report news at once.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { ImportReport } from '../../daemon/model/import-report.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
@@ -29,7 +29,7 @@ class Import extends MemoryImport {
 }
 
 /** Returns a stream that has become quiet. */
-function settled(delayMs = 20) {
+function settled(delayMs = 20, streams = 1) {
   const clock = new VirtualClock();
   const importerTime = { aheadMs: 0 };
   const importerClock: Clock = {
@@ -40,7 +40,15 @@ function settled(delayMs = 20) {
   const source = new MemoryExport('exporter');
   fill(source, 30);
   const sink = new Import('exporter');
-  const link = new MemoryStream({ clock, importerClock, source, sink, delayMs, inTunnel: true });
+  const link = new MemoryStream({
+    clock,
+    importerClock,
+    source,
+    sink,
+    delayMs,
+    streams,
+    inTunnel: true,
+  });
   clock.advance(2 * minuteMs);
   return {
     clock,
@@ -92,6 +100,55 @@ describe('an idle quiet stream', () => {
     const before = exported()!.report!.lag.windowSeconds;
     clock.advance(30 * minuteMs);
     expect(exported()?.report?.lag.windowSeconds).toBe(before + 1_800);
+  });
+});
+
+describe('a stream in a tunnel among 200 sites', () => {
+  it('stays current, but looks for news only twice a minute', () => {
+    const { clock, source, sink, link, sentIn } = settled(20, 200);
+    const { health } = source;
+    const readHealth = vi.fn(() => health);
+    Object.defineProperty(source, 'health', { get: readHealth });
+    const report = vi.spyOn(sink, 'report');
+    sink.beats = [];
+    expect(sentIn(10 * minuteMs).frames).toBe(0);
+    expect(report).toHaveBeenCalledTimes(20);
+    expect(readHealth).toHaveBeenCalledTimes(20);
+    expect(sink.beats).toHaveLength(300);
+    expect(clock.nowMs() - sink.beats.at(-1)!.receivedAtMs).toBeLessThanOrEqual(2_000);
+    expect(sentIn(70 * minuteMs).frames).toBe(2);
+    expect(link.ends).toEqual([]);
+  });
+
+  it.each(['a review', 'half a minute'])('passes on news of both ends after %s', (cause) => {
+    const { clock, source, sink, link, exported } = settled(20, 200);
+    const pass = (end: { review(): void }): void => {
+      if (cause === 'a review') end.review();
+      else clock.advance(30_000);
+      clock.advance(20);
+    };
+    sink.reported = { calls: { services: [7] } };
+    pass(link.importStream);
+    expect(exported()?.report?.calls).toEqual({ services: [7] });
+    source.health = { ...source.health, held: { other: 3 } };
+    pass(link.exportStreams);
+    expect(sink.beats.at(-1)?.health.held).toEqual({ other: 3 });
+  });
+
+  it('needs no review for a change, its proof, a repair or a lack of trust', () => {
+    const { clock, source, sink } = settled(20, 200);
+    source.put('instance', 'i/a/new', payload('new'));
+    clock.advance(20);
+    expect(isEqual(source, sink)).toBe(true);
+    clock.advance(2_000);
+    expect(sink.provenRevision).toBe(source.revision);
+    sink.drift('invent', 'i/a/3');
+    source.put('instance', 'i/a/newer', payload('newer'));
+    clock.advance(5_000);
+    expect(isEqual(source, sink)).toBe(true);
+    source.setHealth({ state: 'unknown', reason: 'it does not answer' });
+    clock.advance(20);
+    expect(sink.beats.at(-1)?.health.state).toBe('unknown');
   });
 });
 

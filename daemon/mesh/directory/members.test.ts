@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { MemberStatus, PoolMember } from '../gossip/pool.ts';
-import { mergeMember, type LinkedMember } from './members.ts';
+import { asPoolMember, mergeMember, type LinkedMember } from './members.ts';
 
 const self = { site: 'hub', node: 'hub-1', dialsOut: false };
 
@@ -41,4 +41,10 @@ it.each<[string, PoolMember | undefined, LinkedMember, MemberStatus | undefined]
   ['a clone behind another router', undefined, linked('alive', { ...edge, site: 'hub' }), 'alive'],
 ])('judges %s', (_name, inGossip, onLinks, status) => {
   expect(mergeMember(inGossip, onLinks, self)?.status).toBe(status);
+});
+
+it('keeps the tags of an edge between two readings, so that they are parsed once', () => {
+  const one = linked('alive', edge);
+  const { tags } = asPoolMember(one);
+  expect(mergeMember(undefined, one, self)?.tags).toBe(tags);
 });

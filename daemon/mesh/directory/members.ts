@@ -44,7 +44,16 @@ export function mergeMember(
   return isGossipRight ? gossiped : asPoolMember(linked);
 }
 
-export function asPoolMember({ member, status, sinceMs }: LinkedMember): PoolMember {
+/** Keeps the object with the tags of a linked member, as gossip does, so that `withInfo` parses them once. */
+const converted = new WeakMap<LinkedMember, PoolMember>();
+
+export function asPoolMember(linked: LinkedMember): PoolMember {
+  let member = converted.get(linked);
+  if (member === undefined) converted.set(linked, (member = convert(linked)));
+  return member;
+}
+
+function convert({ member, status, sinceMs }: LinkedMember): PoolMember {
   const { node: name, host: address, port, tags, dialsOut } = member;
   const shown = dialsOut ? withDialsOut(tags) : tags;
   return { name, address, port, status, tags: shown, roundTripMs: undefined, sinceMs };

@@ -142,7 +142,7 @@ export class ExporterSession {
     this.#options.mirrored?.drained();
   }
 
-  /** Sends a heartbeat if the health has changed, which a quiet stream with a rhythm does not check by itself. */
+  /** Sends a heartbeat if the health has changed, which a quiet stream of a large pool rarely checks by itself. */
   review(): void {
     this.#heartbeats?.review();
   }

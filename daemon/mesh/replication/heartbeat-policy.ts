@@ -60,9 +60,22 @@ export class HeartbeatPolicy {
    * With a higher value, a stalled stream of a living site is noticed later.
    */
   get quietIntervalMs(): number | undefined {
-    if (this.#liveness !== 'heartbeats' || !this.#isLargePool) return undefined;
+    return this.#liveness === 'heartbeats' && this.#isLargePool ? this.pollMs : undefined;
+  }
+
+  /** How long a quiet stream may rely on `review` before it looks for news itself. 0 in a small pool. */
+  get pollMs(): number {
+    if (!this.#isLargePool) return 0;
     const size = Math.ceil(relativePoolSize(this.limits, this.#streams()));
     return Math.min(3, size - 1) * 2 * quietGridMs;
+  }
+
+  /** Returns the time until the importer in a tunnel repeats a heartbeat to itself. In a large pool, all do so together. */
+  repeatMs(nowMs: number): number {
+    const { heartbeatMs } = this;
+    if (!this.#isLargePool) return heartbeatMs;
+    // The margin keeps a timer that ends a little early from running twice.
+    return onGrid(Math.ceil(heartbeatMs * 1.05), heartbeatMs, nowMs);
   }
 
   /** Shortens a delay so that the streams of a large pool wake up together. */

@@ -86,6 +86,7 @@ export class ImporterSession {
   #quiet: QuietEchoes | undefined;
   /** How long a quiet stream outside a tunnel may be without a frame before its silence begins. */
   #pauseMs = 0;
+  #reviewedMs = -Infinity;
   #watch: Timer | undefined;
 
   constructor(options: ImporterSessionOptions) {
@@ -129,10 +130,13 @@ export class ImporterSession {
     sink.heartbeat({ ...this.#lastBeat, provenEqual: false, receivedAtMs: clock.nowMs() });
   }
 
-  /** Sends an echo if there is news, which a quiet stream outside a tunnel does not check by itself. */
+  /** Sends an echo if there is news, which a quiet stream of a large pool rarely checks by itself. */
   review(): void {
-    if (this.#state !== 'streaming' || this.#quiet === undefined || this.#pauseMs === 0) return;
+    if (this.#state !== 'streaming' || this.#quiet === undefined || this.#lastBeat === undefined)
+      return;
+    if (this.#options.policy.detectsSilence && this.#pauseMs === 0) return;
     const echo = this.#echoOf(0, this.#options.clock.nowMs(), false);
+    this.#reviewedMs = this.#options.clock.monotonicMs();
     this.#sendNews(this.#quiet, echo);
     // The exporter confirms a shorter interval at once.
     const waitedMs = this.#options.clock.monotonicMs() - this.#heardMs;
@@ -249,7 +253,7 @@ export class ImporterSession {
     this.#incoming.resume();
     this.#watch?.cancel();
     if (this.#quiet === undefined) this.#watchSilence();
-    else this.#awaitQuietBeat(this.#quiet);
+    else this.#awaitQuietBeat();
     this.#options.successors?.greeted(hello);
     this.#options.onConnected?.(hello);
   }
@@ -322,22 +326,22 @@ export class ImporterSession {
     return true;
   }
 
-  #awaitQuietBeat(quiet: QuietEchoes): void {
+  #awaitQuietBeat(): void {
     const { clock, policy } = this.#options;
-    this.#watch = clock.after(policy.align(policy.heartbeatMs, clock.nowMs()), () => {
-      this.#awaitQuietBeat(quiet);
-      this.#onQuietBeat(quiet);
+    this.#watch = clock.after(policy.repeatMs(clock.nowMs()), () => {
+      this.#awaitQuietBeat();
+      this.#onQuietBeat();
     });
   }
 
   /** Does what a heartbeat without changes would cause, because a tunnel is only open while the peer lives. */
-  #onQuietBeat(quiet: QuietEchoes): void {
-    const { clock } = this.#options;
+  #onQuietBeat(): void {
+    const { clock, policy } = this.#options;
     this.#heardMs = clock.monotonicMs();
     if (this.#endsRefusal() || this.#lastBeat === undefined) return;
     if (!this.#isBeatOutdated) this.renew();
     this.#options.onHealth?.(isSure(this.#lastBeat.health));
-    this.#sendNews(quiet, this.#echoOf(0, clock.nowMs(), false));
+    if (this.#heardMs - this.#reviewedMs >= policy.pollMs) this.review();
   }
 
   #sendNews(quiet: QuietEchoes, echo: Echo): void {

@@ -11,6 +11,7 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import { ClockFilter, quietSamples, usualSamples } from './clock-filter.ts';
 import type { Echo, HeartbeatContent, StreamEnd } from './frames.ts';
 import type { HeartbeatPolicy } from './heartbeat-policy.ts';
+import { onGrid, quietGridMs } from './limits.ts';
 import { QuietHeartbeats } from './quiet-heartbeats.ts';
 import type { StreamFigures } from './stream-figures.ts';
 import { withoutRepeated } from './unexported.ts';
@@ -78,6 +79,7 @@ export class OutgoingHeartbeats {
   receive(echo: Echo): void {
     this.#receiveEcho(echo);
     this.#followRhythm(echo.intervalMs);
+    if (this.#quiet !== undefined) this.#awaitBeat();
     this.#passOnRequests(echo);
   }
 
@@ -92,9 +94,9 @@ export class OutgoingHeartbeats {
     if (this.#quiet !== undefined && this.#hasUrgentChange) this.#sendHeartbeat();
   }
 
-  /** Sends a heartbeat if the health has changed, which a quiet stream with a rhythm does not check by itself. */
+  /** Sends a heartbeat if the health has changed, which a quiet stream of a large pool rarely checks by itself. */
   review(): void {
-    if (this.#quiet?.rhythm !== undefined && this.#quiet.isDue(this.#health)) this.#sendHeartbeat();
+    if (this.#quiet?.isDue(this.#health) === true) this.#sendHeartbeat();
   }
 
   /** Notes that a numbered frame is sent, which a quiet stream soon follows with a heartbeat. */
@@ -151,16 +153,14 @@ export class OutgoingHeartbeats {
   /** Makes the stream quiet, or regular again, as the importer asks. A stream in a tunnel is always quiet. */
   #followRhythm(intervalMs: number | undefined): void {
     const { clock, policy, source } = this.#options;
-    if (!policy.detectsSilence || (intervalMs ?? this.#quiet) === undefined) return;
-    if (intervalMs !== this.#quiet?.rhythm?.intervalMs) {
-      if (intervalMs === undefined) this.#quiet = undefined;
-      else {
-        this.#quiet ??= new QuietHeartbeats(clock, source.health);
-        const slot = bucketOf(`${source.cluster} ${this.#stream.peer}`);
-        this.#quiet.rhythm = { intervalMs, slot };
-      }
-      this.#sendHeartbeat();
+    if (!policy.detectsSilence || intervalMs === this.#quiet?.rhythm?.intervalMs) return;
+    if (intervalMs === undefined) this.#quiet = undefined;
+    else {
+      this.#quiet ??= new QuietHeartbeats(clock, source.health);
+      const slot = bucketOf(`${source.cluster} ${this.#stream.peer}`);
+      this.#quiet.rhythm = { intervalMs, slot };
     }
+    this.#sendHeartbeat();
     this.#awaitBeat();
   }
 
@@ -201,7 +201,10 @@ export class OutgoingHeartbeats {
   #awaitBeat(): void {
     if (this.#isStopped) return;
     const { clock, policy } = this.#options;
-    const restMs = this.#quiet?.rhythm === undefined ? 0 : Math.ceil(this.#quiet.restMs);
+    const pollMs = policy.detectsSilence
+      ? Infinity
+      : onGrid(policy.pollMs, quietGridMs, clock.nowMs());
+    const restMs = Math.min(pollMs, Math.ceil(this.#quiet?.restMs ?? 0));
     const delayMs = restMs > 0 ? restMs : policy.align(policy.heartbeatMs, clock.nowMs());
     const atMs = clock.monotonicMs() + delayMs;
     if (this.#beat !== undefined && this.#beat.atMs <= atMs) return;

@@ -121,17 +121,25 @@ export function createPeerCalls(options: PeerCallsOptions) {
   };
 
   const pushTo = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
-    if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
     if (!isDirect(peer, address)) {
       return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
     }
     if (exports.isImportedBy(peer.cluster)) {
       return { code: 'duplicate', reason: 'the export is pulled from us' };
     }
+    // Asked last, because it reads all members.
+    if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
     return call(peer, address, (client) =>
       push(client, (port) => exports.open('push', { address }, port)),
     );
   };
+
+  /** Whether that stays so until a stream with the peer ends. Our import leaves its tunnel once a direct path works. */
+  const needsNoPush = ({ peer, stream }: Peer): boolean =>
+    exports.hasStreamTo(peer.cluster) ||
+    (stream.isConnected &&
+      stream.status.isTunnelled === true &&
+      !peer.addresses.some((address) => isDirect(peer, address)));
 
   /**
    * Moves on to another replica of a site, if one can be reached. The present one may have lost touch with the others,
@@ -165,5 +173,5 @@ export function createPeerCalls(options: PeerCallsOptions) {
     throw new Error(`no member of '${peer.cluster}' answered the look-up`, { cause: failure });
   };
 
-  return { mirrorOf, pull, pushTo, changeReplica, ask };
+  return { mirrorOf, pull, pushTo, needsNoPush, changeReplica, ask };
 }

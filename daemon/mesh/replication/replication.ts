@@ -208,6 +208,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       onEnded: (end) => {
         mirror?.lost(peer.cluster, end);
         puller.resume();
+        pusher?.resume();
       },
       followers: () =>
         peer.cluster === cluster ? exports.readers : (mirror?.followersOf(peer.cluster) ?? []),
@@ -227,7 +228,7 @@ export function createReplication(options: ReplicationOptions): Replication {
             ...dial,
             logger: log.child({ stream: 'push' }),
             attempt: (address) => calls.pushTo(added.peer, address),
-            isRedundant: () => exports.hasStreamTo(peer.cluster),
+            isRedundant: () => calls.needsNoPush(added),
           });
     const added: Peer = { peer, stream, puller, pusher };
     peers.set(peer.cluster, added);

@@ -2,14 +2,15 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Host } from '../../support/netns.ts';
-import type { BenchContext } from '../bench.ts';
-import { memoryMb, processLoad, processorMs } from '../process-load.ts';
+import type { BenchContext, Figure } from '../bench.ts';
+import { memoryMb, processLoad, processorMs, type ProcessLoad } from '../process-load.ts';
 import { distribution, round } from '../statistics.ts';
 import { startPlayedEdges } from './played-edges.ts';
 import { delayOf, foundPool, openInternet, sizeOf, startMember, untilInSync } from './pool.ts';
 import type { Membership, Site } from './pool.ts';
 
 const realEdges = ['edge-a', 'edge-b'] as const;
+const goalEdges = 200;
 const limitMs = 150_000;
 /** New streams measure their clocks for about a minute. */
 const settleMs = 60_000;
@@ -19,7 +20,7 @@ const samples = { full: 60, quick: 8 };
 /** Runs the benchmark. Takes about four minutes. */
 export async function runHubBench(context: BenchContext): Promise<object> {
   const { signal, say, quick } = context;
-  const edges = sizeOf(context, 200);
+  const edges = sizeOf(context, goalEdges);
   await using stack = new AsyncDisposableStack();
   const internet = openInternet(stack);
   const start = (membership: Membership, host: Host): Promise<Site> =>
@@ -52,9 +53,12 @@ export async function runHubBench(context: BenchContext): Promise<object> {
   say('waiting until the streams are quiet');
   await wait(quick ? 0 : settleMs, undefined, { signal });
   const seconds = quick ? idleSeconds.quick : idleSeconds.full;
-  const [hubLoad, edgeLoad] = await Promise.all(
-    [hub, edgeA].map(({ daemon }) => processLoad(daemon.pid, seconds, signal)),
-  );
+  const loadOf = ({ daemon }: Site) => processLoad(daemon.pid, seconds, signal);
+  const [hubLoad, edgeLoad, pairLoad] = await Promise.all([
+    loadOf(hub),
+    loadOf(edgeA),
+    loadOf(directB),
+  ]);
 
   say('measuring delays');
   const [relayed, direct]: [number[], number[]] = [[], []];
@@ -68,6 +72,18 @@ export async function runHubBench(context: BenchContext): Promise<object> {
   if (counts.streams !== wanted.streams || counts.tunnels !== wanted.tunnels) {
     throw new Error(`played edges have ${JSON.stringify(counts)}, not ${JSON.stringify(wanted)}`);
   }
+  const figure = (
+    name: string,
+    unit: string,
+    atMost: number,
+    read: (load: ProcessLoad) => number,
+  ): Figure => ({
+    name: `an idle edge among ${edges}: ${name}`,
+    unit,
+    measured: read(edgeLoad),
+    limit: { of: 'a site with one peer', value: read(pairLoad) },
+    ...(!quick && edges >= goalEdges && { goal: { atMost } }),
+  });
   return {
     registry: 'lab',
     quick,
@@ -78,5 +94,9 @@ export async function runHubBench(context: BenchContext): Promise<object> {
     edge: edgeLoad,
     millisecondsEdgeToEdge: distribution(relayed),
     millisecondsDirect: distribution(direct),
+    figures: [
+      figure('processor', '% of a core', 3, ({ cores }) => round(cores * 100, 2)),
+      figure('memory', 'MB', 220, ({ rssMb }) => rssMb),
+    ],
   };
 }
