@@ -4,6 +4,7 @@ import type { Http2Session, Http2Stream, ServerOptions } from 'node:http2';
 import type { Socket } from 'node:net';
 import { keepReading } from './socket-handle.ts';
 import { aborted, ignore } from './splice.ts';
+import { Turns } from './turns.ts';
 import { ReceiveWindow } from './window.ts';
 
 export const headers = {
@@ -32,6 +33,7 @@ const maxUnreadBytes = 256 * 2 ** 20;
 
 export class Session<Http2 extends Http2Session> {
   readonly http2: Http2;
+  readonly turns: Turns;
   readonly #streams = new Set<Http2Stream>();
   readonly #window = new ReceiveWindow();
   readonly #socket: Socket;
@@ -40,6 +42,7 @@ export class Session<Http2 extends Http2Session> {
 
   constructor(http2: Http2, socket: Socket) {
     this.http2 = http2;
+    this.turns = new Turns(http2);
     this.#socket = socket;
     let [seconds, heardAt, bytesRead] = [0, 0, 0];
     // It counts ticks, so that a pause of this process is not taken for silence.

@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { wasReset } from './socket-handle.ts';
 import type { Counter } from './traffic.ts';
+import type { Turns } from './turns.ts';
 
 /** For consumers and instances. Without keep-alive, a machine that was switched off would hold its calls for good. */
 export const socketOptions = {
@@ -27,12 +28,13 @@ export function splice(
   socket: Socket,
   stream: Http2Stream,
   counter: Counter,
-  session: { sent(): void; received(bytes: number): void },
+  session: { readonly turns: Turns; sent(): void; received(bytes: number): void },
 ): void {
-  copy(socket, stream, (bytes) => {
+  const sent = (bytes: number): void => {
     counter.sentBytes += bytes;
     session.sent();
-  });
+  };
+  copy(socket, stream, sent, session.turns);
   copy(stream, socket, (bytes) => {
     counter.receivedBytes += bytes;
     session.received(bytes);
@@ -71,11 +73,11 @@ export function reset(socket: Socket): void {
   else socket.resetAndDestroy();
 }
 
-function copy(from: Duplex, to: Duplex, count: (bytes: number) => unknown): void {
+function copy(from: Duplex, to: Duplex, count: (bytes: number) => unknown, turns?: Turns): void {
   from.on('data', (chunk: Buffer) => {
     count(chunk.length);
     if (!to.write(chunk)) from.pause();
   });
-  to.on('drain', () => from.resume());
+  to.on('drain', () => (turns ? turns.wait(() => from.resume()) : from.resume()));
   from.resume();
 }
