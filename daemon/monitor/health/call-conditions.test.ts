@@ -31,6 +31,7 @@ it.each<[string, Partial<CallFacts>, string]>([
   ['unsupported', called({ unable: 'unsupported', path }), 'calls cancel shanghai'],
   ['waiting', called({ ...calledSite(false), path }), 'calls allow beijing'],
   ['down', called({ path, outOfService: 1 }), 'peers.relayCalls'],
+  ['down', called({ path, services: [] }), 'peers.relayCalls'],
   ['failing', failedAt(nowMs), 'syncer why'],
   ['blocked', called({ outOfService: 1 }), 'syncer why'],
   ['no-ports', called({ withoutPort: 2 }), 'calls.ports'],

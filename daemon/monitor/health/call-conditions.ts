@@ -51,8 +51,8 @@ function ofCalled(
   const last = traffic.find(
     ({ site, direction }) => site === subject && direction === 'out',
   )?.failing;
-  // A site that has allowed nothing runs no gateway.
-  const isExpected = services.some(({ isAllowed }) => isAllowed !== false);
+  // A site that has allowed nothing runs no gateway. After a restart, its services may not be known.
+  const isExpected = services.length === 0 || services.some(({ isAllowed }) => isAllowed !== false);
   if (isExpected && path.state === 'down') {
     found.push(
       condition('calls-down', {

@@ -79,7 +79,8 @@ function unanswered(
   answers: ReadonlyMap<number, string>,
 ): readonly Finding[] {
   const { site, machine, found } = view;
-  if (!canWrite(site)) return [];
+  const awaitsAcceptance = view.state?.identity?.node.includes('-duplicate') === true;
+  if (!canWrite(site) || awaitsAcceptance) return [];
   const hosts = site.machines.filter(isRunning).map((one) => pool.machine(one).host.address);
   return found.flatMap(({ endpoint, address, status }) => {
     if (address === endpoint || status !== 'UP') return [];

@@ -89,7 +89,8 @@ export interface Site {
   recent: {
     outage?: boolean;
     absence?: boolean;
-    dataLoss?: boolean;
+    /** Its syncer may no longer know which ports of copies it has freed. */
+    forgottenPorts?: boolean;
     clockJump?: boolean;
     newAddress?: boolean;
     retired?: string[];

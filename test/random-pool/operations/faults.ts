@@ -52,7 +52,7 @@ function forget(place: Place): void {
   const { model, site } = place;
   outage(place);
   site.undo = undefined;
-  if (!hasReplicas(site)) site.recent.dataLoss = true;
+  if (!hasReplicas(site)) site.recent.forgottenPorts = true;
   for (const other of model.sites) {
     if (other.expulsion === undefined) continue;
     other.expulsion.knownAt = other.expulsion.knownAt.filter((id) => id !== site.id);
@@ -124,6 +124,8 @@ export const faults: Operations = {
     apply(target) {
       target.machine.faults.push('wrong-clock');
       target.site.recent.clockJump = true;
+      // By that clock, every freed port has rested long enough.
+      if (target.value === '+3d') target.site.recent.forgottenPorts = true;
       outage(target);
     },
   },

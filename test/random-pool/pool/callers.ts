@@ -75,8 +75,8 @@ export class KnownPorts {
     const isHere = ({ registry }: KnownPort): boolean => names.includes(registry);
     const isKnown = ({ registry, isListed }: KnownPort): boolean =>
       [name, movingTo].includes(registry)
-        ? isListed || recent.dataLoss !== true
-        : movingTo === undefined && recent.dataLoss !== true;
+        ? isListed || recent.forgottenPorts !== true
+        : movingTo === undefined && recent.forgottenPorts !== true;
     this.#all = this.#all.filter((one) => !isHere(one) || isKnown(one));
     return this.#all.filter(isHere);
   }
