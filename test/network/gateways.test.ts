@@ -135,15 +135,18 @@ it('dials only what is granted to that site now, and names each refusal', async 
   await tried().toBe('refused');
 });
 
-it('has no path to a gateway that does not know its grants yet', async () => {
+it('has no path to a gateway until it knows its grants, and keeps it while the copies are replaced', async () => {
   const { hub, north } = await startHubWithEdges();
   const [from, to] = [gatewayOf(north), gatewayOf(hub, { mayRelay: true })];
   const serve = vi.spyOn(to, 'serve').mockReturnValueOnce();
-  const { grants } = await allowCalls(from, to);
+  const { grants, ports, port } = await allowCalls(from, to);
   expect(from.pathTo(to.site).state).toBe('down');
   serve.mockRestore();
   to.serve(grants);
   await expect.poll(() => from.pathTo(to.site).state, patiently).toBe('up');
+  await from.listen({ ...ports, ports: [{ port }] });
+  await from.listen(ports);
+  expect(from.pathTo(to.site).state).toBe('up');
 });
 
 it('keeps open calls and ports for the next daemon, where an expulsion still ends them', async () => {

@@ -36,7 +36,7 @@ export class Path {
   follow(routes: string | undefined): void {
     if (routes === this.#routes) return;
     this.#routes = routes;
-    if (routes === undefined) this.#report({ state: 'unknown' });
+    this.#forgetIfUnused();
     this.#pauses.reset();
     this.#check();
   }
@@ -52,6 +52,12 @@ export class Path {
   session(): Promise<ClientSession | undefined> {
     this.#idle?.refresh();
     return (this.#session ??= this.#open());
+  }
+
+  /** An open session keeps the status, because only a new one would report it again. */
+  #forgetIfUnused(): void {
+    if (this.#routes === undefined && this.#session === undefined)
+      this.#report({ state: 'unknown' });
   }
 
   #check(): void {
@@ -91,6 +97,7 @@ export class Path {
       http2.off('goaway', lose).off('close', lose).close();
       clearInterval(this.#idle);
       this.#session = this.#idle = undefined;
+      this.#forgetIfUnused();
       if (isInDoubt) this.#checkLater();
     };
     const lose = (): void => drop(true);
