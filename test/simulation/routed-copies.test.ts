@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { callTarget } from '../../daemon/model/calls.ts';
+import { defaultGuardLimits } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { service } from './one-engine.ts';
 import { reasons, rulesWith, world } from './routed-world.ts';

@@ -8,7 +8,7 @@ import { Emitter } from '../../proto/system/emitter.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { coordinatorOf, record, service } from './one-engine.ts';
-import { hourMs, reasons, rulesWith, to, world } from './routed-world.ts';
+import { Gateway, hourMs, reasons, rulesWith, to, world } from './routed-world.ts';
 
 describe('the port of a copy', () => {
   it('is its own even if two sites have the same address, and loopback is no difference', async () => {

@@ -23,7 +23,7 @@ export const rulesWith = (more: Partial<Rule> = {}): Rules => ({
   import: [{ match: {}, action: 'include', via: 'pool', ...more }],
 });
 
-class Gateway implements CallGateway {
+export class Gateway implements CallGateway {
   table: PortTable | undefined;
   isUp = true;
   readonly closed = new Map<number, 'taken' | 'failed'>();
