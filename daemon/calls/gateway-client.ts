@@ -135,8 +135,15 @@ export class GatewayClient implements CallGateway {
     this.#process = new GatewayProcess({
       gateway: { site: pool.site, maxConnections, handoverPath, hasSystemProxy },
       daemon: this.#api(),
-      onEnded: () => this.#take({ ports: [], paths: [], traffic: [] }),
-      onRestarted: () => void this.#send(this.#settings),
+      onEnded: () => {
+        // Otherwise, a site that asks now would wait for the connection until its timeout.
+        if (this.#mesh !== undefined) this.#mesh.hops.dial = undefined;
+        this.#take({ ports: [], paths: [], traffic: [] });
+      },
+      onRestarted: () => {
+        void this.#send(this.#settings);
+        this.#offerToMesh();
+      },
       logger,
     });
     this.#check = every(clock, checkMs, () => void this.#stopIfUnused());

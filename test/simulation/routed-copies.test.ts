@@ -22,6 +22,16 @@ describe('a copy through the pool', () => {
     expect(w.shown()).toEqual(['21000 UP']);
   });
 
+  it('is out of service at once when its site stops deliberately', async () => {
+    const w = world();
+    const engine = await w.start();
+    await w.offer(engine, 1);
+    engine.peer('b').link('left', 'announced');
+    w.setPath(false);
+    await w.wait(500);
+    expect(w.shown()).toEqual(['21000 OUTOFSERVICE']);
+  });
+
   it.each([
     ['allowed', 'UP'],
     ['not-allowed', 'OUTOFSERVICE'],

@@ -127,6 +127,10 @@ export class Router {
       return this.#now(because(`pool-${consent}`, { cluster }));
     }
     if (this.open === undefined) return 'unsure';
+    // After a deliberate stop there, the failure will not be short.
+    if (peer.streamState === 'left' && !this.open.listeners.works(cluster)) {
+      return this.#now(because('pool-no-path', { cluster }));
+    }
     return (
       this.open.listeners.healthOf(cluster, ports) ?? (consent === 'unknown' ? 'unsure' : undefined)
     );
