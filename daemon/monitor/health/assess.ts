@@ -9,7 +9,7 @@ import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { strictCodes, type Severity, type TextValue } from '../../../proto/status/health.ts';
-import { callConditions, withCallOffer } from './call-conditions.ts';
+import { callConditions, withCallOffer, withoutCalled } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
@@ -47,7 +47,11 @@ export function assess(input: HealthInput): readonly Condition[] {
   return [
     ...registryConditions(input.sync),
     ...peers.flatMap((peer) =>
-      peerConditions(peer, input.nowMs, input.admissions?.get(peer.cluster)).map((found) =>
+      peerConditions(
+        withoutCalled(peer, input),
+        input.nowMs,
+        input.admissions?.get(peer.cluster),
+      ).map((found) =>
         withCause(
           input.isStrict === true ? withLongStop(found, peer, input.nowMs) : found,
           peer,

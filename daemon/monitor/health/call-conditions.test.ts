@@ -37,6 +37,7 @@ it.each<[string, Partial<CallFacts>, string]>([
   ['no-ports', called({ withoutPort: 2 }), 'calls.ports'],
   ['unbound', { imported: importedCalls({ failedPorts: 1 }) }, 'calls.advertise'],
   ['loopback', { imported: importedCalls({ remoteNative: '10.0.0.9' }) }, '10.0.0.9'],
+  ['loopback', { imported: importedCalls({ hasDubboOnLoopback: true }) }, 'Dubbo'],
   ['unlisted', { requests: [requestFor(undefined, true)] }, '192.168.1.10:8080'],
   ['requested', { requests: [requestFor()] }, 'calls allow shanghai'],
 ])('reports calls-%s alone, with a remedy', (name, more, words) => {
@@ -52,6 +53,14 @@ it.each<[string, Partial<CallFacts>, string]>([
     expect(said).toContain(words);
     expect(said).not.toMatch(/[%{]/);
   }
+});
+
+it('does not report a copy that waits for consent as unreachable, too', () => {
+  const calls = { ...working, ...called({ ...calledSite(false), outOfService: 1 }) };
+  const codes = (unreachable: number) =>
+    assess(input({ peers: [peer({ unreachable })] }, { calls })).map(({ code }) => code);
+  expect(codes(1)).toEqual(['calls-waiting']);
+  expect(codes(2)).toEqual(['calls-waiting', 'unreachable-copies']);
 });
 
 it('forgets old failures', () => {

@@ -3,6 +3,7 @@
 import { textArgument, textOf } from '../../../proto/status/health.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { CallRequest } from '../../model/call-consent.ts';
+import type { PeerStatus } from '../../sync/types.ts';
 import { failureTexts } from '../explain/calls.ts';
 import { namesIn, type CallFacts } from './call-facts.ts';
 import { condition, type Condition } from './condition.ts';
@@ -22,8 +23,10 @@ export function callConditions(input: HealthInput): readonly Condition[] {
   const { address = '', failedPorts: count = 0, remoteNative: host } = calls.imported ?? {};
   if (count > 0)
     found.push(condition('calls-unbound', { subject: '', values: { address, count } }));
-  if (host !== undefined)
-    found.push(condition('calls-loopback', { subject: '', values: { address, host } }));
+  if (host !== undefined || calls.imported?.hasDubboOnLoopback === true) {
+    const values = { address, host: host ?? '', who: host === undefined ? 'dubbo' : 'other' };
+    found.push(condition('calls-loopback', { subject: '', values }));
+  }
   // They share one clause, which the sentence needs only once.
   const spoken = found.find(({ clause }) => clause !== undefined);
   return found.map((each) => (each === spoken ? each : { ...each, clause: undefined }));
@@ -101,6 +104,14 @@ function ofCaller(request: CallRequest): readonly Condition[] {
 function listed(all: readonly string[]): { readonly names: string; readonly more: number } {
   const names = [...new Set(all)];
   return { names: names.slice(0, 3).join(', '), more: names.slice(3).length };
+}
+
+/** Leaves out the unreachable copies that `callConditions` reports, because the usual remedy does not apply to them. */
+export function withoutCalled(peer: PeerStatus, { calls }: HealthInput): PeerStatus {
+  const called = calls?.called.find(({ site }) => site === peer.cluster);
+  if (called === undefined || peer.unreachable === undefined) return peer;
+  const reported = called.outOfService + called.withoutPort;
+  return { ...peer, unreachable: Math.max(0, peer.unreachable - reported) };
 }
 
 /** Adds the offer to the remedy of a condition that calls through the pool would resolve. Scripts get the former remedy. */

@@ -24,6 +24,7 @@ export function importedCalls(more: Partial<ImportedCalls> = {}): ImportedCalls 
     isAvailable: true,
     address: '10.0.0.5',
     remoteNative: undefined,
+    hasDubboOnLoopback: false,
     freePorts: 999,
     restingPorts: 0,
     failedPorts: 0,

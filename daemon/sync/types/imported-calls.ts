@@ -11,6 +11,8 @@ export interface ImportedCalls {
   readonly address: string;
   /** Set if `address` is loopback: the host of a native instance on another machine, which cannot call the copies. */
   readonly remoteNative: string | undefined;
+  /** Dubbo dials the network address of its machine instead of loopback, and the ports are not open there. */
+  readonly hasDubboOnLoopback: boolean;
   /** Ports that a new copy could get now, and those that were freed less than an hour ago. */
   readonly freePorts: number;
   readonly restingPorts: number;

@@ -53,6 +53,7 @@ function importedCalls({ state, router, portKeeper, gateway }: CallSources): Imp
     isAvailable: gateway !== undefined,
     address,
     remoteNative: isLoopback(address) ? remoteNative(state) : undefined,
+    hasDubboOnLoopback: isLoopback(address) && portKeeper.claims.some(isDubbo),
     freePorts: table?.free().length ?? 0,
     restingPorts: inUse.length - active.length,
     failedPorts: active.filter(([port]) => gateway?.portState(port) === 'failed').length,
@@ -81,6 +82,10 @@ function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'>
     withoutPort: claims.filter(({ route }) => route.leftOut?.reason.key === 'reason.pool-no-port')
       .length,
   };
+}
+
+function isDubbo({ route }: Claim): boolean {
+  return route.ports.some(({ address }) => /^(dubbo|tri):/.test(address));
 }
 
 function consentTo({ contribution: { peer, source }, source: { instanceId } }: Claim) {
