@@ -43,7 +43,7 @@ need_linters() {
 }
 
 need_system() {
-  debian etcd-server iproute2 iptables faketime openssl curl
+  debian etcd-server iproute2 iptables faketime openssl curl procps
   [ -n "${SERVICECENTER_BIN:-}" ] ||
     without servicecenter 'a real ServiceCenter: it needs SERVICECENTER_BIN (the lab ran instead)'
 }

@@ -68,6 +68,15 @@ export const suites: Readonly<Record<string, Suite>> = {
       'proto/syncer/{link,pool,replication}',
     ],
   },
+  calls: {
+    tests: ['test/interop/calls/**', 'test/calls/**'],
+    paths: [
+      'daemon/calls',
+      'daemon/{model,sync/export}/call*',
+      'proto/syncer/calls',
+      'docs/guides/calls.md',
+    ],
+  },
   'go-syncer': {
     tests: ['test/interop/go-syncer/**'],
     paths: ['daemon/{config,mesh,store}/go-syncer', 'proto/syncer/go'],

@@ -22,17 +22,20 @@ export function createEdgeNetwork(context: TestContext): EdgeNetwork {
   context.onTestFinished(() => internet.close());
   return {
     internet,
-    async start(name, host, options) {
-      const machine = await createMachine(context, name, host, internet.ownAddress, options);
-      await machine.start();
-      context.onTestFailed(() => {
-        const lines = machine.daemon.log.slice(-100).map((line) => JSON.stringify(line));
-        console.error(`the log of ${name}:\n${lines.join('\n')}`);
-      });
-      return machine;
-    },
+    start: (name, host, options) => startMachine(context, name, host, internet.ownAddress, options),
   };
 }
+
+/** Creates a machine and starts its daemon. Its log is printed if the test fails. */
+export const startMachine: typeof createMachine = async (context, name, ...rest) => {
+  const machine = await createMachine(context, name, ...rest);
+  await machine.start();
+  context.onTestFailed(() => {
+    const lines = machine.daemon.log.slice(-100).map((line) => JSON.stringify(line));
+    console.error(`the log of ${name}:\n${lines.join('\n')}`);
+  });
+  return machine;
+};
 
 /** Runs a command with `--json`. Rejects if the command reports an error. */
 export async function askJson<Answer>(machine: Machine, words: string): Promise<Answer> {
@@ -52,6 +55,16 @@ export async function joinAll(inviter: Machine, guests: readonly Machine[]): Pro
     codes.push((await askJson<{ code: string }>(inviter, 'invite')).code);
   }
   await Promise.all(guests.map((guest, index) => askJson(guest, `join ${codes[index]}`)));
+}
+
+/** Goes from one syncer to three as the manual says. */
+export async function addReplicas([first, ...others]: readonly [
+  Machine,
+  ...Machine[],
+]): Promise<void> {
+  const { codes } = await askJson<{ codes: string[] }>(first, 'cluster invite');
+  await Promise.all(others.map((other, index) => askJson(other, `join ${codes[index]}`)));
+  await askJson(first, 'cluster switch --wait 3m');
 }
 
 /** Waits until each of these sites says that it is connected to all the others. */

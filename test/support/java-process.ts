@@ -10,6 +10,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { missingCommand } from './missing.ts';
+import { commandOn, type Host } from './netns.ts';
 import { poll } from './poll.ts';
 
 const tools = { java: 'java', maven: 'mvn' } as const;
@@ -45,8 +46,9 @@ export async function startJavaProcess(
   folder: string,
   args: readonly string[],
   profile = '',
+  host?: Host,
 ): Promise<JavaProcess> {
-  const [java, ...words] = await javaCommand(folder, profile);
+  const [java, ...words] = commandOn(host, await javaCommand(folder, profile));
   const orders = new Orders(spawn(java, [...words, ...args], { stdio: ['pipe', 'pipe', 'pipe'] }));
   await orders.ready();
   return orders;

@@ -38,6 +38,15 @@ export function hostIn(name: string, address: string): Host {
   return { name, address, wrap: (command) => ['ip', 'netns', 'exec', name, ...command] };
 }
 
+/** Returns a command line that runs on `host`, or on this machine. */
+export function commandOn(
+  host: Host | undefined,
+  command: readonly [string, ...string[]],
+): readonly [string, ...string[]] {
+  const [file = '', ...words] = host?.wrap(command) ?? command;
+  return [file, ...words];
+}
+
 let networks = 0;
 
 /** Creates a network with `count` hosts. */

@@ -3,7 +3,7 @@
 
 import { it, type TestContext } from 'vitest';
 import {
-  askJson,
+  addReplicas,
   createEdgeNetwork,
   expectCopiesKept,
   joinAll,
@@ -41,13 +41,6 @@ async function startMachines(context: TestContext) {
     ),
   );
   return { hub, secondHub, nat, proxied, replicas: [first, ...others] as const };
-}
-
-/** Goes from one syncer to three as the manual says. */
-async function addReplicas([first, ...others]: readonly [Machine, ...Machine[]]): Promise<void> {
-  const { codes } = await askJson<{ codes: string[] }>(first, 'cluster invite');
-  await Promise.all(others.map((other, index) => askJson(other, `join ${codes[index]}`)));
-  await askJson(first, 'cluster switch --wait 3m');
 }
 
 it('all directions sync after joining, and after each site has failed', async (context) => {

@@ -1,6 +1,7 @@
 // Runs a real Eureka server with `../servers/eureka.sh`.
 
 import { freePort } from '../../support/free-port.ts';
+import { commandOn, type Host } from '../../support/netns.ts';
 import { serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
 
@@ -28,6 +29,7 @@ export interface EurekaServer {
 }
 
 interface EurekaOptions {
+  readonly host?: Host;
   readonly port?: number;
   readonly peers?: readonly string[];
   /** It waits for peers and refuses to list anything meanwhile, so its script never prints READY. */
@@ -44,7 +46,8 @@ export async function startEureka(
 ): Promise<EurekaServer> {
   const port = options.port ?? (await freePort());
   const env = options.peers === undefined ? {} : { EUREKA_PEERS: options.peers.join(',') };
-  return runEureka(port, () => serverCommand('eureka', port, ...properties), { ...options, env });
+  const command = () => commandOn(options.host, serverCommand('eureka', port, ...properties));
+  return runEureka(port, command, { ...options, env });
 }
 
 /** Runs the server that `command` returns, at each start. The server prints READY. */

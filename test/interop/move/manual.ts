@@ -8,7 +8,7 @@ import { expect, onTestFinished } from 'vitest';
 import { isHeld } from '../../../daemon/config/data-dir-lock.ts';
 import type { MoveReport } from '../../../proto/gen/syncer/control/v1/move.ts';
 import { cleanEnvironment } from '../../support/clean-environment.ts';
-import type { Host } from '../../support/netns.ts';
+import { commandOn, type Host } from '../../support/netns.ts';
 import { poll } from '../../support/poll.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
 import { newFolder } from './resources.ts';
@@ -19,12 +19,11 @@ export const limitMs = 120_000;
 export const speed = process.env.TEST_SHORT_CACHES === '1' ? 10 : 1;
 
 /** Returns the first code block or code span that contains `part`. Both languages must agree on it. */
-export function fromManual(part: string): string {
-  const [english, chinese] = ['guides/change-registry.md', 'zh-CN/guides/change-registry.md'].map(
-    (page) => codeOf(page).find((code) => code.includes(part)),
+export function fromManual(part: string, name = 'guides/change-registry.md'): string {
+  const [english, chinese] = [name, `zh-CN/${name}`].map((page) =>
+    codeOf(page).find((code) => code.includes(part)),
   );
-  if (english === undefined)
-    throw new Error(`docs/guides/change-registry.md has no code with "${part}"`);
+  if (english === undefined) throw new Error(`docs/${name} has no code with "${part}"`);
   expect(chinese).toBe(english);
   return english;
 }
@@ -53,8 +52,7 @@ export function openShell(host?: Host) {
   const syncer = `syncer() { "${process.execPath}" "${syncerProgram}" "$@"; }`;
   const sleep = `sleep() { command sleep $(($1 / ${speed})); }`;
   const run = async (lines: string): Promise<string> => {
-    const command = ['sh', '-ec', `${syncer}; ${sleep}\n${lines}`];
-    const [file = '', ...words] = host?.wrap(command) ?? command;
+    const [file, ...words] = commandOn(host, ['sh', '-ec', `${syncer}; ${sleep}\n${lines}`]);
     return (await promisify(execFile)(file, words, { env })).stdout;
   };
   onTestFinished(async () => {

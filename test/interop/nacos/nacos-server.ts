@@ -1,6 +1,7 @@
 // Runs a real Nacos server with `../servers/nacos.sh`.
 
 import { freePortWith } from '../../support/free-port.ts';
+import { commandOn, type Host } from '../../support/netns.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
 
@@ -41,6 +42,7 @@ export interface NacosServerOptions {
   readonly contextPath?: string;
   /** The ports of all servers in its cluster, starting with its own. */
   readonly cluster?: readonly number[];
+  readonly host?: Host;
 }
 
 /** Starts a cluster of `count` servers. */
@@ -77,7 +79,7 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
   const start = async (again: boolean, left = starts): Promise<void> => {
     try {
       await startOnce({
-        command: serverCommand('nacos', port, ...properties),
+        command: commandOn(options.host, serverCommand('nacos', port, ...properties)),
         env,
         givesWay: again,
         // The script only asks below the usual path.

@@ -138,7 +138,7 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
 
   it('java-chassis 3 calls an application at another ZooKeeper, using its contract', async () => {
     const start = async (server: ZooKeeperServer, name: string) => {
-      const args = [server.address, name, String(await freePort())];
+      const args = [server.address, name, 'rest', `127.0.0.1:${await freePort()}`];
       const application = await startJavaProcess(chassisFolder, args);
       applications.push(application);
       return application;

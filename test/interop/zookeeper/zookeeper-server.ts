@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../support/free-port.ts';
+import { commandOn, type Host } from '../../support/netns.ts';
 import { serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
 
@@ -65,10 +66,12 @@ export async function startZooKeeper({
   settings = [],
   flags = [],
   id,
+  host,
 }: {
   readonly settings?: readonly string[];
   readonly flags?: readonly string[];
   readonly id?: string;
+  readonly host?: Host;
 } = {}): Promise<ZooKeeperServer> {
   const folder = await mkdtemp(join(tmpdir(), 'zookeeper-'));
   const data = join(folder, 'data');
@@ -81,7 +84,7 @@ export async function startZooKeeper({
   // The script is killed, so its own files go where `close` removes them.
   const start = (given = flags): Promise<void> =>
     server.start({
-      command: serverCommand('zookeeper', port, ...settings),
+      command: commandOn(host, serverCommand('zookeeper', port, ...settings)),
       env: { ZOOKEEPER_DATA: data, JVMFLAGS: given.join(' '), TMPDIR: folder },
     });
   await start();

@@ -1,9 +1,10 @@
-// Starts real Dubbo applications, on loopback. They know nothing about syncers.
+// Starts real Dubbo applications. They know nothing about syncers.
 
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { freePort } from '../../../support/free-port.ts';
 import { startJavaProcess } from '../../../support/java-process.ts';
+import type { Host } from '../../../support/netns.ts';
 import { poll } from '../../../support/poll.ts';
 
 /** The Maven project and profile of each release. That of 2.6 has only the client of ZooKeeper. */
@@ -44,6 +45,9 @@ export interface DubboOptions {
   readonly properties?: Readonly<Record<string, string>>;
   /** The port for operators' commands, such as `offline`. Not for Dubbo 2.6. */
   readonly qosPort?: number;
+  /** It runs there, and registers that address. By default, it stays on loopback. */
+  readonly host?: Host;
+  readonly port?: number;
   readonly provides?: readonly Provided[];
 }
 
@@ -75,22 +79,23 @@ const manyTimes = 40;
 
 /** Resolves when the application has started. */
 export async function startDubbo(options: DubboOptions): Promise<DubboApplication> {
-  const { release = '3.3', registerMode } = options;
+  const { release = '3.3', registerMode, host } = options;
   const [folder, profile] = projects[release];
-  const port = await freePort();
+  const port = options.port ?? (await freePort());
   const properties = { ...options.properties };
   if (registerMode !== undefined) properties['dubbo.application.register-mode'] = registerMode;
   const java = await startJavaProcess(
     fileURLToPath(new URL(folder, import.meta.url)),
     [JSON.stringify({ ...options, port, properties })],
     profile,
+    host,
   );
   const ask = (command: string, api: Api | string, times = manyTimes): Promise<unknown> =>
     java.ask(command, { api: typeof api === 'string' ? { interface: api } : api, times }, limitMs);
   const answers = async (api: Api | string): Promise<readonly string[]> =>
     [...new Set((await ask('call', api)) as readonly string[])].sort();
   return {
-    address: `127.0.0.1:${port}`,
+    address: `${host?.address ?? '127.0.0.1'}:${port}`,
     call: async (api) => String(await ask('call', api, 1)),
     answers,
     async untilAnswers(api, texts) {

@@ -31,4 +31,15 @@
       <artifactId>registry-zookeeper</artifactId>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>highway</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.servicecomb</groupId>
+          <artifactId>transport-highway</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -41,7 +41,7 @@ public class Main {
     Path classes = Path.of(System.getProperty("java.class.path").split(File.pathSeparator)[0]);
     System.setProperty("user.home", Files.createTempDirectory(classes, "home").toString());
     texts(options.path("properties")).forEach(System::setProperty);
-    stayOnLoopback();
+    if (!options.has("host")) stayOnLoopback();
 
     ApplicationConfig application = new ApplicationConfig(options.path("name").asText());
     application.setQosEnable(options.has("qosPort"));

@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 
 /**
  * An application of java-chassis that answers with its name, and calls others by order. Arguments: ZooKeeper's address,
- * the application's name, and its port.
+ * the application's name, its transport (rest or highway), and the address of that.
  */
 @EnableAutoConfiguration
 public class Main {
@@ -35,7 +35,7 @@ public class Main {
             "servicecomb.service.application", "shop",
             "servicecomb.service.name", name,
             "servicecomb.service.version", "1.2.0",
-            "servicecomb.rest.address", "127.0.0.1:" + arguments[2],
+            "servicecomb." + arguments[2] + ".address", arguments[3],
             "servicecomb.registry.zk.enabled", "true",
             "servicecomb.registry.zk.enableSwaggerRegistration", "true",
             "servicecomb.openAPI.registry.registry.enabled", "true",
