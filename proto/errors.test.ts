@@ -27,7 +27,7 @@ describe('the error table', () => {
     const error = new SyncerError('token.exists', { name: 'night shift' });
     const { text, remedy } = describeError(error, createTranslator('en'));
     expect(text).toBe('There is already a token named night shift.');
-    expect(remedy).toContain("“syncer token withdraw 'night shift'”");
+    expect(remedy).toContain("“syncer token revoke 'night shift'”");
   });
 
   it('keeps the cause, and reports everything else as a bug', () => {

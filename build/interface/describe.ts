@@ -42,11 +42,12 @@ export async function describeInterface(): Promise<readonly string[]> {
 }
 
 function withSubcommands(spec: CommandSpec, before: string): (readonly [string, CommandSpec])[] {
-  const name = before + spec.name;
-  return [
-    [name, spec],
-    ...(spec.subcommands ?? []).flatMap((sub) => withSubcommands(sub, `${name} `)),
-  ];
+  return [spec.name, spec.alias ?? []]
+    .flat()
+    .flatMap((name) => [
+      [before + name, spec] as const,
+      ...(spec.subcommands ?? []).flatMap((sub) => withSubcommands(sub, `${before}${name} `)),
+    ]);
 }
 
 function* commandFacts(command: string, spec: CommandSpec): Generator<string> {
@@ -60,9 +61,9 @@ function* commandFacts(command: string, spec: CommandSpec): Generator<string> {
   for (const choice of spec.argumentChoices ?? []) yield `${command} takes "${choice}"`;
   if (spec.run === undefined) return;
   for (const name of spec.exits ?? []) yield `${command} exits ${exitCodes[name]}`;
-  for (const { flags, choices = [] } of optionsOf(spec)) {
+  for (const { flags, alias = [], choices = [] } of optionsOf(spec)) {
     const [names = '', value] = flags.split(/ (?=[<[])/);
-    for (const name of names.split(', ')) {
+    for (const name of names.split(', ').concat(alias)) {
       yield `${command} ${name}${value === undefined ? '' : ` ${value[0]}value${value.at(-1)}`}`;
       for (const choice of choices) yield `${command} ${name} takes "${choice}"`;
     }

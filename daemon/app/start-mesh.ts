@@ -253,7 +253,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   return { ...parts, membership, addressBook, leave, isLast };
 }
 
-/** Returns the operations of `syncer cluster …`, if there are any. */
+/** Returns the operations of `syncer replicas …`, if there are any. */
 export function startCoordinator({ rules, onStop }: StartContext, parts: MeshParts) {
   const { site, coordinator, gossip: pool, membership, replication, transport, engine } = parts;
   const isIsolated = site.claimStore.isDuplicate || site.security.mode === 'waiting';

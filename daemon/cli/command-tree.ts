@@ -6,11 +6,15 @@ import type { Command } from 'commander';
 export function commandIn(root: Command, argv: readonly string[]): Command {
   let command = root;
   for (const word of argv) {
-    const next = command.commands.find((candidate) => candidate.name() === word);
+    const next = subcommand(command, word);
     if (next === undefined) break;
     command = next;
   }
   return command;
+}
+
+export function subcommand(command: Command, word: string): Command | undefined {
+  return command.commands.find((one) => one.name() === word || one.alias() === word);
 }
 
 export function pathOf(command: Command): string {

@@ -9,17 +9,23 @@ export interface OptionSpec {
   /** In commander's syntax: `--limit <number>`, `-w, --watch`. */
   readonly flags: string;
   readonly about: MessageKey;
+  /** A released spelling of the flag, which works but is not listed. */
+  readonly alias?: string;
   readonly choices?: readonly string[];
   /** It may be given several times. */
   readonly repeats?: boolean;
 }
+
+export const dryRunOption: OptionSpec = { flags: '--dry-run', about: 'cli.option.move-dry-run' };
 
 /** Option values by commander's camel-case names. */
 export type OptionValues = Readonly<Record<string, string | string[] | boolean | undefined>>;
 
 export interface CommandSpec {
   readonly name: string;
-  /** In commander's syntax: `<subject>`, `[cluster]`, `[ids...]`. */
+  /** A released name, which works but is not listed. */
+  readonly alias?: string | undefined;
+  /** In commander's syntax: `<subject>`, `[site]`, `[ids...]`. */
   readonly arguments?: string;
   /** The allowed values of its argument. */
   readonly argumentChoices?: readonly string[];
@@ -49,7 +55,8 @@ export interface CommandSpec {
 }
 
 /** What `syncer --help` lists of a command, which is known without its code. A test compares it with the spec. */
-export interface CommandEntry extends Pick<CommandSpec, 'name' | 'about'> {
+export interface CommandEntry extends Pick<CommandSpec, 'name' | 'alias' | 'about'> {
+  readonly heading: MessageKey;
   /** What follows the name in the list: `[options] <site>`. Empty for a group. */
   readonly usage: string;
   readonly load: () => Promise<CommandSpec>;

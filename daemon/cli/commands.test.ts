@@ -8,10 +8,10 @@ import { runProgram } from './program.ts';
 
 describe('the list of commands', () => {
   it('says of each command what the command itself says', async () => {
-    for (const { load, ...listed } of commands) {
+    for (const { load, heading: _heading, ...listed } of commands) {
       const spec = await load();
       const usage = `${spec.run === undefined ? '' : '[options]'} ${spec.arguments ?? ''}`.trim();
-      expect(listed).toEqual({ name: spec.name, about: spec.about, usage });
+      expect(listed).toEqual({ name: spec.name, alias: spec.alias, about: spec.about, usage });
     }
   });
 
@@ -19,6 +19,8 @@ describe('the list of commands', () => {
     ['--help', []],
     ['--lang en status --help', ['status']],
     ['help keys', ['keys']],
+    ['help cluster', ['replicas']],
+    ['token withdraw --help', ['withdraw', 'token']],
   ])('loads only what “%s” names', async (line, expected) => {
     const loaded: string[] = [];
     const entries = commands.map((entry) => ({

@@ -7,144 +7,179 @@ import type { CommandEntry, CommandSpec } from './command.ts';
 type CommandName<Key = MessageKey> = Key extends `cli.about.${infer Name}` ? Name : never;
 
 export const commands: readonly CommandEntry[] = [
-  entry('daemon', '[options]', async () => (await import('./commands/daemon.ts')).daemonCommand),
-  entry('service', '', async () => (await import('./commands/service.ts')).serviceCommand()),
-  entry('status', '[options]', async () => (await import('./commands/status.ts')).statusCommand),
-  entry(
-    'clusters',
-    '[options]',
-    async () => (await import('./commands/clusters.ts')).clustersCommand,
-  ),
-  entry('cluster', '', async () => (await import('./commands/cluster.ts')).clusterCommand),
-  entry(
-    'services',
-    '[options] [text]',
-    async () => (await import('./commands/services.ts')).servicesCommand,
-  ),
-  entry(
-    'instances',
-    '[options] [text]',
-    async () => (await import('./commands/instances.ts')).instancesCommand,
-  ),
-  entry('why', '[options] <words...>', async () => (await import('./commands/why.ts')).whyCommand),
-  entry(
-    'impact',
-    '[options] <site>',
-    async () => (await import('./commands/impact.ts')).impactCommand,
-  ),
-  entry(
-    'history',
-    '[options] <site>',
-    async () => (await import('./commands/history.ts')).historyCommand,
-  ),
-  entry(
-    'diff',
-    '[options] [cluster]',
-    async () => (await import('./commands/diff.ts')).diffCommand,
-  ),
-  entry(
-    'explain',
-    '[options] <subject>',
-    async () => (await import('./commands/explain.ts')).explainCommand,
-  ),
-  entry('plan', '[options]', async () => (await import('./commands/plan.ts')).planCommand),
-  entry(
-    'dismiss',
-    '[options] [services...]',
-    async () => (await import('./commands/dismiss.ts')).dismissCommand,
-  ),
-  entry('held', '', async () => (await import('./commands/held.ts')).heldCommand),
-  entry(
-    'stop-waiting',
-    '[options]',
-    async () => (await import('./commands/stop-waiting.ts')).stopWaitingCommand,
-  ),
-  entry(
-    'pause',
-    '[options] [cluster]',
-    async () => (await import('./commands/pause.ts')).pauseCommand,
-  ),
-  entry(
-    'resume',
-    '[options] [cluster]',
-    async () => (await import('./commands/pause.ts')).resumeCommand,
-  ),
-  entry(
-    'quarantine',
-    '[options] <site>',
-    async () => (await import('./commands/retire.ts')).quarantineCommand,
-  ),
-  entry(
-    'activity',
-    '[options]',
-    async () => (await import('./commands/activity.ts')).activityCommand,
-  ),
-  entry('calls', '', async () => (await import('./calls/command.ts')).callsCommand),
-  entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
-  entry(
-    'join',
-    '[options] <code...>',
-    async () => (await import('./commands/pool.ts')).joinCommand,
-  ),
-  entry('expel', '[options] <site>', async () => (await import('./commands/pool.ts')).expelCommand),
-  entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),
-  entry('members', '[options]', async () => (await import('./commands/members.ts')).membersCommand),
-  entry(
-    'query',
-    '[options] <service> [instance]',
-    async () => (await import('./commands/query.ts')).queryCommand,
-  ),
-  entry('leave', '[options]', async () => (await import('./commands/leave.ts')).leaveCommand),
-  entry(
-    'force-leave',
-    '[options] <member>',
-    async () => (await import('./commands/leave.ts')).forceLeaveCommand,
-  ),
-  entry('accept', '[options]', async () => (await import('./commands/accept.ts')).acceptCommand),
-  entry('move', '', async () => (await import('./commands/move.ts')).moveCommand),
-  entry(
-    'retire',
-    '[options] <site>',
-    async () => (await import('./commands/retire.ts')).retireCommand,
-  ),
-  entry(
-    'withdraw',
-    '[options]',
-    async () => (await import('./commands/retire.ts')).withdrawCommand,
-  ),
-  entry('keys', '', async () => (await import('./commands/keys.ts')).keysCommand),
-  entry(
-    'doctor',
-    '[options] [checks...]',
-    async () => (await import('./commands/doctor.ts')).doctorCommand,
-  ),
-  entry(
-    'support-bundle',
-    '[options] [file]',
-    async () => (await import('./commands/support-bundle.ts')).supportBundleCommand,
-  ),
-  entry('notify', '[options]', async () => (await import('./commands/notify.ts')).notifyCommand),
-  entry('ui', '[options]', async () => (await import('./commands/ui.ts')).uiCommand),
-  entry('token', '', async () => (await import('./commands/token.ts')).tokenCommand),
-  entry('logs', '[options]', async () => (await import('./commands/logs.ts')).logsCommand),
-  entry('config', '', async () => (await import('./commands/config.ts')).configCommand),
-  entry(
-    'compatibility',
-    '[options] [level]',
-    async () => (await import('./commands/compatibility.ts')).compatibilityCommand,
-  ),
-  entry(
-    'import',
-    '[options] <file-or-url>',
-    async () => (await import('./commands/import.ts')).importCommand,
-  ),
-  entry('driver', '', async () => (await import('./commands/driver.ts')).driverCommand),
-  entry('lab', '[options]', async () => (await import('./commands/lab.ts')).labCommand),
-  entry('demo', '[options]', async () => (await import('./commands/demo.ts')).demoCommand),
-  entry('version', '[options]', async () => (await import('./commands/version.ts')).versionCommand),
-  entry('completion', '[options] <shell>', async () =>
-    (await import('./commands/completion.ts')).completionCommand(loadCommands),
-  ),
+  ...group('cli.help.group-first', [
+    entry('daemon', '[options]', async () => (await import('./commands/daemon.ts')).daemonCommand),
+    entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
+    entry(
+      'join',
+      '[options] <code...>',
+      async () => (await import('./commands/pool.ts')).joinCommand,
+    ),
+    entry('status', '[options]', async () => (await import('./commands/status.ts')).statusCommand),
+    entry(
+      'why',
+      '[options] <words...>',
+      async () => (await import('./commands/why.ts')).whyCommand,
+    ),
+    entry(
+      'doctor',
+      '[options] [checks...]',
+      async () => (await import('./commands/doctor.ts')).doctorCommand,
+    ),
+  ]),
+  ...group('cli.help.group-inspect', [
+    entry(
+      'sites',
+      '[options]',
+      async () => (await import('./commands/clusters.ts')).clustersCommand,
+      'clusters',
+    ),
+    entry(
+      'services',
+      '[options] [text]',
+      async () => (await import('./commands/services.ts')).servicesCommand,
+    ),
+    entry(
+      'instances',
+      '[options] [text]',
+      async () => (await import('./commands/instances.ts')).instancesCommand,
+    ),
+    entry('diff', '[options] [site]', async () => (await import('./commands/diff.ts')).diffCommand),
+    entry(
+      'explain',
+      '[options] <subject>',
+      async () => (await import('./commands/explain.ts')).explainCommand,
+    ),
+    entry(
+      'query',
+      '[options] <service> [instance]',
+      async () => (await import('./commands/query.ts')).queryCommand,
+    ),
+    entry(
+      'impact',
+      '[options] <site>',
+      async () => (await import('./commands/impact.ts')).impactCommand,
+    ),
+    entry(
+      'history',
+      '[options] <site>',
+      async () => (await import('./commands/history.ts')).historyCommand,
+    ),
+    entry(
+      'activity',
+      '[options]',
+      async () => (await import('./commands/activity.ts')).activityCommand,
+    ),
+    entry('logs', '[options]', async () => (await import('./commands/logs.ts')).logsCommand),
+  ]),
+  ...group('cli.help.group-sync', [
+    entry('plan', '[options]', async () => (await import('./commands/plan.ts')).planCommand),
+    entry(
+      'pause',
+      '[options] [site]',
+      async () => (await import('./commands/pause.ts')).pauseCommand,
+    ),
+    entry(
+      'resume',
+      '[options] [site]',
+      async () => (await import('./commands/pause.ts')).resumeCommand,
+    ),
+    entry('held', '', async () => (await import('./commands/held.ts')).heldCommand),
+    entry(
+      'quarantine',
+      '[options] <site>',
+      async () => (await import('./commands/retire.ts')).quarantineCommand,
+    ),
+    entry(
+      'dismiss',
+      '[options] [services...]',
+      async () => (await import('./commands/dismiss.ts')).dismissCommand,
+    ),
+    entry(
+      'stop-waiting',
+      '[options]',
+      async () => (await import('./commands/stop-waiting.ts')).stopWaitingCommand,
+    ),
+    entry('accept', '[options]', async () => (await import('./commands/accept.ts')).acceptCommand),
+    entry('calls', '', async () => (await import('./calls/command.ts')).callsCommand),
+    entry('move', '', async () => (await import('./commands/move.ts')).moveCommand),
+  ]),
+  ...group('cli.help.group-pool', [
+    entry(
+      'members',
+      '[options]',
+      async () => (await import('./commands/members.ts')).membersCommand,
+    ),
+    entry(
+      'replicas',
+      '',
+      async () => (await import('./commands/cluster.ts')).clusterCommand,
+      'cluster',
+    ),
+    entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),
+    entry('keys', '', async () => (await import('./commands/keys.ts')).keysCommand),
+    entry('leave', '[options]', async () => (await import('./commands/leave.ts')).leaveCommand),
+    entry(
+      'force-leave',
+      '[options] <member>',
+      async () => (await import('./commands/leave.ts')).forceLeaveCommand,
+    ),
+    entry(
+      'expel',
+      '[options] <site>',
+      async () => (await import('./commands/pool.ts')).expelCommand,
+    ),
+    entry(
+      'retire',
+      '[options] <site>',
+      async () => (await import('./commands/retire.ts')).retireCommand,
+    ),
+    entry(
+      'withdraw',
+      '[options]',
+      async () => (await import('./commands/retire.ts')).withdrawCommand,
+    ),
+  ]),
+  ...group('cli.help.group-settings', [
+    entry('config', '', async () => (await import('./commands/config.ts')).configCommand),
+    entry(
+      'compatibility',
+      '[options] [level]',
+      async () => (await import('./commands/compatibility.ts')).compatibilityCommand,
+    ),
+    entry(
+      'import',
+      '[options] <file-or-url>',
+      async () => (await import('./commands/import.ts')).importCommand,
+    ),
+    entry(
+      'system-service',
+      '',
+      async () => (await import('./commands/service.ts')).serviceCommand(),
+      'service',
+    ),
+    entry('ui', '[options]', async () => (await import('./commands/ui.ts')).uiCommand),
+    entry('token', '', async () => (await import('./commands/token.ts')).tokenCommand),
+    entry('notify', '[options]', async () => (await import('./commands/notify.ts')).notifyCommand),
+  ]),
+  ...group('cli.help.group-tools', [
+    entry('demo', '[options]', async () => (await import('./commands/demo.ts')).demoCommand),
+    entry('lab', '[options]', async () => (await import('./commands/lab.ts')).labCommand),
+    entry('driver', '', async () => (await import('./commands/driver.ts')).driverCommand),
+    entry(
+      'support-bundle',
+      '[options] [file]',
+      async () => (await import('./commands/support-bundle.ts')).supportBundleCommand,
+    ),
+    entry('completion', '[options] <shell>', async () =>
+      (await import('./commands/completion.ts')).completionCommand(loadCommands),
+    ),
+    entry(
+      'version',
+      '[options]',
+      async () => (await import('./commands/version.ts')).versionCommand,
+    ),
+  ]),
 ];
 
 /** Loads all commands, for completions and references. */
@@ -152,6 +187,17 @@ export function loadCommands(): Promise<readonly CommandSpec[]> {
   return Promise.all(commands.map(({ load }) => load()));
 }
 
-function entry(name: CommandName, usage: string, load: CommandEntry['load']): CommandEntry {
-  return { name, usage, about: `cli.about.${name}`, load };
+type Ungrouped = Omit<CommandEntry, 'heading'>;
+
+function group(heading: MessageKey, entries: readonly Ungrouped[]): readonly CommandEntry[] {
+  return entries.map((one) => ({ ...one, heading }));
+}
+
+function entry(
+  name: CommandName,
+  usage: string,
+  load: CommandEntry['load'],
+  alias?: string,
+): Ungrouped {
+  return { name, alias, usage, about: `cli.about.${name}`, load };
 }

@@ -16,8 +16,11 @@ import type { CliIo } from './io.ts';
 /** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
 export const configOptions: readonly OptionSpec[] = [
   { flags: '--config <file>', about: 'cli.option.config' },
-  ...configKeys.flatMap(({ flag, argument, path }) =>
-    flag === undefined ? [] : [{ flags: `--${flag} <${argument}>`, about: aboutKey(path) }],
+  ...configKeys.flatMap(({ flags, argument, path }) =>
+    flags.map((flag, at): OptionSpec => ({
+      flags: `--${flag} <${argument}>`,
+      about: at === 0 ? aboutKey(path) : 'cli.option.same-flag',
+    })),
   ),
   ...goSyncerFlags.map(({ flag, argument }) => ({
     flags: `--${flag} <${argument}>`,

@@ -4,7 +4,7 @@ import type { MessageKey } from '../../proto/text/translate.ts';
 import { textOption, type OptionValues } from './command.ts';
 import type { Session } from './session.ts';
 
-/** Prints `text`, or that no site has the name given with `--cluster`. */
+/** Prints `text`, or that no site has the name given with `--site`. */
 export async function printEmpty(
   session: Session,
   text: MessageKey,
@@ -13,12 +13,12 @@ export async function printEmpty(
   session.line((await unknownSite(session, options)) ?? session.t(text));
 }
 
-/** Returns a sentence if `--cluster` names a site that the daemon has never heard of. */
+/** Returns a sentence if `--site` names a site that the daemon has never heard of. */
 export async function unknownSite(
   session: Session,
   options: OptionValues,
 ): Promise<string | undefined> {
-  const name = textOption(options, 'cluster');
+  const name = textOption(options, 'site');
   if (name === undefined) return undefined;
   const { clusters } = await (await session.connect()).call('getTopology', {});
   const known = clusters.map((cluster) => cluster.name);

@@ -5,7 +5,7 @@ import stringWidth from 'fast-string-width';
 import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
-import { commandIn, flagsOf, namesOf, pathOf } from './command-tree.ts';
+import { commandIn, flagsOf, namesOf, pathOf, subcommand } from './command-tree.ts';
 import type { CommandEntry, CommandSpec, OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
@@ -81,22 +81,24 @@ async function buildRoot(
     .description(parts.t('cli.about.syncer'))
     .version(parts.version, '-V, --version', parts.t('cli.option.version'))
     .addOption(optionFrom(langOption, parts.t))
-    .addHelpText('after', () => `\n${parts.t('cli.help.more')}`);
+    .addHelpText('after', () => `\n${removalTable(parts.t)}\n\n${parts.t('cli.help.more')}`);
   const usages = new Map(entries.map(({ name, usage }) => [name, usage]));
   root.configureHelp({
     ...root.configureHelp(),
     subcommandTerm(command) {
-      const usage = usages.get(command.name());
-      return usage === undefined
-        ? new Help().subcommandTerm(command)
-        : `${command.name()} ${usage}`.trimEnd();
+      // Without `[options]`, which nearly every command has, the summaries fit their lines.
+      const usage = usages.get(command.name()) ?? '[command]';
+      return `${command.name()} ${usage}`.replace(' [options]', '').trimEnd();
     },
   });
-  for (const { name, about, load } of entries) {
-    const spec = words.includes(name) ? await load() : { name, about, examples: [] };
-    root.addCommand(build(spec, parts, done));
+  for (const { name, alias, about, heading, load } of entries) {
+    const spec = words.some((word) => word === name || word === alias)
+      ? await load()
+      : { name, about, examples: [] };
+    root.commandsGroup(parts.t(heading)).addCommand(build(spec, parts, done));
   }
-  return root;
+  // Again, so that it is in the last group.
+  return root.helpCommand('help [command]', parts.t('cli.about.help'));
 }
 
 /**
@@ -111,7 +113,7 @@ function refuseHelpOfNothing(root: Command, argv: readonly string[]): void {
   for (const word of isHelp ? words.slice(1) : words) {
     // The next word may be the value of this option.
     if (word.startsWith('-') || command.commands.length === 0) return;
-    const next = command.commands.find((candidate) => candidate.name() === word);
+    const next = subcommand(command, word);
     if (next === undefined) {
       throw new SyncerError('request.unknown-command', {
         command: command === root ? word : `${pathOf(command)} ${word}`,
@@ -142,6 +144,7 @@ function refuseFlagAsValue(root: Command, argv: readonly string[]): void {
 
 function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) => void): Command {
   const command = dress(new Command(spec.name), parts).description(parts.t(spec.about));
+  if (spec.alias !== undefined) command.alias(spec.alias);
   if (spec.arguments !== undefined) {
     const list = spec.arguments.split(' ').map((name) => new Argument(name));
     if (spec.argumentChoices !== undefined) list[0]?.choices([...spec.argumentChoices]);
@@ -152,7 +155,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
   }
   const { run } = spec;
   if (run === undefined) return command;
-  for (const option of optionsOf(spec)) command.addOption(optionFrom(option, parts.t));
+  for (const option of optionsOf(spec)) addOption(command, option, parts.t);
   command.addHelpText('after', () => helpEnd(spec, parts.t));
   return command.action(async (...received: unknown[]) => {
     // Commander gives the arguments, then the options, then the command.
@@ -190,6 +193,18 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
   ];
 }
 
+function addOption(command: Command, spec: OptionSpec, t: Translate): void {
+  const option = optionFrom(spec, t);
+  command.addOption(option);
+  if (spec.alias === undefined) return;
+  const former = new Option(spec.flags.replace(/--\S+/, spec.alias)).hideHelp();
+  command
+    .addOption(former)
+    .on(`option:${former.name()}`, (value?: string) =>
+      command.setOptionValue(option.attributeName(), value ?? true),
+    );
+}
+
 function optionFrom(spec: OptionSpec, t: Translate): Option {
   const option = new Option(spec.flags, t(spec.about));
   const { choices, repeats = false } = spec;
@@ -225,6 +240,7 @@ function dress(command: Command, { io, t }: ProgramOptions): Command {
         boxWrap: (text, width) => wrap(text, width).join('\n'),
         // Commander would list `help` even for a command without subcommands.
         visibleCommands: (of) => (of.commands.length === 0 ? [] : new Help().visibleCommands(of)),
+        subcommandTerm: (of) => new Help().subcommandTerm(of).replace(/\|\S+/, ''),
         styleTitle: (title) => titleIn(title, t),
       })
       .helpOption('-h, --help', t('cli.option.help'))
@@ -247,6 +263,14 @@ function titleIn(title: string, t: Translate): string {
     default:
       return title;
   }
+}
+
+/** The commands that are easily confused, with what each one stops and removes. */
+function removalTable(t: Translate): string {
+  const names = ['leave', 'force-leave', 'replicas forget', 'expel', 'retire', 'withdraw'];
+  const row = (name: string): string =>
+    `  ${name.padEnd(17)}${t('cli.help.removes', { command: name.replace(/\W/, '_') })}`;
+  return [t('cli.help.removals'), ...names.map(row)].join('\n');
 }
 
 function helpEnd(spec: CommandSpec, t: Translate): string {

@@ -263,7 +263,7 @@ describe('what goes wrong', () => {
     [['instances', '--limit', 'many'], exitCodes.usage, '--limit cannot be many'],
     [['status', '--output', 'x'], exitCodes.usage, 'table, wide'],
     [['explain'], exitCodes.usage, 'syncer explain needs <subject>'],
-    [['held', 'approve'], exitCodes.usage, '--cluster'],
+    [['held', 'approve'], exitCodes.usage, '--site'],
     [
       ['--join=a:1', '--node', 'a', 'daemon', 'x'],
       exitCodes.usage,

@@ -48,6 +48,21 @@ describe('words', () => {
   });
 });
 
+it.each([
+  ['clusters', 'sites'],
+  ['held list --cluster shanghai', 'held list --site shanghai'],
+  ['services --cluster=nowhere', 'services --site nowhere'],
+  [
+    'config show --sc-addr 10.0.0.1:30100 --sc-plugin eureka',
+    'config show --registry-addr 10.0.0.1:30100 --registry-kind eureka',
+  ],
+])('takes the released “%s” for “%s”', async (released, present) => {
+  const [before, now] = [await run(released.split(' ')), await run(present.split(' '))];
+  const words = (text: string) => text.replaceAll(/--\S+/g, '').split(/\s+/);
+  expect([before.code, now.code]).toEqual([0, 0]);
+  expect(words(before.out)).toEqual(words(now.out));
+});
+
 describe('help', () => {
   it.each([
     [['nonsense', '--help'], 'There is no command nonsense.'],

@@ -19,6 +19,8 @@ export interface ConfigKey {
   readonly kind: KeyKind;
   /** Without dashes, or `undefined` if the key has no flag. */
   readonly flag: string | undefined;
+  /** All its flags, the preferred one first. */
+  readonly flags: readonly string[];
   readonly argument: string;
   /** `undefined` for a structure, which needs YAML. */
   readonly variable: string | undefined;
@@ -70,6 +72,7 @@ function* keysOf(group: z.ZodObject, names: readonly string[]): Generator<Config
       schema,
       kind,
       flag: facts.flag,
+      flags: [facts.generalFlag, facts.flag].filter((name) => name !== undefined),
       argument: facts.argument ?? kind,
       variable: kind === 'structure' ? undefined : `SYNCER_${upper(written)}`,
       secret: facts.secret ?? false,

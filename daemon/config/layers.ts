@@ -45,7 +45,7 @@ export function readFlags(flags: Readonly<Record<string, string | undefined>>): 
     if (text === undefined) continue;
     const name = given.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     if (name === 'config') continue;
-    const key = configKeys.find((candidate) => candidate.flag === name);
+    const key = configKeys.find((candidate) => candidate.flags.includes(name));
     const source: ValueSource = { kind: 'flag', name };
     const old = goSyncerFlags.find(({ flag }) => flag === name)?.key;
     if (old !== undefined) {

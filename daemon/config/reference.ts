@@ -10,7 +10,7 @@ import { aboutKey, configKeys } from './keys.ts';
 export function configReference(translate: Translate): string {
   const rows = configKeys.map((key) => [
     `\`${key.path}\``,
-    key.flag === undefined ? '' : `\`--${key.flag}\``,
+    key.flags.map((flag) => `\`--${flag}\``).join(', '),
     key.variable === undefined ? translate('config.reference.yaml-alone') : `\`${key.variable}\``,
     key.defaultValue === undefined ? '' : `\`${JSON.stringify(key.defaultValue)}\``,
     translate(aboutKey(key.path)) +

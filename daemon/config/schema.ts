@@ -38,6 +38,8 @@ import {
 export interface KeyFacts {
   /** The flag that sets it, without dashes. */
   readonly flag?: string;
+  /** A name that suits every kind of registry, where `flag` is that of the Go syncer. */
+  readonly generalFlag?: string;
   /** The argument of the flag in `--help`. */
   readonly argument?: string;
   /** A secret: `config show`, errors and logs only say `<redacted>`. */
@@ -96,6 +98,7 @@ export const configSchema = z.strictObject({
   registry: z.strictObject({
     kind: text.prefault('servicecenter').register(keyFacts, {
       flag: 'sc-plugin',
+      generalFlag: 'registry-kind',
       argument: 'name|path|package',
       choices: driverNames,
     }),
@@ -104,7 +107,7 @@ export const configSchema = z.strictObject({
       .min(1)
       .max(64)
       .prefault(['http://127.0.0.1:30100'])
-      .register(keyFacts, { flag: 'sc-addr', argument: 'url,url' }),
+      .register(keyFacts, { flag: 'sc-addr', generalFlag: 'registry-addr', argument: 'url,url' }),
     options: z.record(z.string(), z.unknown()).prefault({}).register(keyFacts, {}),
     tenants: z.array(tenant).min(1).max(1000).prefault(['default/default']).register(keyFacts, {}),
     pollMinMs: z.int().min(20).max(600_000).prefault(40).register(keyFacts, {}),

@@ -38,7 +38,7 @@ export interface Coordinator extends EngineCoordinator {
   openHistory(): Promise<LeaderValues>;
   /** Returns a driver that writes only while this syncer may. */
   fence(driver: RegistryDriver): RegistryDriver;
-  /** Returns the operations of `syncer cluster …`; `undefined` if it takes part in no election. */
+  /** Returns the operations of `syncer replicas …`; `undefined` if it takes part in no election. */
   start(context: CoordinatorContext): ClusterOperations | undefined;
   /** Hands the lead over and stops etcd. The store stays open. */
   stop(): Promise<void>;

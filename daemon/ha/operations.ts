@@ -1,4 +1,4 @@
-// The requests of `syncer cluster …`: the state of the cluster and its etcd, a hand-over, and the
+// The requests of `syncer replicas …`: the state of the cluster and its etcd, a hand-over, and the
 // removal of a replica, for good or to start again with an empty member.
 
 import { errorMessage } from '../../proto/error-message.ts';

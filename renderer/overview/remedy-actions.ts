@@ -18,7 +18,7 @@ const commands: readonly (readonly [RegExp, Action['do'], string?])[] = [
   [/^keys/, 'settings', 'security'],
   [/^token/, 'settings', 'people'],
   [/^(invite|join|expel|secure)/, 'sites'],
-  [/^(cluster|force-leave)/, 'syncers'],
+  [/^(replicas|force-leave)/, 'syncers'],
   [/^move/, 'move'],
   [/^diff/, 'site'],
   [/^(why|explain)/, 'services'],

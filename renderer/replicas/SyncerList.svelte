@@ -1,4 +1,4 @@
-<!-- What `syncer cluster status` prints: each syncer, the leader, the quorum and etcd, with a hand-over. -->
+<!-- What `syncer replicas status` prints: each syncer, the leader, the quorum and etcd, with a hand-over. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';

@@ -52,8 +52,9 @@ export const changeWatch = new ChangeWatch();
 /** Restarts the syncer through the program that started it. Returns whether the request was accepted. */
 export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const { t } = language;
-  if (!(await mayEndCalls(t('ui.watch.restart')))) return false;
   const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
+  // A restart within the daemon's process keeps them.
+  if (isOurs && !(await mayEndCalls(t('ui.watch.restart')))) return false;
   const order = isOurs ? desktop.restart({}) : daemon.restart({});
   changeWatch.begin();
   const done = await carryOut(order, t, () => t('ui.watch.restarting'));

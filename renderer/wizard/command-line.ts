@@ -48,7 +48,7 @@ export function toCommands(
     ? [`# ${t('ui.wizard.command.join-used')}`, 'syncer join CODE']
     : [`# ${t('ui.wizard.command.join')}`, `syncer join ${code.trim().replaceAll(/\W+/g, '-')}`];
   const syncers =
-    addsSyncers === true ? [`# ${t('ui.wizard.command.three')}`, 'syncer cluster invite'] : [];
+    addsSyncers === true ? [`# ${t('ui.wizard.command.three')}`, 'syncer replicas invite'] : [];
   const options = [...values].flatMap(([key, value]) =>
     key.startsWith(optionPrefix)
       ? [`${key.slice(optionPrefix.length)}: ${JSON.stringify(value)}`]

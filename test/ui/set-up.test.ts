@@ -55,7 +55,7 @@ it('says whom a code joins, and joins with the syncer that has the new answers',
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await button(page, 'Copy as a command line').click();
   await eventually(() => page.evaluate('navigator.clipboard.readText()')).toMatch(
-    new RegExp(`--cluster-name 上海 .*\nsyncer join ${code}\n#.*\nsyncer cluster invite$`, 's'),
+    new RegExp(`--cluster-name 上海 .*\nsyncer join ${code}\n#.*\nsyncer replicas invite$`, 's'),
   );
   await button(page, 'Start').click();
   await eventually(() => asked.join()).toBe('version,version,version,version,joinPool');

@@ -7,7 +7,7 @@ if [ -z "$2" ]; then
   for uid in "$SUDO_UID" "$PKEXEC_UID" "$PACKAGEKIT_CALLER_UID"; do
     if [ -n "$uid" ] && [ "$uid" != 0 ]; then
       usermod --append --groups syncer -- "$(id -nu "$uid")" ||
-        echo 'To manage the service without sudo, run: syncer service allow' >&2
+        echo 'To manage the service without sudo, run: syncer system-service allow' >&2
       break
     fi
   done

@@ -1,7 +1,7 @@
 // `syncer calls`: shows calls through the pool, and edits the rules by which two sites agree on them.
 
 import { exitCodes } from '../../../proto/errors.ts';
-import { repeatedOption, type CommandSpec, type OptionSpec } from '../command.ts';
+import { dryRunOption, repeatedOption, type CommandSpec, type OptionSpec } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import { printProblems } from '../problem-list.ts';
 import { printCondition } from '../status-view.ts';
@@ -39,11 +39,7 @@ function changeCommand(
     arguments: '<site>',
     about: `cli.about.calls-${action}`,
     examples: examples.map((words) => `syncer calls ${action} ${words}`),
-    options: [
-      ...options,
-      { flags: '--yes', about: 'cli.option.yes' },
-      { flags: '--dry-run', about: 'cli.option.move-dry-run' },
-    ],
+    options: [...options, { flags: '--yes', about: 'cli.option.yes' }, dryRunOption],
     exits: ['notFound', 'config'],
     async run(session, [site = ''], given) {
       const { t, json } = session;

@@ -1,4 +1,4 @@
-// `syncer cluster invite`, `switch` and `cancel`: from one syncer to three (docs/guides/high-availability.md).
+// `syncer replicas invite`, `switch` and `cancel`: from one syncer to three (docs/guides/high-availability.md).
 
 import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
@@ -27,7 +27,7 @@ const arrivalTimeoutMs = 90_000;
 export const inviteReplicasCommand: CommandSpec = {
   name: 'invite',
   about: 'cli.about.cluster-invite',
-  examples: ['syncer cluster invite', 'syncer cluster invite --for 2h --addr 10.0.0.11:30191'],
+  examples: ['syncer replicas invite', 'syncer replicas invite --for 2h --addr 10.0.0.11:30191'],
   options: [
     { flags: '--for <duration>', about: 'cli.option.invite-for' },
     { flags: '--addr <host:port>', about: 'cli.option.invite-addr' },
@@ -57,7 +57,7 @@ export const inviteReplicasCommand: CommandSpec = {
 export const switchCommand: CommandSpec = {
   name: 'switch',
   about: 'cli.about.cluster-switch',
-  examples: ['syncer cluster switch', 'syncer cluster switch --wait 10m'],
+  examples: ['syncer replicas switch', 'syncer replicas switch --wait 10m'],
   options: [{ flags: '--wait <duration>', about: 'cli.option.cluster-wait' }],
   exits: ['failure', 'unavailable'],
   async run(session, _args, options) {
@@ -104,7 +104,7 @@ async function beginSwitch({ io }: Session, client: ControlClient, waitMs: numbe
 export const cancelCommand: CommandSpec = {
   name: 'cancel',
   about: 'cli.about.cluster-cancel',
-  examples: ['syncer cluster cancel'],
+  examples: ['syncer replicas cancel'],
   exits: ['failure'],
   async run(session) {
     const { t } = session;

@@ -1,4 +1,4 @@
-// `syncer cluster migrate`: the mapping from SQLite to etcd, or from etcd to SQLite. It needs no daemon,
+// `syncer replicas migrate`: the mapping from SQLite to etcd, or from etcd to SQLite. It needs no daemon,
 // and may run beside one.
 
 import { exitCodes } from '../../../proto/errors.ts';
@@ -19,10 +19,13 @@ export const migrateCommand: CommandSpec = {
   argumentChoices: ['etcd', 'sqlite'],
   about: 'cli.about.cluster-migrate',
   examples: [
-    'syncer cluster migrate etcd --plan --etcd-addr http://10.0.0.5:2379',
-    'syncer cluster migrate sqlite --data-dir /var/lib/syncer --json',
+    'syncer replicas migrate etcd --dry-run --etcd-addr http://10.0.0.5:2379',
+    'syncer replicas migrate sqlite --data-dir /var/lib/syncer --json',
   ],
-  options: [{ flags: '--plan', about: 'cli.option.migrate-plan' }, ...configOptions],
+  options: [
+    { flags: '--dry-run', alias: '--plan', about: 'cli.option.migrate-plan' },
+    ...configOptions,
+  ],
   ownDataDir: true,
   exits: ['config', 'notFound', 'temporary', 'io'],
   async run(session, [target = ''], options) {
@@ -34,7 +37,7 @@ export const migrateCommand: CommandSpec = {
     const { openMigrationStores: migrationPlaces } = await import('../../ha/migrate/stores.ts');
     const { migrateMapping } = await import('../../ha/migrate/migration.ts');
     const { t } = session;
-    const planOnly = options.plan === true;
+    const planOnly = options.dryRun === true;
     const toEtcd = target === 'etcd';
     const places = migrationPlaces(config, toEtcd ? 'etcd' : 'sqlite', session.io.clock);
     const bar = progressBar(session);

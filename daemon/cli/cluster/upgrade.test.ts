@@ -1,4 +1,4 @@
-// `syncer cluster upgrade` with commands that stand in for ssh and apt: the order, when it stops, and what it says.
+// `syncer replicas upgrade` with commands that stand in for ssh and apt: the order, when it stops, and what it says.
 
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// `syncer cluster upgrade`: installs a new version on the replicas, one machine at a time. The site stays in sync,
+// `syncer replicas upgrade`: installs a new version on the replicas, one machine at a time. The site stays in sync,
 // because the next machine waits until the last one is back. Other machines are reached with the operator's own ssh,
 // so no syncer may install programs on another one.
 
@@ -39,9 +39,9 @@ export const upgradeCommand: CommandSpec = {
   arguments: '[package]',
   about: 'cli.about.cluster-upgrade',
   examples: [
-    'syncer cluster upgrade ./servicecenter-syncer-headless-0.3.0-linux-amd64.deb',
-    "syncer cluster upgrade ./syncer.deb --ssh 'ssh -l admin -i ~/.ssh/site'",
-    "syncer cluster upgrade --run 'ssh $HOST docker compose up -d --pull always'",
+    'syncer replicas upgrade ./servicecenter-syncer-headless-0.3.0-linux-amd64.deb',
+    "syncer replicas upgrade ./syncer.deb --ssh 'ssh -l admin -i ~/.ssh/site'",
+    "syncer replicas upgrade --run 'ssh $HOST docker compose up -d --pull always'",
   ],
   options: [
     { flags: '--ssh <command>', about: 'cli.option.upgrade-ssh' },
@@ -106,7 +106,7 @@ async function installer(
 ): Promise<(replica: Replica) => Promise<void>> {
   const own = textOption(options, 'run');
   if (file === undefined && own === undefined) {
-    const missing = { command: 'syncer cluster upgrade', argument: 'package' };
+    const missing = { command: 'syncer replicas upgrade', argument: 'package' };
     throw new SyncerError('request.missing-argument', missing);
   }
   const openPackage = async (): Promise<FileHandle | undefined> => {

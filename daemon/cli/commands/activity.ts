@@ -18,12 +18,12 @@ export const activityCommand: CommandSpec = {
     'syncer activity --incidents',
     'syncer activity --changes --service payments',
     'syncer activity',
-    'syncer activity --cluster shanghai --action removed --limit 20',
+    'syncer activity --site shanghai --action removed --limit 20',
   ],
   options: [
     { flags: '--incidents', about: 'cli.option.incidents' },
     { flags: '--changes', about: 'cli.option.recorded-changes' },
-    { flags: '--cluster <name>', about: 'cli.option.cluster' },
+    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
     { flags: '--service <name>', about: 'cli.option.service' },
     { flags: '--instance <id>', about: 'cli.option.instance' },
     { flags: '--action <word>', about: 'cli.option.action' },
@@ -37,10 +37,10 @@ export const activityCommand: CommandSpec = {
     }
     const onlyChanges = options.changes === true;
     if (onlyChanges)
-      refuseOptions(options, ['cluster', 'instance', 'action'], '--service, --limit');
+      refuseOptions(options, ['site', 'instance', 'action'], '--service, --limit');
     const client = await session.connect();
     const { entries: all, missingReplicas } = await client.call('listActivity', {
-      cluster: textOption(options, 'cluster') ?? '',
+      cluster: textOption(options, 'site') ?? '',
       service: textOption(options, 'service') ?? '',
       instance: textOption(options, 'instance') ?? '',
       action: onlyChanges ? 'configured' : (textOption(options, 'action') ?? ''),
@@ -71,10 +71,10 @@ function missingJson(missingReplicas: readonly string[]) {
 }
 
 async function showIncidents(session: Session, options: OptionValues): Promise<void> {
-  refuseOptions(options, ['service', 'instance', 'action', 'changes'], '--cluster, --limit');
+  refuseOptions(options, ['service', 'instance', 'action', 'changes'], '--site, --limit');
   const client = await session.connect();
   const { incidents, missingReplicas } = await client.call('listIncidents', {
-    cluster: textOption(options, 'cluster') ?? '',
+    cluster: textOption(options, 'site') ?? '',
     limit: numberOption(options, 'limit', 1_000) ?? 0,
     troubles: false,
     // A script may take every entry for trouble. It has `--changes`.

@@ -1,4 +1,4 @@
-// `syncer cluster` against a real socket: what it prints, its exit codes, what it asks of the daemon.
+// `syncer replicas` against a real socket: what it prints, its exit codes, what it asks of the daemon.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -89,7 +89,7 @@ async function run(...argv: string[]): Promise<{ code: number; out: string; erro
   return { code, out, error };
 }
 
-describe('syncer cluster', () => {
+describe('syncer replicas', () => {
   it.each(['en', 'zh-CN'])(
     'shows the leader and the state of each replica, within 80 columns, %s',
     async (lang) => {

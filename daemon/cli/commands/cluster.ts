@@ -1,4 +1,4 @@
-// `syncer cluster`: shows and manages the replicas of this cluster.
+// `syncer replicas`: shows and manages the replicas of this cluster.
 
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
@@ -19,7 +19,7 @@ import { upgradeCommand } from '../cluster/upgrade.ts';
 const statusCommand: CommandSpec = {
   name: 'status',
   about: 'cli.about.cluster-status',
-  examples: ['syncer cluster status', 'syncer cluster status --json'],
+  examples: ['syncer replicas status', 'syncer replicas status --json'],
   list: true,
   async run(session) {
     const client = await session.connect();
@@ -43,7 +43,7 @@ const transferCommand: CommandSpec = {
   name: 'transfer-leader',
   arguments: '[node]',
   about: 'cli.about.cluster-transfer',
-  examples: ['syncer cluster transfer-leader', 'syncer cluster transfer-leader syncer012'],
+  examples: ['syncer replicas transfer-leader', 'syncer replicas transfer-leader syncer012'],
   exits: ['failure', 'unavailable'],
   async run(session, [to]) {
     const client = await session.connect();
@@ -58,7 +58,7 @@ const replaceCommand: CommandSpec = {
   name: 'replace',
   arguments: '<node>',
   about: 'cli.about.cluster-replace',
-  examples: ['syncer cluster replace syncer013'],
+  examples: ['syncer replicas replace syncer013'],
   exits: ['notFound', 'failure'],
   run: (session, [node = '']) => remove(session, node, true),
 };
@@ -67,14 +67,15 @@ const forgetCommand: CommandSpec = {
   name: 'forget',
   arguments: '<node>',
   about: 'cli.about.cluster-forget',
-  examples: ['syncer cluster forget syncer013'],
+  examples: ['syncer replicas forget syncer013'],
   exits: ['notFound', 'failure'],
   run: (session, [node = '']) => remove(session, node, false),
 };
 
 export const clusterCommand: CommandSpec = {
-  name: 'cluster',
-  about: 'cli.about.cluster',
+  name: 'replicas',
+  alias: 'cluster',
+  about: 'cli.about.replicas',
   examples: [],
   subcommands: [
     statusCommand,

@@ -1,13 +1,14 @@
-// `syncer clusters`: the clusters of the pool, with their replicas and their state.
+// `syncer sites`: the clusters of the pool, with their replicas and their state.
 
 import type { TopologyCluster } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { CommandSpec } from '../command.ts';
 import { markOf } from '../style.ts';
 
 export const clustersCommand: CommandSpec = {
-  name: 'clusters',
-  about: 'cli.about.clusters',
-  examples: ['syncer clusters', 'syncer clusters --json'],
+  name: 'sites',
+  alias: 'clusters',
+  about: 'cli.about.sites',
+  examples: ['syncer sites', 'syncer sites --json'],
   list: true,
   async run(session) {
     const client = await session.connect();

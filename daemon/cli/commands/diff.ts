@@ -12,7 +12,7 @@ import { endpointCell, stateCell } from '../status-view.ts';
 
 export const diffCommand: CommandSpec = {
   name: 'diff',
-  arguments: '[cluster]',
+  arguments: '[site]',
   about: 'cli.about.diff',
   examples: [
     'syncer diff',

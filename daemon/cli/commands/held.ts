@@ -10,7 +10,7 @@ import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
 const selectionOptions: readonly OptionSpec[] = [
-  { flags: '--cluster <name>', about: 'cli.option.held-cluster' },
+  { flags: '--site <name>', alias: '--cluster', about: 'cli.option.held-cluster' },
   { flags: '--service <name>', about: 'cli.option.held-service' },
   { flags: '--all', about: 'cli.option.held-all' },
 ];
@@ -21,15 +21,15 @@ const shownServices = 10;
 const reviewCommand: CommandSpec = {
   name: 'review',
   about: 'cli.about.held-review',
-  examples: ['syncer held', 'syncer held review --cluster shanghai --limit 100'],
+  examples: ['syncer held', 'syncer held review --site shanghai --limit 100'],
   options: [
-    { flags: '--cluster <name>', about: 'cli.option.cluster' },
+    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
     { flags: '--limit <rows>', about: 'cli.option.limit' },
   ],
   list: true,
   async run(session, _args, options) {
     const client = await session.connect();
-    const cluster = textOption(options, 'cluster') ?? '';
+    const cluster = textOption(options, 'site') ?? '';
     const limit =
       numberOption(options, 'limit', maxServices) ?? (session.json ? maxServices : shownServices);
     const review = await reviewOf(session, { cluster, limit });
@@ -47,13 +47,13 @@ const reviewCommand: CommandSpec = {
 const listCommand: CommandSpec = {
   name: 'list',
   about: 'cli.about.held-list',
-  examples: ['syncer held list', 'syncer held list --cluster shanghai'],
-  options: [{ flags: '--cluster <name>', about: 'cli.option.cluster' }],
+  examples: ['syncer held list', 'syncer held list --site shanghai'],
+  options: [{ flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' }],
   list: true,
   async run(session, _args, options) {
     const client = await session.connect();
     const { held } = await client.call('listHeld', {
-      cluster: textOption(options, 'cluster') ?? '',
+      cluster: textOption(options, 'site') ?? '',
     });
     if (session.json) {
       session.printJson({ held });
@@ -84,8 +84,8 @@ const approveCommand: CommandSpec = {
   about: 'cli.about.held-approve',
   examples: [
     'syncer held approve 3f1c',
-    'syncer held approve --cluster shanghai',
-    'syncer held approve --cluster shanghai --service orders',
+    'syncer held approve --site shanghai',
+    'syncer held approve --site shanghai --service orders',
   ],
   options: selectionOptions,
   exits: ['notFound'],
@@ -96,7 +96,7 @@ const approveCommand: CommandSpec = {
     if (session.json) session.printJson({ count });
     else {
       session.line(session.t('cli.say.approved', { count }));
-      await printElsewhere(session, textOption(options, 'cluster') ?? '');
+      await printElsewhere(session, textOption(options, 'site') ?? '');
     }
   },
 };
@@ -118,7 +118,7 @@ const keepCommand: CommandSpec = {
     if (session.json) session.printJson({ count });
     else {
       session.line(session.t('cli.say.kept', { count }));
-      await printElsewhere(session, textOption(options, 'cluster') ?? '');
+      await printElsewhere(session, textOption(options, 'site') ?? '');
     }
   },
 };
@@ -141,14 +141,14 @@ async function selectionFrom(
   ids: readonly string[],
   options: OptionValues,
 ): Promise<HeldSelection> {
-  const cluster = textOption(options, 'cluster');
+  const cluster = textOption(options, 'site');
   const given = [ids.length > 0, cluster !== undefined, options.all === true].filter(Boolean);
   if (given.length !== 1) {
-    throw wrongArgument('[ids...]', ids.join(' '), '[ids...] | --cluster | --all');
+    throw wrongArgument('[ids...]', ids.join(' '), '[ids...] | --site | --all');
   }
   const service = textOption(options, 'service');
   if (service !== undefined && cluster === undefined) {
-    throw wrongArgument('--service', service, '--cluster <name> --service <name>');
+    throw wrongArgument('--service', service, '--site <name> --service <name>');
   }
   if (cluster !== undefined) {
     if ((await unknownSite(session, options)) !== undefined) {

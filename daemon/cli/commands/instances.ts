@@ -12,12 +12,12 @@ export const instancesCommand: CommandSpec = {
   about: 'cli.about.instances',
   examples: [
     'syncer instances payments',
-    'syncer instances --cluster shanghai --state held',
+    'syncer instances --site shanghai --state held',
     'syncer instances --status not-up',
     'syncer instances --sort since --desc --limit 20',
   ],
   options: [
-    { flags: '--cluster <name>', about: 'cli.option.cluster' },
+    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
     {
       flags: '--state <state>',
       about: 'cli.option.instance-state',
@@ -36,7 +36,7 @@ export const instancesCommand: CommandSpec = {
     const answer = await client.call('listInstances', {
       page,
       text,
-      cluster: textOption(options, 'cluster') ?? '',
+      cluster: textOption(options, 'site') ?? '',
       state: textOption(options, 'state') ?? '',
       status: textOption(options, 'status'),
     });

@@ -16,14 +16,14 @@ export const membersCommand: CommandSpec = {
       about: 'cli.option.member-status',
       choices: ['alive', 'leaving', 'left', 'failed'],
     },
-    { flags: '--cluster <name>', about: 'cli.option.cluster' },
+    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
   ],
   list: true,
   async run(session, _args, options) {
     const client = await session.connect();
     const { members } = await client.call('listMembers', {
       status: textOption(options, 'status') ?? '',
-      cluster: textOption(options, 'cluster') ?? '',
+      cluster: textOption(options, 'site') ?? '',
     });
     if (session.json) {
       session.printJson({ members });

@@ -8,7 +8,7 @@ import type { Session } from '../session.ts';
 
 export const pauseCommand: CommandSpec = {
   name: 'pause',
-  arguments: '[cluster]',
+  arguments: '[site]',
   about: 'cli.about.pause',
   examples: [
     'syncer pause',
@@ -29,7 +29,7 @@ export const pauseCommand: CommandSpec = {
 
 export const resumeCommand: CommandSpec = {
   name: 'resume',
-  arguments: '[cluster]',
+  arguments: '[site]',
   about: 'cli.about.resume',
   examples: ['syncer resume', 'syncer resume shanghai'],
   exits: ['notFound'],

@@ -13,7 +13,7 @@ export const queryCommand: CommandSpec = {
   about: 'cli.about.query',
   examples: ['syncer query payments', 'syncer query payments 7062417b --json'],
   options: [
-    { flags: '--timeout <seconds>', about: 'cli.option.timeout' },
+    { flags: '--timeout <time>', about: 'cli.option.timeout' },
     { flags: '--limit <rows>', about: 'cli.option.limit' },
   ],
   list: true,

@@ -4,15 +4,16 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { listOf } from '../../../proto/control/held-facts.ts';
-import { exitCodes } from '../../../proto/errors.ts';
+import { exitCodes, wrongArgument } from '../../../proto/errors.ts';
 import type { CloseSiteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { serviceTitle } from '../../model/service.ts';
-import type { CommandSpec, OptionSpec, OptionValues } from '../command.ts';
+import { dryRunOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import type { Session } from '../session.ts';
 
 const options: readonly OptionSpec[] = [
   { flags: '--yes', about: 'cli.option.yes' },
+  dryRunOption,
   { flags: '--undo', about: 'cli.option.undo' },
 ];
 
@@ -47,7 +48,9 @@ async function close(session: Session, site: string, given: OptionValues): Promi
   const client = await session.connect();
   const ask = (action: string): Promise<CloseSiteResponse> =>
     client.call('closeSite', { cluster: site, action });
+  const isDry = given.dryRun === true;
   if (given.undo === true) {
+    if (isDry) throw wrongArgument('--dry-run', '--undo', '--dry-run | --undo');
     await ask('reopen');
     if (json) session.printJson({ reopened: true });
     else session.line(t('cli.say.closing-undone', { what }));
@@ -57,9 +60,9 @@ async function close(session: Session, site: string, given: OptionValues): Promi
   if (!json) showPlan(session, plan, what);
   // `withdraw` also prevents future copies, so it makes sense even if there are none yet.
   const isNothing = plan.services.length === 0 && site !== '';
-  if (!isNothing && given.yes !== true && (json || !(await isConfirmed(session)))) {
+  if (isDry || (!isNothing && given.yes !== true && !(await isConfirmed(session)))) {
     if (json) session.printJson({ done: false, ...plan });
-    else session.line(t('cli.say.closing-needs-yes'));
+    else if (!isDry) session.line(t('cli.say.closing-needs-yes'));
     return exitCodes.ok;
   }
   await ask('close');
@@ -132,10 +135,7 @@ export const quarantineCommand: CommandSpec = {
     'syncer quarantine shanghai',
     'syncer quarantine shanghai --undo',
   ],
-  options: [
-    { flags: '--dry-run', about: 'cli.option.move-dry-run' },
-    { flags: '--undo', about: 'cli.option.undo' },
-  ],
+  options: [dryRunOption, { flags: '--undo', about: 'cli.option.undo' }],
   exits: ['notFound'],
   async run(session, [site = ''], options) {
     const client = await session.connect();

@@ -21,12 +21,17 @@ async function run(host: Host, line: string, locale: Locale = 'en') {
   };
   const parts = { io, t: createTranslator(locale), locale, version: '1' };
   const spec = serviceCommand(() => host);
-  const entry = { ...spec, usage: '', load: () => Promise.resolve(spec) };
+  const entry = {
+    ...spec,
+    usage: '',
+    heading: 'cli.help.commands' as const,
+    load: () => Promise.resolve(spec),
+  };
   const code = await runProgram([entry], line.split(' '), parts);
   return { code, out };
 }
 
-describe('syncer service', () => {
+describe('syncer system-service', () => {
   it('shows, starts and stops the service, with the state as exit code', async () => {
     const host = systemdHost('inactive', 'enabled');
     const stopped = await run(host, 'service');

@@ -1,4 +1,4 @@
-// `syncer service`: the daemon that an installer has registered with the system.
+// `syncer system-service`: the daemon that an installer has registered with the system.
 
 import { accountName } from '../../../proto/control/caller.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
@@ -28,7 +28,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
   const status: CommandSpec = {
     name: 'status',
     about: 'cli.about.service-status',
-    examples: ['syncer service status', 'syncer service status --json | jq .state'],
+    examples: ['syncer system-service status', 'syncer system-service status --json | jq .state'],
     local: true,
     exits: ['notFound', 'temporary'],
     run: async (session) => stateExits[await printStatus(session, serviceOf(session))],
@@ -37,7 +37,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
   const action = (name: 'start' | 'stop'): CommandSpec => ({
     name,
     about: name === 'start' ? 'cli.about.service-start' : 'cli.about.service-stop',
-    examples: [`syncer service ${name}`],
+    examples: [`syncer system-service ${name}`],
     local: true,
     exits: ['notFound', 'system'],
     async run(session) {
@@ -51,7 +51,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
     name: 'allow',
     arguments: '[account]',
     about: 'cli.about.service-allow',
-    examples: ['syncer service allow', 'syncer service allow alice'],
+    examples: ['syncer system-service allow', 'syncer system-service allow alice'],
     local: true,
     exits: ['notFound', 'system'],
     async run(session, [account = session.io.environment.SUDO_USER ?? accountName()]) {
@@ -62,9 +62,10 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
   };
 
   return {
-    name: 'service',
-    about: 'cli.about.service',
-    examples: ['syncer service status'],
+    name: 'system-service',
+    alias: 'service',
+    about: 'cli.about.system-service',
+    examples: ['syncer system-service status'],
     subcommands: [status, action('start'), action('stop'), allow, runCommand],
     defaultSubcommand: 'status',
   } satisfies CommandSpec;
@@ -73,7 +74,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
 const runCommand: CommandSpec = {
   name: 'run',
   about: 'cli.about.service-run',
-  examples: ['syncer service run --config D:\\syncer\\syncer.yaml --data-dir D:\\syncer'],
+  examples: ['syncer system-service run --config D:\\syncer\\syncer.yaml --data-dir D:\\syncer'],
   options: [
     { flags: '--config <file>', about: 'cli.option.config' },
     { flags: '--data-dir <directory>', about: 'cli.option.data-dir' },

@@ -22,7 +22,10 @@ export const servicesCommand: CommandSpec = {
     'syncer services --sort health',
     'syncer services orders --sort foreign --desc',
   ],
-  options: [{ flags: '--cluster <name>', about: 'cli.option.cluster' }, ...pageOptions],
+  options: [
+    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
+    ...pageOptions,
+  ],
   list: true,
   async run(session, [text = ''], options) {
     const client = await session.connect();
@@ -30,7 +33,7 @@ export const servicesCommand: CommandSpec = {
     const answer = await client.call('listServices', {
       page,
       text,
-      cluster: textOption(options, 'cluster') ?? '',
+      cluster: textOption(options, 'site') ?? '',
     });
     if (session.json) {
       session.printJson(answer);

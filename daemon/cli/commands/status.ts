@@ -26,7 +26,7 @@ export const statusCommand: CommandSpec = {
     'syncer status',
     'syncer status --watch',
     'syncer status --json | jq .summary.overall',
-    'syncer status --check || syncer service status',
+    'syncer status --check || syncer system-service status',
   ],
   options: [
     { flags: '-w, --watch', about: 'cli.option.watch' },

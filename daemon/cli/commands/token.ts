@@ -74,10 +74,11 @@ const listCommand: CommandSpec = {
 };
 
 const withdrawCommand: CommandSpec = {
-  name: 'withdraw',
+  name: 'revoke',
+  alias: 'withdraw',
   arguments: '<name>',
   about: 'cli.about.token-withdraw',
-  examples: ['syncer token withdraw grafana'],
+  examples: ['syncer token revoke grafana'],
   exits: ['notFound'],
   async run(session, [name = '']) {
     const client = await session.connect();

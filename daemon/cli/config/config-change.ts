@@ -1,9 +1,9 @@
 // `syncer config set`, `back` and `apply`. The running daemon judges a change, because it knows its flags and variables.
 // Without one, the file is changed as it is: this is how the desktop program repairs a daemon that cannot start.
 
-import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { thisAccount } from '../../../proto/control/caller.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
+import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type {
   ApplyConfigRequest,
   ApplyConfigResponse,
@@ -19,7 +19,13 @@ import type {
 } from '../../config/live/types.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { lockedKeyError } from '../../config/live/errors.ts';
-import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
+import {
+  dryRunOption,
+  textOption,
+  type CommandSpec,
+  type OptionSpec,
+  type OptionValues,
+} from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
@@ -119,20 +125,30 @@ export const setCommand: CommandSpec = {
 };
 
 export const backCommand: CommandSpec = {
-  name: 'back',
+  name: 'rollback',
+  alias: 'back',
   oneDaemon: true,
   about: 'cli.about.config-back',
-  examples: ['syncer config back --config syncer.yaml', 'syncer config back --change mjt3k9x2'],
+  examples: [
+    'syncer config rollback --config syncer.yaml',
+    'syncer config rollback --change mjt3k9x2',
+  ],
   options: [
     ...configOptions,
     expectOption,
     { flags: '--change <id>', about: 'cli.option.change' },
+    dryRunOption,
     yesOption,
   ],
   ownDataDir: true,
   exits: ['config', 'temporary', 'io', 'notFound'],
   async run(session, _args, given) {
     if (typeof given.change === 'string') return undoChange(session, given.change, given);
+    if (given.dryRun === true)
+      throw new SyncerError('request.missing-argument', {
+        argument: '--change <id>',
+        command: 'syncer config rollback',
+      });
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
     const validateRemotely = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
@@ -157,6 +173,10 @@ export const backCommand: CommandSpec = {
 async function undoChange(session: Session, id: string, given: OptionValues): Promise<number> {
   const { file, rollsBack, ...plan } = await planUndo(session, id);
   if (plan.problems.length > 0) return report(session, file, outcomeOf(session, plan));
+  if (given.dryRun === true) {
+    if (session.json) session.printJson({ ok: true, ...plan });
+    return exitCodes.ok;
+  }
   if (given.yes !== true && !(await isConfirmed(session, session.t('cli.say.undo-ask')))) {
     if (session.json) session.printJson({ ok: false, ...plan });
     else session.io.error(`${session.t('cli.say.undo-needs-yes')}\n`);

@@ -1,4 +1,4 @@
-// The plan of `syncer config back --change`.
+// The plan of `syncer config rollback --change`.
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { reversed, undoOf } from '../../../proto/rules/undo.ts';

@@ -1,9 +1,8 @@
 // The commands that start, finish and cancel a move, and that let another site's move go on.
 
-import type { CommandSpec, OptionSpec } from '../command.ts';
+import { dryRunOption, type CommandSpec, type OptionSpec } from '../command.ts';
 import { runEnd } from './end.ts';
 
-const dryRun: OptionSpec = { flags: '--dry-run', about: 'cli.option.move-dry-run' };
 const yes: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
 
 export const moveStepCommands: readonly CommandSpec[] = [
@@ -27,7 +26,7 @@ export const moveStepCommands: readonly CommandSpec[] = [
       { flags: '--password-file <file>', about: 'cli.option.move-password-file' },
       { flags: '--from-account <name>', about: 'cli.option.move-from-account' },
       { flags: '--from-password-file <file>', about: 'cli.option.move-from-password-file' },
-      dryRun,
+      dryRunOption,
     ],
     exits: ['notFound', 'config'],
     // Loaded here, so that the other commands start without the drivers.
@@ -39,7 +38,7 @@ export const moveStepCommands: readonly CommandSpec[] = [
     arguments: '<site>',
     about: 'cli.about.move-grant',
     examples: ['syncer move grant guangzhou-2 --dry-run', 'syncer move grant guangzhou-2'],
-    options: [dryRun],
+    options: [dryRunOption],
     exits: ['notFound', 'config'],
     run: async (session, words, options) =>
       (await import('./grant.ts')).runGrant(session, words, options),
@@ -52,7 +51,7 @@ export const moveStepCommands: readonly CommandSpec[] = [
       yes,
       { flags: '--except <names>', about: 'cli.option.move-except' },
       { flags: '--force', about: 'cli.option.move-finish-force' },
-      dryRun,
+      dryRunOption,
     ],
     exits: ['notFound'],
     run: (session, _words, options) => runEnd(session, 'finishMove', options),
@@ -61,7 +60,7 @@ export const moveStepCommands: readonly CommandSpec[] = [
     name: 'cancel',
     about: 'cli.about.move-cancel',
     examples: ['syncer move cancel', 'syncer move cancel --yes'],
-    options: [yes, { flags: '--force', about: 'cli.option.move-cancel-force' }, dryRun],
+    options: [yes, { flags: '--force', about: 'cli.option.move-cancel-force' }, dryRunOption],
     exits: ['notFound'],
     run: (session, _words, options) => runEnd(session, 'cancelMove', options),
   },

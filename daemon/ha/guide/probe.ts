@@ -27,7 +27,7 @@ const attempts = 3;
 export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts): NewMachine[] {
   const members = syncers().filter(({ name }) => name !== gossip.node);
   const present = members.filter((one) => one.status !== 'left').map(({ name }) => name);
-  // After the switch, `syncer cluster forget` decides who is gone.
+  // After the switch, `syncer replicas forget` decides who is gone.
   const invited =
     config.mode === 'single' ? (closedPool?.inviter.replicaInvitations.used ?? []) : [];
   const names = new Set([...present, ...invited]);

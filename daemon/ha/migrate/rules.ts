@@ -1,4 +1,4 @@
-// `syncer cluster migrate sqlite` hands the rules of the site to the single syncer, whose file may not have them.
+// `syncer replicas migrate sqlite` hands the rules of the site to the single syncer, whose file may not have them.
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { readSiteRules } from '../site-rules.ts';

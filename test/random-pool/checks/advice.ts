@@ -85,7 +85,7 @@ const table: readonly Advice[] = [
     applies: ({ pool, site }) => !isEdge(site) && pool.model.sites.filter(isMember).every(isEdge),
     follow: foundAnew,
   },
-  { remedy: /“syncer cluster forget NODE” for this one/, follow: replaceReplica },
+  { remedy: /“syncer (cluster|replicas) forget NODE” for this one/, follow: replaceReplica },
   { remedy: /“syncer join CODE” here/, follow: joinAgain },
 ];
 
