@@ -135,6 +135,33 @@ describe('a source that polls group by group', () => {
     expect(last?.atMs).toBeLessThan(500);
   });
 
+  it('reads all groups of a storm twice a second, and not only the hottest', async () => {
+    const names = Array.from({ length: 100 }, (_, index) => `g${index}`);
+    const readMs = new Map<string, number>();
+    const perGroup = { groups: names.length, groupCostMs: 0.024, instanceCostMs: 0.02 };
+    let longestMs = 0;
+    let pages = 0;
+    const site: ReturnType<typeof start> = start({
+      pacing: { perGroup, maxCostMs: 2.4 },
+      takesMs: () => 10,
+      during({ scope, throttled }) {
+        const nowMs = site.clock.monotonicMs();
+        for (const name of typeof scope === 'string' ? names : scope) {
+          if (throttled.has(name)) continue;
+          longestMs = Math.max(longestMs, nowMs - (readMs.get(name) ?? nowMs));
+          readMs.set(name, nowMs);
+          pages += 1;
+          site.schedule.nativeChanged();
+          site.schedule.observe(name, { size: 20, changes: 2, ownWrites: 0 });
+        }
+        return true;
+      },
+    });
+    await site.clock.advanceAsync(10_000);
+    expect(longestMs).toBeLessThan(600);
+    expect(pages / names.length).toBeLessThan(32);
+  });
+
   /** Runs with a change by an application every `everyMs`. Returns the server's share of the time. */
   async function shareOf(site: ReturnType<typeof startSite>, totalMs: number, everyMs = Infinity) {
     site.spent.ms = 0;

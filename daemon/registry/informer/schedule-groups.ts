@@ -69,6 +69,11 @@ export class GroupSchedule {
   readonly #charged = new Set<Group>();
   /** Our latest run of writes in each group. */
   readonly #runs = new Map<Group, Run>();
+  /**
+   * Whether the last poll had to leave out changed groups. The next budget is then for a poll: in a storm, the hottest
+   * groups would use it up again and again.
+   */
+  #isPollBehind = false;
   #nativeChangedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #groupCostMs = Infinity;
@@ -110,7 +115,8 @@ export class GroupSchedule {
   /** Returns the groups that we are filling, and those that were read a moment ago if content has used up its budget. */
   throttled(nowMs: number): ReadonlySet<Group> {
     expire(this.#changed, nowMs - maxThrottleMs);
-    const groups = new Set(this.#content.balanceMs(nowMs) < 0 ? this.#changed.keys() : []);
+    this.#isPollBehind = this.#content.balanceMs(nowMs) < 0;
+    const groups = new Set(this.#isPollBehind ? this.#changed.keys() : []);
     for (const [group, run] of this.#runs) {
       if (nowMs - run.lastMs >= filling.pauseMs) this.#runs.delete(group);
       else if (run.isLeftOut && nowMs - run.sinceMs < filling.maxMs) groups.add(group);
@@ -128,7 +134,7 @@ export class GroupSchedule {
   hot(nowMs: number): readonly Group[] {
     expire(this.#hot, nowMs - hotForMs);
     expire(this.#changed, nowMs - maxThrottleMs);
-    const inDebt = this.#content.balanceMs(nowMs) < 0;
+    const inDebt = this.#isPollBehind || this.#content.balanceMs(nowMs) < 0;
     const { maxHot } = this;
     const groups: Group[] = [];
     for (const group of [...this.#hot.keys()].reverse()) {
