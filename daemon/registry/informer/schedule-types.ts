@@ -51,6 +51,8 @@ export interface Step {
   readonly minIntervalMs?: number;
   /** The longest pause after a run, whatever that cost. */
   readonly maxPauseMs?: number;
+  /** How much of its unused time it can save, to run several times without a pause. */
+  readonly savingsMs?: number;
   /** Further limits while nothing happens at the registry. */
   readonly whileQuiet?: Step;
   /** It runs beside other requests, so its time is not part of the time of the read. */

@@ -174,6 +174,12 @@ describe('steps', () => {
     return starts;
   }
 
+  it('a step runs without its pause while it has savings', async () => {
+    const starts = await startsOf({ share: 0.05, savingsMs: 1_000 }, 100);
+    expect(starts.filter((atMs) => atMs < 2_000)).toHaveLength(10);
+    expect(starts.filter((atMs) => atMs >= 10_000)).toHaveLength(10);
+  });
+
   it.each([
     ['its share', { share: 0.2 }, 100, undefined, 500],
     ['its shortest interval', { share: 0.2, minIntervalMs: 900 }, 100, undefined, 900],

@@ -74,6 +74,8 @@ export interface ConsulApi {
   ): Promise<Result<Indexed<readonly ConsulInstance[]>>>;
   /** Returns the index of a service. It grows only when one of its instances changes. */
   serviceIndex(name: string): Promise<Result<number>>;
+  /** Waits until that index changes. */
+  serviceChange(name: string, blocking: Blocking): Promise<Result<Indexed<void>>>;
   /**
    * Returns a summary of all instances in one answer, from the call that Consul's own page of nodes
    * uses. That call is undocumented, so it may only decide what to read.
@@ -173,6 +175,11 @@ export function createApi(
           signal: blocking.signal,
           waitMs,
         };
+  const readIndex = (name: string, blocking?: Blocking) =>
+    read(
+      watch(`/v1/catalog/service/${encodeURIComponent(name)}`, { filter: nothing }, blocking),
+      () => undefined,
+    );
 
   return {
     names: (blocking) => read(watch('/v1/catalog/services', {}, blocking), decodeNames),
@@ -207,10 +214,11 @@ export function createApi(
     },
 
     async serviceIndex(name) {
-      const path = listUrl(`/v1/catalog/service/${encodeURIComponent(name)}`, { filter: nothing });
-      const answer = await read({ path }, () => undefined);
+      const answer = await readIndex(name);
       return answer.ok ? { ok: true, value: answer.value.index } : answer;
     },
+
+    serviceChange: readIndex,
 
     summaries: () => read({ path: url('/v1/internal/ui/nodes') }, decodeSummaries),
 

@@ -19,6 +19,8 @@ const smallService = 4;
 
 const maxPauseMs = 5_000;
 const bySummary: Step = { share: 1 / 5, maxPauseMs };
+/** Further time for summaries while they find changes of applications, for which other sites wait. */
+const earlySummary: Step = { share: 1 / 50, savingsMs: 2_000 };
 const nativesByIndex: Step = { share: 1 / 5, maxPauseMs };
 /** Most changes of services with only copies are ours. */
 const copiesByIndex: Step = { share: 1 / 20, maxPauseMs };
@@ -40,6 +42,8 @@ export class ChangeDetector {
   /** The index of the last change. An answer with a lower index does not contain that change yet. */
   #changedIndex = 0;
   #summaryRetryAtMs = -Infinity;
+  /** Whether the last summary showed a change in a service with natives. */
+  #foundNatives = false;
 
   constructor(options: ChangeDetectorOptions) {
     this.#options = options;
@@ -79,9 +83,11 @@ export class ChangeDetector {
     readServices: (names: Iterable<string>) => Promise<RegistryError | undefined>,
   ): Promise<RegistryError | undefined> {
     for (const step of searches) {
-      if (!this.#pending.has(step) || !read.isDue(step)) continue;
+      const budgets = step === bySummary && this.#foundNatives ? [step, earlySummary] : [step];
+      const due = this.#pending.has(step) ? budgets.find((each) => read.isDue(each)) : undefined;
+      if (due === undefined) continue;
       this.#pending.delete(step);
-      const error = await read.run(step, async () => {
+      const error = await read.run(due, async () => {
         const changed = await (step === bySummary
           ? this.#compareSummaries()
           : this.#compareIndexes(step === nativesByIndex));
@@ -109,6 +115,7 @@ export class ChangeDetector {
       const changed = [...this.#options.names()].filter(
         (name) => (summaries.get(name) ?? '') !== (listings.get(name)?.summary ?? ''),
       );
+      this.#foundNatives = changed.some((name) => listings.get(name)?.hasNatives === true);
       return { ok: true, value: changed };
     }
     const { error } = answer;

@@ -8,8 +8,9 @@ import type { ConsulSettings } from './options.ts';
 
 export type Client = Pick<HttpClient, 'address' | 'call' | 'close'>;
 
+export const maxServiceWatches = 16;
 /** Consul accepts 200 connections from one client address, and other programs on the machine need some. */
-const connections = { read: 8, write: 8, watch: 3 } as const;
+const connections = { read: 8, write: 8, watch: 3 + maxServiceWatches } as const;
 
 export function createClient(
   settings: Pick<ConsulSettings, 'addresses' | 'tls' | 'credentials' | 'requestTimeoutMs'>,

@@ -31,6 +31,7 @@ import { Listings } from './listings.ts';
 import { atLevel } from './native-fields.ts';
 import type { ServerCheck } from './server-check.ts';
 import { parseServiceId, serversName } from './service-id.ts';
+import { ServiceWatches } from './service-watches.ts';
 import { isPlain, type ConsulInstance } from './wire.ts';
 
 /** While blocking queries work, a poll only checks that the server is alive. A silence of 1 s counts as a gap. */
@@ -67,9 +68,12 @@ export class ConsulSource implements Source<EntryData> {
   readonly #detector: ChangeDetector;
   readonly #continuity = new ContinuityCheck();
   readonly #watches;
+  readonly #serviceWatches: ServiceWatches | undefined;
   readonly #polls = new EventTarget();
   /** The index of the nodes at the last poll. */
   #nodesIndex = 0;
+  /** If the last poll searched: its time without that. A search has its own share, and must not delay the next poll. */
+  #maxCostMs: number | undefined;
   #indexResets = 0;
   #interruptions = 0;
   /** In Enterprise, other namespaces never list Consul's own servers. */
@@ -92,6 +96,14 @@ export class ConsulSource implements Source<EntryData> {
       logger,
       names: () => this.#allNames(),
     });
+    // The operator's limit would not cover these queries.
+    this.#serviceWatches = options.isCapped
+      ? undefined
+      : new ServiceWatches({
+          ...options,
+          listings: this.#listings,
+          sizeOf: (name) => cache.sizeOf(name),
+        });
     const shared = {
       clock,
       random,
@@ -129,6 +141,7 @@ export class ConsulSource implements Source<EntryData> {
   }
 
   async stop(): Promise<void> {
+    this.#serviceWatches?.stop();
     await Promise.all(Object.values(this.#watches).map((watch) => watch.stop()));
   }
 
@@ -140,19 +153,30 @@ export class ConsulSource implements Source<EntryData> {
   }
 
   async list(read: Read, output: Output): Promise<ListResult> {
+    const result = await this.#read(read, output);
+    if (result.ok && this.#isWatching()) this.#serviceWatches?.expire();
+    else this.#serviceWatches?.failed();
+    return result;
+  }
+
+  async #read(read: Read, output: Output): Promise<ListResult> {
     const { scope } = read;
     if (typeof scope !== 'string') {
       const error = await this.#readServices(scope, output);
       return error === undefined ? { ok: true } : { ok: false, error };
     }
     this.#polls.dispatchEvent(new Event('began'));
+    this.#maxCostMs = undefined;
+    const beganMs = this.#options.clock.monotonicMs();
     const interruptions = this.#interruptions;
     const alive = await this.#api.alive();
     const error = alive.ok ? await this.#options.serverCheck.run() : alive.error;
     if (error !== undefined) return { ok: false, error };
     // The calls above may have failed over to another server.
     const readsAll = scope === 'all' || this.#informer.afterGap;
-    return readsAll ? this.#readAll(output, interruptions) : this.#readChanges(read, output);
+    return readsAll
+      ? this.#readAll(output, interruptions)
+      : this.#readChanges(read, output, beganMs);
   }
 
   /** Reads the services of these instances again, from the leader. */
@@ -172,7 +196,8 @@ export class ConsulSource implements Source<EntryData> {
   pacing(): Pacing {
     const watched = this.#isWatching();
     const minIntervalMs = watched ? livenessIntervalMs : undefined;
-    return { watched, minIntervalMs, maxHintPauseMs, fullReadMs: this.#options.fullReadMs };
+    const { fullReadMs } = this.#options;
+    return { watched, minIntervalMs, maxHintPauseMs, fullReadMs, maxCostMs: this.#maxCostMs };
   }
 
   status(): SourceStatus {
@@ -219,7 +244,7 @@ export class ConsulSource implements Source<EntryData> {
     return { ok: true, coverage: 'all', keptData };
   }
 
-  async #readChanges(read: Read, output: Output): Promise<ListResult> {
+  async #readChanges(read: Read, output: Output, beganMs: number): Promise<ListResult> {
     const names = await this.#watches.names.latestOr(() => this.#api.names());
     if (!names.ok) return names;
     const checks = await this.#watches.checks.latestOr(() => this.#api.failingChecks());
@@ -237,6 +262,7 @@ export class ConsulSource implements Source<EntryData> {
     if (error === undefined && this.#detector.isPending) {
       // The search may take seconds, so the certain changes go first.
       output.flush();
+      this.#maxCostMs = this.#options.clock.monotonicMs() - beganMs;
       error = await this.#detector.search(read, (found) => this.#readServices(found, output));
     }
     if (error !== undefined) return { ok: false, error };
@@ -254,7 +280,8 @@ export class ConsulSource implements Source<EntryData> {
       if (!answer.ok) return answer.error;
       const { index, value } = answer.value;
       // This answer may show a restored snapshot before the blocking queries do.
-      const lastIndex = this.#listings.get(name)?.index ?? 0;
+      const last = this.#listings.get(name);
+      const lastIndex = last?.index ?? 0;
       if (index < lastIndex && this.#isSteady()) {
         this.#indexWentBack(`the index of ${name} went from ${lastIndex} to ${index}`);
       }
@@ -270,6 +297,10 @@ export class ConsulSource implements Source<EntryData> {
         lossless: this.#isSteady(),
       });
       this.#listings.record(name, index, instances);
+      const next = this.#listings.get(name);
+      if (next?.hasNatives === true && next.summary !== last?.summary && this.#isSteady()) {
+        this.#serviceWatches?.changed(name);
+      }
       this.#options.dropped.read(name, instances);
       return undefined;
     });
