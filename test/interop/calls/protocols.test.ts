@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import http2 from 'node:http2';
 import { createServer, type Server } from 'node:net';
+import type { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import tls from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
@@ -47,7 +48,8 @@ const protocols: Readonly<Record<string, () => Echo>> = {
     const same = (bytes: Buffer): Buffer => bytes;
     const server = new grpc.Server();
     onTestFinished(() => server.forceShutdown());
-    const echo = (stream: grpc.ServerDuplexStream<Buffer, Buffer>) => stream.pipe(stream);
+    const echo = (stream: grpc.ServerDuplexStream<Buffer, Buffer>) =>
+      stream.pipe(stream as unknown as Writable);
     server.register('/echo/Echo', echo, same, same, 'bidi');
     const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
     return {
