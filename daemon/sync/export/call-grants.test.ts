@@ -38,7 +38,7 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
   const log = new OfferingLog('a', nullStore);
   await log.load(new Map());
   const view = new LocalView();
-  const peers = { all: new Map<string, PeerState>(), withdrawn: false };
+  const peers = { all: new Map<string, PeerState>() };
   const state = {
     cluster: 'a',
     view,
@@ -197,7 +197,7 @@ describe('grants', () => {
     expect(granted()).toEqual(['b 10.0.0.1']);
   });
 
-  it('wait for the dial policy, and end while the syncer is a duplicate or withdrawn', async () => {
+  it('wait for the dial policy, and end while the syncer is a duplicate or the caller is retired', async () => {
     const { register, granted, read, grants, peers } = await exportingSite([allowing]);
     const grantedWith = (found: DialFacts) => {
       read.mockReturnValue(found);
@@ -209,7 +209,10 @@ describe('grants', () => {
     expect([granted(), grants.answerTo('b')?.isRepeated]).toEqual([undefined, true]);
     expect(grantedWith({ ...facts, isStopped: true })).toEqual([]);
     expect(grantedWith(facts)).toEqual(['b 10.0.0.1']);
-    peers.withdrawn = true;
+    // A withdrawal only ends the import.
+    peers.all.set('b', { closed: 'withdrawn' } as PeerState);
+    expect(grantedWith(facts)).toEqual(['b 10.0.0.1']);
+    peers.all.set('b', { closed: 'retired' } as PeerState);
     expect(grantedWith(facts)).toEqual([]);
   });
 

@@ -35,7 +35,7 @@ interface GrantDependencies {
   readonly state: {
     readonly cluster: string;
     readonly view: LocalView;
-    readonly peers: Pick<PeerRegistry, 'all' | 'withdrawn'>;
+    readonly peers: Pick<PeerRegistry, 'all'>;
     readonly rules: CompiledRules;
     readonly leads: boolean;
     readonly viewed: boolean;
@@ -149,10 +149,10 @@ export class CallGrants implements CallExchange {
 
   #openSites(): readonly string[] {
     const { state, log } = this.#deps;
-    const { all, withdrawn } = state.peers;
+    const { all } = state.peers;
     const known = new Set([...all.keys(), ...log.readers, ...this.#requested.keys()]);
     return [...known].filter(
-      (site) => !withdrawn && site !== state.cluster && all.get(site)?.isClosed !== true,
+      (site) => site !== state.cluster && all.get(site)?.closed !== 'retired',
     );
   }
 
@@ -173,7 +173,7 @@ export class CallGrants implements CallExchange {
   #publish(): void {
     if (this.#facts === undefined) return;
     const { state, log, gateway, changed } = this.#deps;
-    const isStopped = this.#facts.isStopped || state.peers.withdrawn;
+    const { isStopped } = this.#facts;
     const services = isStopped ? [] : (this.#services?.all ?? []);
     const table = {
       grants: grantsOf(services, this.#sites),

@@ -38,7 +38,6 @@ export function callsOf(model: Model, instance: Instance, registry: string): Cal
     requested,
     agreed(origin.decisions.map((one) => covers(one.allowed, service, registry, site))),
     opposite[any([barriers['export-rule'], barriers['import-rule'], barriers.membership])],
-    agreed(origin.decisions.map(({ isWithdrawn }) => (isWithdrawn ? 'maybe' : 'yes'))),
   );
   const isCurrent =
     instance.state === 'running' &&
