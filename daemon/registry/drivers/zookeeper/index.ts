@@ -18,6 +18,7 @@ import { Session } from './session.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
 import { Survey } from './survey.ts';
+import { copiesPerCall } from './transactions.ts';
 
 export const driver = defineDriver({
   api: 1,
@@ -77,6 +78,8 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       return {
         source,
         sink: createSink(context),
+        // With a login, each write first waits for the ACL of its folder, and is then sent alone.
+        traits: { writesPerCall: settings.credentials === undefined ? copiesPerCall : 1 },
         consumerView: (copy, service) => survey.consumerView(copy, service),
         blindSpots: () => ({ unreadable: source.deniedSample(), unexported: survey.unexported }),
         consumersOf: (service, signal) => consumersOf(context, service, signal),

@@ -244,7 +244,7 @@ export class NodeIndex {
     const mayClose =
       Math.max(kinds, folder.payloads.size) > 1 || value.payload === 'dubbo-application';
     if (mayClose && kinds !== folder.payloads.size) this.nativeChanges += 1;
-    folder.bytes += by * (4 + name.length);
+    folder.bytes += by * listedBytes(name);
     if (folder.payloads.size === 0) this.#folders.delete(at);
     else this.#folders.set(at, folder);
   }
@@ -264,4 +264,9 @@ function takesPrecedence(one: Native, other: Native): boolean {
   if (one.declaresService !== other.declaresService) return one.declaresService;
   if (one.sinceMs !== other.sinceMs) return one.sinceMs > other.sinceMs;
   return one.instance.instanceId < other.instance.instanceId;
+}
+
+/** Returns what a name adds to the list of its folder. */
+export function listedBytes(name: string): number {
+  return 4 + name.length;
 }

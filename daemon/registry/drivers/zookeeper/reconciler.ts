@@ -14,17 +14,13 @@ import type { Context } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
 import { encodeService, servicePath } from './services.ts';
+import { callsOf } from './transactions.ts';
 
 /**
  * One of our nodes without a record may belong to a copy that is just being written or rewritten, so
  * it is only removed after this time.
  */
 const orphanGraceMs = 60_000;
-/**
- * Limits of one call: the number of writes, and their size in bytes. A server closes the connection
- * of a client that sends more than 1 MB (`jute.maxbuffer`).
- */
-const perCall = { writes: 64, bytes: 512 * 1_024 };
 const foldersAtOnce = 16;
 
 export interface Reconciler {
@@ -157,14 +153,14 @@ export function createReconciler(
     }
     // Remove what could mislead consumers before writing anything.
     let count = 0;
-    for (const writes of callsOf(surplus)) count += await attempt(writes, signal);
+    for (const writes of callsOf(surplus, (each) => [each])) count += await attempt(writes, signal);
     const missing = [...wanted.values()].flatMap((each) =>
       each.shared === true ? [] : writeOf(tree, each),
     );
     missing.push(...serviceRecords.values());
     signal.throwIfAborted();
     await writeShared(context, [...wanted.values()]);
-    for (const writes of callsOf(missing)) count += await attempt(writes, signal);
+    for (const writes of callsOf(missing, (each) => [each])) count += await attempt(writes, signal);
     if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');
   };
 
@@ -187,21 +183,4 @@ export function createReconciler(
       }
     },
   };
-}
-
-/** Splits the writes into calls that a server accepts. */
-function* callsOf(writes: readonly Write[]): Generator<readonly Write[]> {
-  let call: Write[] = [];
-  let bytes = 0;
-  for (const write of writes) {
-    const size = Buffer.byteLength(write.path) + ('data' in write ? write.data.length : 0);
-    if (call.length === perCall.writes || (call.length > 0 && bytes + size > perCall.bytes)) {
-      yield call;
-      call = [];
-      bytes = 0;
-    }
-    call.push(write);
-    bytes += size;
-  }
-  if (call.length > 0) yield call;
 }

@@ -17,6 +17,7 @@ import type { Write } from './client/protocol.ts';
 import type { Content, Roots } from './content.ts';
 import type { Context } from './context.ts';
 import { isOutdated, tryRead, tryWrite } from './failures.ts';
+import { listedBytes } from './node-index.ts';
 import type { Projected } from './projection.ts';
 import { nodeName, recordText } from './records.ts';
 import { storedServices } from './services.ts';
@@ -28,9 +29,12 @@ const maxCopyBytes = 16_384;
 const maxListingBytes = 1_000_000;
 
 type Ids = Pick<Instance, 'serviceId' | 'instanceId'>;
+/** By folder: the bytes that running writes add to its list of names. */
+type Reserved = Map<string, number>;
 
 export function createSink(context: Context): Sink<Instance> {
   const { tree, index, store, owner } = context;
+  const reserved: Reserved = new Map();
   const registered = (ref: Ids): readonly Instance[] => {
     const instance = index.instance(ref);
     return instance === undefined ? [] : [instance];
@@ -51,7 +55,7 @@ export function createSink(context: Context): Sink<Instance> {
 
     decode: (instance) => instance,
     validate: validateSize,
-    put: (put, signal) => tryWrite(context, signal, () => putCopy(context, put)),
+    put: (put, signal) => tryWrite(context, signal, () => putCopy(context, put, reserved)),
 
     delete: (_instance, ref, signal) =>
       tryWrite(context, signal, async () => {
@@ -77,20 +81,39 @@ export function createSink(context: Context): Sink<Instance> {
   };
 }
 
-async function putCopy(context: Context, { copy, confirmed }: Put<Instance>): Promise<Written> {
+async function putCopy(
+  context: Context,
+  { copy, confirmed }: Put<Instance>,
+  reserved: Reserved,
+): Promise<Written> {
   const { index, roots, store, projector, owner } = context;
   const service = index.service(copy.serviceId);
   if (service === undefined) return confirmed ? serviceGone(copy.serviceId) : 'overtaken';
   const versioned = { ...copy, version: service.version };
   const nodes = projector.nodesOf(versioned, service);
-  const writes = writesFor(context, versioned, service, nodes);
+  const writes = writesFor(context, versioned, service, nodes, reserved);
   if ('ok' in writes) return confirmed ? writes : 'overtaken';
   // If the record stays the same, no write names its version, and ZooKeeper could not reject a stale one.
   if (!confirmed && writes[0]?.path !== recordPath(roots, copy)) return 'overtaken';
-  await writeShared(context, nodes);
-  await store.write(writes);
+  reserve(reserved, writes, 1);
+  try {
+    await writeShared(context, nodes);
+    await store.write(writes);
+  } finally {
+    reserve(reserved, writes, -1);
+  }
   await owner.claim();
   return done;
+}
+
+function reserve(reserved: Reserved, writes: readonly Write[], sign: 1 | -1): void {
+  for (const { kind, path } of writes) {
+    if (kind !== 'create') continue;
+    const folder = parentOf(path);
+    const bytes = (reserved.get(folder) ?? 0) + sign * listedBytes(path.slice(folder.length + 1));
+    if (bytes === 0) reserved.delete(folder);
+    else reserved.set(folder, bytes);
+  }
 }
 
 /** Returns the writes that change the existing nodes to those that the copy needs, or why that is impossible. */
@@ -99,13 +122,15 @@ function writesFor(
   copy: Instance,
   service: Service,
   wanted: readonly Projected[],
+  reserved: Reserved,
 ): readonly Write[] | Failed {
   if (wanted.length === 0 && !isDubboApplication(copy.properties)) {
     return unreadable(copy, projector.layouts());
   }
+  const bytesIn = (folder: string): number => index.bytesIn(folder) + (reserved.get(folder) ?? 0);
   const crowded = wanted.find(
     ({ path }) =>
-      tree.get(path) === undefined && index.bytesIn(parentOf(path)) + path.length > maxListingBytes,
+      tree.get(path) === undefined && bytesIn(parentOf(path)) + path.length > maxListingBytes,
   );
   if (crowded !== undefined) {
     const folder = parentOf(crowded.path);

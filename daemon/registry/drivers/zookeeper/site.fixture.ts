@@ -163,7 +163,7 @@ export const plain: Service = {
   schemas: [],
   paths: [],
 };
-const copyOf = (original: Instance, serviceId: string): Instance => {
+export const copyOf = (original: Instance, serviceId: string): Instance => {
   const origin = { originCluster: 'b', originService: 's', originInstance: 'i', epoch: 1 };
   const properties = stampInstance(original.properties, origin, undefined);
   return { ...original, serviceId, instanceId: 'c1', properties };

@@ -3,6 +3,7 @@
 import type { ZooKeeperClient } from './client/client.ts';
 import { errors, openAcl, ZooKeeperError, type Acl, type Write } from './client/protocol.ts';
 import type { Content, Roots } from './content.ts';
+import { combineCalls } from './transactions.ts';
 import { parentOf, type Tree } from './tree.ts';
 
 export interface Store {
@@ -39,9 +40,10 @@ const staying = Buffer.from('syncer');
 export function createStore({ client, tree, roots: { own, dubbo }, user }: StoreOptions): Store {
   /** Folders that are being created. */
   const making = new Map<string, Promise<void>>();
-  const write = async (first: Write, ...rest: readonly Write[]): Promise<void> => {
-    tree.wrote([first, ...rest], await client.write(first, ...rest));
-  };
+  const write = combineCalls(async (writes) => {
+    const [first, ...rest] = writes;
+    if (first !== undefined) tree.wrote(writes, await client.write(first, ...rest));
+  });
 
   const isRecord = (path: string): boolean => `${path}/`.startsWith(`${own}/`);
   /** Returns the permissions for a new node in a folder, where others need at least those in `needed`. */
@@ -81,7 +83,7 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
   /** Creates a folder, and those above it. */
   const makeFolder = async (path: string): Promise<void> => {
     try {
-      await write(await folderAt(path));
+      await write([await folderAt(path)]);
     } catch (error) {
       if (hasCode(error, errors.nodeExists)) return;
       if (!hasCode(error, errors.noNode)) throw error;
@@ -95,9 +97,8 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
    */
   const makeFolders = async (paths: readonly string[]): Promise<void> => {
     try {
-      const [first, ...rest] = user !== undefined ? [] : await Promise.all(paths.map(folderAt));
-      if (first !== undefined) {
-        await write(first, ...rest);
+      if (user === undefined) {
+        await write(await Promise.all(paths.map(folderAt)));
         return;
       }
     } catch (error) {
@@ -131,12 +132,12 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
           );
           permissions.set(folder, await aclFor(folder, isRead && !isRecord(folder) ? read : 0));
         }
-        const [first, ...rest] = writes.map((each) =>
+        const permitted = writes.map((each) =>
           each.kind === 'create'
             ? { acl: permissions.get(parentOf(each.path)) ?? openAcl, ...each }
             : each,
         );
-        if (first !== undefined) await write(first, ...rest);
+        await write(permitted);
       };
       try {
         const missing = new Set<string>();
@@ -159,10 +160,10 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
       const acl = await client.acl(path);
       if (acl.some(isHidden)) return;
       // Consumers read the folder again when it is deleted, and then find the new one.
-      await write(
+      await write([
         { kind: 'delete', path },
         { kind: 'create', path, data: staying, mode: 'persistent', acl },
-      );
+      ]);
     },
   };
 }
