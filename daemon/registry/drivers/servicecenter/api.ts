@@ -66,6 +66,7 @@ export interface ServiceCenterApi {
     serviceId: string,
     noCache: boolean,
     signal?: AbortSignal,
+    use?: Call['use'],
   ): Promise<Result<ListedService | undefined>>;
   /**
    * Returns the items in the order of `names`. With `rev: '0'`, the server returns everything and
@@ -205,9 +206,9 @@ export function createApi(http: Client): ServiceCenterApi {
       if (answer.kind === 'ok' && answer.body === unchanged) return { ok: true, value: undefined };
       return decodeAnswer(answer, (body) => decodeServices(body, tenant));
     },
-    async service(tenant, serviceId, noCache, signal) {
+    async service(tenant, serviceId, noCache, signal, use = 'read') {
       const path = `${serviceAt(serviceId)}${noCache ? '?noCache=1' : ''}`;
-      const answer = await get(tenant, path, { signal });
+      const answer = await send(tenant, { method: 'GET', path, use, signal });
       if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
       return decodeAnswer(answer, (body) =>
         decodeService(objectOf(body, 'service answer').service, tenant),

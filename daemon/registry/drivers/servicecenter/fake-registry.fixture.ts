@@ -99,6 +99,9 @@ export class FakeRegistry {
       return ok({ statistics: { services: { count: all.length }, instances: { count } } });
     }
     if (path.includes('?type=query') && body !== '{}') return this.#find(String(body));
+    if (path.endsWith('/microservices')) return this.#create(String(body));
+    if (path.includes('/existence'))
+      return this.#exists(new URLSearchParams(path).get('serviceName') ?? '');
     const [, id] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
     if (id === undefined) return refused(403);
     // The server decodes and cleans a path before it looks for its route.
@@ -111,13 +114,23 @@ export class FakeRegistry {
       if (method === 'DELETE') found.instances.delete(instanceId);
       return instance === undefined ? refused(400, '400017') : ok({ instance });
     }
-    if (method === 'POST') {
+    if (method === 'POST' && path.endsWith('/instances')) {
       const { instance } = JSON.parse(String(body)) as { instance: Json & { instanceId: string } };
       found.instances.set(instance.instanceId, { ...instance, serviceId: id });
       return ok();
     }
     if (this.hiddenServices.has(id) && !path.includes('/instances')) return refused(400, '400012');
     return ok({ service: found.service, instances: [...found.instances.values()] });
+  }
+
+  #create(body: string): Answer {
+    const { service } = JSON.parse(body) as { service: Json & { serviceName: string } };
+    if (!this.services.has(service.serviceName)) this.addService(service.serviceName, service);
+    return this.#exists(service.serviceName);
+  }
+
+  #exists(serviceId: string): Answer {
+    return this.services.has(serviceId) ? ok({ serviceId }) : refused(400, '400012');
   }
 
   #find(body: string): Answer {

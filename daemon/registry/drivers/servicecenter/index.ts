@@ -1,11 +1,13 @@
 // The driver for Apache ServiceComb ServiceCenter.
 
+import type { ServiceKey } from '../../../model/service.ts';
 import { assembleDriver } from '../../assemble.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { defineDriver, type BuiltInDriver } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
+import { fitKey } from './codec.ts';
 import { consumerView, scopeOf } from './consumer-view.ts';
 import { MongoDb } from './mongodb.ts';
 import {
@@ -16,6 +18,7 @@ import {
 } from './options.ts';
 import { otherContent } from './other-content.ts';
 import { createServerDefaults } from './server-defaults.ts';
+import { defaultServiceId } from './service-id.ts';
 import { createSink, renewBatchSize } from './sink.ts';
 import { ServiceCenterSource, type SourceOptions } from './source.ts';
 
@@ -57,12 +60,20 @@ export function createDriver(
       connect,
     });
     const detailsWritten = source.detailsWritten.bind(source);
+    const lacksService = (key: ServiceKey): boolean =>
+      informer.current &&
+      tenantsOf(settings).some(
+        ({ domain, project }) => domain === key.domain && project === key.project,
+      ) &&
+      informer.cacheOf(key).serviceIdOf(key) === undefined &&
+      !source.isUnreadable({ ...key, serviceId: defaultServiceId(fitKey(key)) });
     return {
       source,
       replication: () => source.replication,
       sink: createSink({
         ...shared,
         lacks: (ref) => lacks(ref) && !source.isUnreadable(ref),
+        lacksService,
         capabilities,
         detailsWritten,
       }),

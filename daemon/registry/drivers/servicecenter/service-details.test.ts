@@ -1,7 +1,23 @@
 import { expect, it } from 'vitest';
 import type { ServiceCenterApi } from './api.ts';
-import { writeSchemas } from './service-details.ts';
+import { writeFirstDetails, writeSchemas } from './service-details.ts';
 import { decodeService } from './wire.ts';
+
+it('reads nothing before it writes the details of a new service', async () => {
+  const asked: string[] = [];
+  const api: Pick<ServiceCenterApi, 'raw'> = {
+    async raw(_tenant, method, path) {
+      asked.push(`${method} ${path.split('/').at(-1)}`);
+      return { kind: 'ok', status: 200, headers: {}, body: undefined };
+    },
+  };
+  const tenant = { domain: 'default', project: 'default' };
+  const service = decodeService({ serviceId: 's', serviceName: 'n', schemas: ['orders'] }, tenant);
+  const details = { tags: { team: 'a' }, schemas: [{ id: 'orders', summary: 'b', text: 'c' }] };
+  const { signal } = new AbortController();
+  await writeFirstDetails(api as ServiceCenterApi, service, details, signal);
+  expect(asked).toEqual(['POST tags', 'POST schemas']);
+});
 
 it('writes a schema without a summary, which the server refuses in a whole set', async () => {
   const schema = { id: 'orders', summary: '', text: 'swagger' };

@@ -5,6 +5,7 @@ import type { Schema, StringMap } from '../../../model/service.ts';
 import type { WriteResult } from '../../driver.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { equalMaps } from './content.ts';
+import type { Details } from './details.ts';
 import type { ListedService } from './wire.ts';
 import { done } from '../../write-failure.ts';
 import { failedBy } from './write-failure.ts';
@@ -15,6 +16,18 @@ import { failedBy } from './write-failure.ts';
  */
 const largestSetBytes = 1_000_000;
 
+/** Writes the details of a service that was just created. It has none yet, so nothing is read. */
+export async function writeFirstDetails(
+  api: ServiceCenterApi,
+  created: ListedService,
+  { tags, schemas }: Details,
+  signal: AbortSignal,
+): Promise<WriteResult<void>> {
+  const tagged = Object.keys(tags).length === 0 ? done : await putTags(api, created, tags, signal);
+  const described = await putSchemas(api, created, schemas, schemas, [], signal);
+  return described.ok ? tagged : described;
+}
+
 /** Replaces the tags if they differ. `{}` removes all tags. */
 export async function writeTags(
   api: ServiceCenterApi,
@@ -22,10 +35,17 @@ export async function writeTags(
   tags: StringMap,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const what = `write tags of service ${existing.name}`;
   const now = await api.tags(existing, existing.serviceId, signal);
-  if (!now.ok) return failedBy(now.error, what);
-  if (equalMaps(now.value, tags)) return done;
+  if (!now.ok) return failedBy(now.error, `read tags of service ${existing.name}`);
+  return equalMaps(now.value, tags) ? done : putTags(api, existing, tags, signal);
+}
+
+async function putTags(
+  api: ServiceCenterApi,
+  existing: ListedService,
+  tags: StringMap,
+  signal: AbortSignal,
+): Promise<WriteResult<void>> {
   const answer = await api.raw(
     existing,
     'POST',
@@ -33,7 +53,7 @@ export async function writeTags(
     JSON.stringify({ tags }),
     signal,
   );
-  return answer.kind === 'ok' ? done : failedBy(answer, what);
+  return answer.kind === 'ok' ? done : failedBy(answer, `write tags of service ${existing.name}`);
 }
 
 const written = { ok: true, value: 'written' } as const;

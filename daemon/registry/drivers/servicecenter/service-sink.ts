@@ -7,6 +7,8 @@ import {
   stampService,
   withoutStamp,
 } from '../../../model/stamp.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { expiringMap } from '../../../support/expiring-map.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { StoredServices } from '../../assemble.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
@@ -17,13 +19,19 @@ import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts'
 import type { Capabilities } from './capabilities.ts';
 import { fitKey, fitService } from './codec.ts';
 import { equalMaps } from './content.ts';
-import { writeSchemas, writeTags } from './service-details.ts';
+import { writeFirstDetails, writeSchemas, writeTags } from './service-details.ts';
 import { defaultServiceId } from './service-id.ts';
 import { putServiceProperties } from './service-properties.ts';
 import { encodeLargeInstance, encodeService, type ListedService } from './wire.ts';
 import { failedBy } from './write-failure.ts';
 
+/** Until then, a list has shown a service that we created. */
+const unlisted = { ttlMs: 60_000, max: 100_000 };
+
 export interface ServiceSinkOptions {
+  readonly clock: Clock;
+  /** Whether the cache is current, and has no such service. */
+  readonly lacksService: (key: ServiceKey) => boolean;
   readonly api: ServiceCenterApi;
   readonly logger: Logger;
   readonly capabilities: () => Capabilities | undefined;
@@ -33,6 +41,7 @@ export interface ServiceSinkOptions {
 
 export function createServiceSink(options: ServiceSinkOptions): StoredServices<ListedService> {
   const { api, logger } = options;
+  const justCreated = expiringMap<string, true>(options.clock, unlisted);
 
   /** Returns the service with exactly this key, bypassing the cache. */
   const find = async (
@@ -79,8 +88,14 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     const body = encodeService(service, alias, service.properties);
     const answer = await api.raw(service, 'POST', '/registry/microservices', body, signal);
     const id = decodeAnswer(answer, (value) => String(objectOf(value, 'created').serviceId));
-    if (!id.ok) return failedBy(id.error, what);
-    const made = await api.service(service, id.value, true, signal);
+    if (!id.ok) {
+      // A full quota also refuses a service that exists (§4).
+      const found = answer.kind === 'refused' ? await find(service, signal) : undefined;
+      return found?.ok === true && found.value !== undefined
+        ? existed(found.value)
+        : failedBy(id.error, what);
+    }
+    const made = await api.service(service, id.value, true, signal, 'write');
     if (!made.ok) return failedBy(made.error, what);
     if (made.value === undefined || !sameKey(made.value, service)) {
       // The server answers 200 with the id of the service that has this alias. It has created
@@ -91,15 +106,13 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       return create(service, '', signal);
     }
     const ours = readServiceStamp(made.value.properties) === readServiceStamp(service.properties);
-    if (!ours) {
-      // An application created it first.
-      const madeByUs = readServiceStamp(made.value.properties) !== undefined;
-      return { ok: true, value: { serviceId: id.value, created: false, ours: madeByUs } };
+    // An application created it first.
+    if (!ours) return existed(made.value);
+    if (Object.keys(service.tags).length + service.schemas.length > 0) {
+      const details = await writeFirstDetails(api, made.value, service, signal);
+      options.detailsWritten(made.value);
+      if (!details.ok) return details;
     }
-    // A new service has no details yet. If none are wanted, no call is needed.
-    const hasDetails = Object.keys(service.tags).length + service.schemas.length > 0;
-    const details = hasDetails ? await putDetails(made.value, service, signal) : done;
-    if (!details.ok) return details;
     return { ok: true, value: { serviceId: id.value, created: true, ours: true } };
   };
 
@@ -155,9 +168,12 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
   return {
     kind: 'stored',
     find: (key, signal) => find(fitKey(key), signal),
+    // A POST never changes an existing service (§4), and `create` reads back whose it is.
+    lacks: (key) => options.lacksService(key) && !justCreated.has(serviceKeyText(key)),
     get: (ref, signal) => api.service(ref, ref.serviceId, true, signal),
 
     create(service, signal) {
+      justCreated.set(serviceKeyText(service), true);
       const fitted = fitService(service);
       return create(fitted, fitted.alias, signal);
     },
@@ -183,6 +199,11 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       return failedBy(answer, `remove service ${existing.name}`);
     },
   };
+}
+
+function existed({ serviceId, properties }: ListedService): WriteResult<EnsuredService> {
+  const ours = readServiceStamp(properties) !== undefined;
+  return { ok: true, value: { serviceId, created: false, ours } };
 }
 
 function sameKey(service: ListedService, key: ServiceKey): boolean {

@@ -162,3 +162,40 @@ it.each([403, 429])(
     expect(registry.removed('s')).toHaveLength(1);
   },
 );
+
+async function registryWithoutService() {
+  const registry = new FakeRegistry();
+  registry.addService('other');
+  await registry.start();
+  const key = { environment: '', app: 'shop', name: 's', version: '1' } as const;
+  const service = sampleService({ ...key, tags: { team: 'a' }, schemas: [] });
+  const ensure = async () => {
+    registry.calls.length = 0;
+    const result = await registry.driver.ensureService(
+      service,
+      'south',
+      new AbortController().signal,
+    );
+    return { ...result, methods: registry.calls.map(({ method }) => method).join(' ') };
+  };
+  return { registry, ensure };
+}
+
+it('creates a service that the cache lacks without looking for it, but only once', async () => {
+  const { ensure } = await registryWithoutService();
+  expect(await ensure()).toMatchObject({ value: { created: true }, methods: 'POST GET POST' });
+  expect(await ensure()).toMatchObject({ value: { created: false }, methods: 'GET GET GET' });
+});
+
+it('writes no tags into a service that an application has created since the last list', async () => {
+  const { registry, ensure } = await registryWithoutService();
+  registry.addService('s');
+  expect(await ensure()).toMatchObject({ value: { ours: false }, methods: 'POST GET' });
+});
+
+it('finds such a service although the registry refuses to create any', async () => {
+  const { registry, ensure } = await registryWithoutService();
+  registry.addService('s');
+  registry.refuses = (path) => (path.endsWith('/microservices') ? 400 : undefined);
+  expect(await ensure()).toMatchObject({ value: { serviceId: 's', ours: false } });
+});

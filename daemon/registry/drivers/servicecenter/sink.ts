@@ -3,7 +3,7 @@
 import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
 import { inBatches } from '../../../support/batches.ts';
-import { sleep, type Clock } from '../../../support/clock.ts';
+import { sleep } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
 import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
@@ -45,7 +45,6 @@ const storedAfterMs = [0, 150, 300, 600, 1_200, 2_400, 2_400];
 export interface SinkOptions extends ServiceSinkOptions {
   readonly defaults: ServerDefaults;
   readonly mongodb: MongoDb;
-  readonly clock: Clock;
   readonly informer: Pick<InformerContext, 'wrote' | 'deleted'>;
   readonly lacks: (ref: InstanceRef) => boolean;
 }
