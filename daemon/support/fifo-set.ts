@@ -11,6 +11,9 @@ export class FifoSet<T extends string | number> {
   add(item: T): void {
     this.#items.add(item);
   }
+  get size(): number {
+    return this.#items.size;
+  }
   has(item: T): boolean {
     return this.#items.has(item);
   }

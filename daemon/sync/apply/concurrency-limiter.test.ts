@@ -6,6 +6,7 @@ import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createBatches, createStation } from './registry-latency.fixture.ts';
+import { UrgentLimit } from './urgent-limit.ts';
 import { priorities } from './write-lanes.ts';
 import { WriteQueue } from './write-queue.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
@@ -16,6 +17,7 @@ interface Model {
   readonly serviceMs: (chance: () => number, nowMs: number, writes: number) => number;
   readonly writesPerCall?: number;
   readonly writes: number;
+  readonly priority?: number;
 }
 
 /** Round trip between us and the registry. */
@@ -60,7 +62,7 @@ async function importInto(model: Model): Promise<Seen> {
       service: 's',
       instance: 'i',
       work: 'put',
-      priority: priorities.add,
+      priority: model.priority ?? priorities.add,
       run: async () => {
         await sleep(clock, networkMs / 2);
         await write();
@@ -178,6 +180,36 @@ describe('WriteBudget', () => {
     // Once the limiter has found the new latency.
     expect(waited(slow.fromMs + 4_000, slow.toMs)).toBeLessThanOrEqual(2.2 * 40);
     expect(waited(slow.toMs + 1_000, Number.POSITIVE_INFINITY)).toBeLessThanOrEqual(5);
+  });
+
+  it.each([
+    ['a short queue', priorities.fill, 1_000],
+    ['a long queue of dead copies', priorities.remove, 8_000],
+  ])('does not slow down %s to learn', async (_what, priority, writes) => {
+    const { applicationMs } = await importInto({
+      sideBySide: 1,
+      serviceMs: () => 1,
+      writes,
+      priority,
+    });
+    expect(median(applicationMs.map(({ ms }) => ms))).toBeGreaterThan(50);
+  });
+
+  it('hurries only as far as a slow registry answers within a quarter of a second', async () => {
+    const { applicationMs } = await importInto({
+      sideBySide: 1,
+      serviceMs: () => 10,
+      writes: 1_000,
+    });
+    expect(median(applicationMs.map(({ ms }) => ms))).toBeLessThan(300);
+  });
+
+  it('does not hurry after a sign of overload', () => {
+    const urgent = new UrgentLimit();
+    for (let nowMs = 0; nowMs < 100; nowMs += 1) urgent.succeeded(1, nowMs);
+    expect(urgent.raise(8, 100)).toBe(64);
+    urgent.failed(100);
+    expect(urgent.raise(8, 101)).toBe(8);
   });
 
   it('adapts to a cold registry while it warms up', async () => {

@@ -4,7 +4,7 @@
 // registry becomes faster and slower.
 
 /** Enough for a distant registry, without taking too many of its connections. */
-const maxCalls = 64;
+export const maxCalls = 64;
 /** Concurrent writes before anything is known, so that changes that belong together are written together. */
 const firstWrites = 8;
 /**

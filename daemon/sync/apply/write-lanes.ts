@@ -33,6 +33,11 @@ const overdueAfterMs = 1_000;
  */
 const turns = [[remove], [add], [remove], [remove], others, [remove]] as const;
 
+/** A registry takes this many writes within a few seconds. */
+const shortQueue = 3_000;
+/** More than ordinary churn leaves waiting. */
+const urgentRemovals = 32;
+
 /** How many of the newest instances are remembered for their turn. */
 const latestKept = 1_000;
 
@@ -56,6 +61,12 @@ export class WriteLanes {
   }
   delete(priority: number, key: string): void {
     this.#lanes[priority]?.delete(key);
+  }
+
+  /** Whether the queue is short, or has so many dead copies that these matter more than the registry's latency. */
+  get isUrgent(): boolean {
+    const waiting = this.#lanes.reduce((sum, { size }) => sum + size, 0);
+    return waiting <= shortQueue || (this.#lanes[remove]?.size ?? 0) >= urgentRemovals;
   }
 
   /** Returns the key that is next; `undefined` if nothing is waiting. */

@@ -11,6 +11,7 @@ import { DeadlineQueue } from '../../support/deadline-queue.ts';
 import { RateMeter } from '../../support/rate-meter.ts';
 import { RecentMean } from '../../support/recent-mean.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
+import { UrgentLimit } from './urgent-limit.ts';
 import { priorities, WriteLanes } from './write-lanes.ts';
 import { fullBucket, spend, writableAtMs, type TokenBucket } from './rate-limiter.ts';
 
@@ -79,6 +80,7 @@ interface KeyState {
 export class WriteQueue {
   readonly #options: WriteQueueOptions;
   readonly #limiters: Readonly<Record<WriteWork, ConcurrencyLimiter>>;
+  readonly #urgent = new UrgentLimit();
   readonly #rate: RateMeter;
   readonly #keys = new Map<string, KeyState>();
   /** Keys whose last job has ended or was cancelled. They may have another one by now. */
@@ -300,10 +302,15 @@ export class WriteQueue {
     for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
       const state = this.#state(key);
       const { job } = state;
-      if (job === undefined || this.#inFlight >= this.#limiters[job.work].limit) return;
+      if (job === undefined || this.#inFlight >= this.#limitOf(job, nowMs)) return;
       this.#lanes.take(job.priority, key);
       void this.#run(key, state, job);
     }
+  }
+
+  #limitOf({ work }: WriteJob, nowMs: number): number {
+    const { limit } = this.#limiters[work];
+    return this.#lanes.isUrgent ? this.#urgent.raise(limit, nowMs) : limit;
   }
 
   async #run(key: string, state: KeyState, job: WriteJob): Promise<void> {
@@ -315,6 +322,7 @@ export class WriteQueue {
     state.repeats = true;
     this.#waiting--;
     this.#inFlight++;
+    const startLimit = this.#limitOf(job, startMs);
     const result = await this.#perform(job);
     const concurrent = this.#inFlight;
     const limiter = this.#limiters[job.work];
@@ -330,14 +338,24 @@ export class WriteQueue {
       const isBack = job.priority === priorities.add || job.priority === priorities.fill;
       state.bucket = spend(state.bucket, job.contentKey, !isBack, endMs);
       if (result.ok) {
-        limiter.succeeded(latencyMs, full, endMs);
+        // With more writes than the limiter allows, the latency says nothing about its limit.
+        const limit = this.#limitOf(job, endMs);
+        const isRaised = limit > limiter.limit;
+        limiter.succeeded(latencyMs, full && !isRaised, endMs);
+        if (full) this.#urgent.succeeded(latencyMs / concurrent, endMs);
         this.#rate.count();
         // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
-        if (full && !limiter.isLearning) this.#eachMs.add(latencyMs / concurrent, endMs);
+        const isTypical = isRaised
+          ? Math.min(startLimit, concurrent) >= limit
+          : full && !limiter.isLearning;
+        if (isTypical) this.#eachMs.add(latencyMs / concurrent, endMs);
         if (hasDuplicate) this.cancel(key);
       } else {
         // With few writes in flight, their number cannot be the cause.
-        if (full && isOverload(result.failure)) limiter.failed(latencyMs, endMs);
+        if (full && isOverload(result.failure)) {
+          limiter.failed(latencyMs, endMs);
+          this.#urgent.failed(endMs);
+        }
         this.#afterFailure(state, job, result.failure);
       }
     }
