@@ -18,7 +18,12 @@ const environments = ['development', 'testing', 'acceptance', 'production'] as c
 const areas = ['orders', 'stock', 'payment', 'delivery', 'customers', 'search'] as const;
 
 /** Returns a service. Its key depends only on `number` and `prefix`. `isFull` adds all optional fields. */
-export function makeService(number: number, prefix: string, isFull: boolean): GeneratedService {
+export function makeService(
+  number: number,
+  prefix: string,
+  isFull: boolean,
+  hasOwnSchemaIds = false,
+): GeneratedService {
   const area = areas[number % areas.length] ?? '';
   const service = {
     appId: `${prefix}-${area}`,
@@ -28,7 +33,7 @@ export function makeService(number: number, prefix: string, isFull: boolean): Ge
   };
   if (!isFull) return { service, tags: undefined, schemas: [] };
   const schemas = ['query', 'command'].map((part) => ({
-    schemaId: `${area}.${part}`,
+    schemaId: `${hasOwnSchemaIds ? service.serviceName : area}.${part}`,
     schema: openApi(service.serviceName, part),
     summary: `${area}${part}${number}`,
   }));

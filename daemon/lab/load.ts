@@ -15,6 +15,8 @@ export interface LoadOptions {
   readonly heartbeatSeconds?: number;
   /** Share of the services with all optional fields, such as schemas and tags. Default 0.5. */
   readonly fullShare?: number;
+  /** No two services have a schema with the same id. Default false. */
+  readonly ownSchemaIds?: boolean;
   /** Number of instances that restart together every `massRestartSeconds`. Default 0, which means never. */
   readonly massRestartCount?: number;
   /** Default 60. */
@@ -131,7 +133,7 @@ class RunningLoad implements Load {
     const numbers = Array.from({ length: services }, (_none, number) => number);
     await this.#inParallel(numbers, async (number) => {
       const isFull = ((number * 7919) % 1000) / 1000 < fullShare;
-      const made = makeService(number, this.#prefix, isFull);
+      const made = makeService(number, this.#prefix, isFull, this.#options.ownSchemaIds);
       const { service, tags, schemas } = made;
       const body = tags === undefined ? { service } : { service, tags };
       const serviceId = await this.#client.createService(body);

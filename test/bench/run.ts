@@ -67,6 +67,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./kinds/run.ts')).runKindsBench(context),
     hasQuick: true,
   },
+  imports: {
+    run: async (context) => (await import('./kinds/import.ts')).runImportsBench(context),
+    hasQuick: true,
+  },
   measuring: {
     run: async (context) => (await import('./measuring/run.ts')).runMeasuringBench(context),
     hasQuick: true,

@@ -34,7 +34,13 @@ export async function startPair(
   const startOne = async () =>
     stack.adopt(await startRegistry('servicecenter'), (registry) => registry.close());
   const [here, there] = [await startOne(), await startOne()];
-  const load = await startLoad(here.url, { services, instancesPerService, prefix });
+  // A Go syncer sends each service with the schemas of all services that use the same ids, and receives 4 MiB at most.
+  const load = await startLoad(here.url, {
+    services,
+    instancesPerService,
+    prefix,
+    ownSchemaIds: true,
+  });
   stack.defer(() => load.stop());
   const client = new LoadClient(here.url, {
     domain: 'default',

@@ -1,21 +1,69 @@
-// The first import of a new daemon. The limit is a bare loader that writes the same copies to another server.
+// Benchmark: the first import of a new daemon, from when it is ready. The limit is a bare loader that writes the same copies to another server.
 
 import { eachLimited } from '../../../daemon/registry/each-limited.ts';
 import { poll } from '../../support/poll.ts';
-import type { BenchContext } from '../bench.ts';
+import { chosenParts, type Bench, type BenchContext, type Figure } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
 import { perInstance, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
-import { concurrency, importingSite, type Load, type Registry } from './registry.ts';
+import { kinds, startTwo } from './kinds.ts';
+import {
+  concurrency,
+  fill,
+  importingSite,
+  serviceNames,
+  type Load,
+  type Registry,
+} from './registry.ts';
 import { startSite } from './site.ts';
 
 const instancesPerService = 20;
-const limitMs = 120_000;
-/** A status costs the daemon as much as ten copies, so it is asked for less often once the import has begun. */
-const lookMs = { before: 25, during: 150 };
+const limitMs = 600_000;
+/** A status costs the daemon as much as ten copies. */
+const lookMs = 150;
+const sizes = ['3000', '30000'];
+/** Registered at both servers before, which warms a JVM. */
+const nativeServices = 500;
+
+/** Parts select kinds and sizes: `imports:consul:3000`. */
+export const runImportsBench: Bench = async (context) => {
+  const parts = chosenParts(context, [...Object.keys(kinds), ...sizes]);
+  const isChosen = (part: string, among: readonly string[]): boolean =>
+    parts.includes(part) || !among.some((each) => parts.includes(each));
+  const counts = context.quick ? [200] : sizes.filter((size) => isChosen(size, sizes)).map(Number);
+  const results: object[] = [];
+  const figures: Figure[] = [];
+  const leftOut: string[] = [];
+  const failures: string[] = [];
+  for (const [kind, { start, missing }] of Object.entries(kinds)) {
+    if (!isChosen(kind, Object.keys(kinds))) continue;
+    if (missing !== undefined) {
+      leftOut.push(`${kind}: ${missing}`);
+      continue;
+    }
+    for (const copies of counts) {
+      const name = `import of ${copies.toLocaleString('en')} into ${kind}`;
+      context.say(name);
+      try {
+        await using stack = new AsyncDisposableStack();
+        const pair = await startTwo(start, stack);
+        await Promise.all(pair.map((registry) => fill(registry, serviceNames(nativeServices))));
+        const result = await measureImport(context, pair, copies);
+        const limit = { of: 'bare loader', value: result.bareLoader.seconds };
+        const goal = { atMost: 2 * limit.value + 1 };
+        results.push({ kind, ...result });
+        figures.push({ name, unit: 's', measured: result.daemon.seconds, limit, goal });
+      } catch (error) {
+        context.signal.throwIfAborted();
+        failures.push(`${name}: ${String(error)}`);
+      }
+    }
+  }
+  return { registry: 'several kinds', results, figures, leftOut, failures };
+};
 
 /** The two registries must have had the same amount of work, because a JVM gets faster with it. */
-export async function measureImport(
+async function measureImport(
   context: BenchContext,
   [ofDaemon, ofLoader]: readonly [Registry, Registry],
   copies: number,
@@ -34,19 +82,8 @@ async function importByDaemon(context: BenchContext, registry: Registry, copies:
   const services = copies / instancesPerService;
   await using peer = await startGeneratedPeer({ cluster: 'far', services, instancesPerService });
   await using site = await startSite(context, importingSite, registry, peer.gossip);
-  const start = () => stopwatch(copies, site.daemon.pid, registry);
-  let stop = start();
-  await site.until(
-    ({ figures, peers }) => {
-      const hasBegun = (peers?.peers[0]?.copies ?? 0) + (figures?.queueInFlight ?? 0) > 0;
-      // Finding the peer and reading the registry are no part of an import.
-      if (!hasBegun) stop = start();
-      return hasBegun;
-    },
-    limitMs,
-    lookMs.before,
-  );
-  await site.until(({ peers }) => peers?.peers[0]?.copies === copies, limitMs, lookMs.during);
+  const stop = stopwatch(copies, site.daemon.pid, registry);
+  await site.until(({ peers }) => peers?.peers[0]?.copies === copies, limitMs, lookMs);
   return stop();
 }
 

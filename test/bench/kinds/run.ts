@@ -1,44 +1,20 @@
-// Benchmark: the same three figures for every kind of registry, at two real servers of that kind. Each figure has a
+// Benchmark: the same two figures for every kind of registry, at two real servers of that kind. Each figure has a
 // limit in the same run, and should be at most twice as high.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import * as servers from '../../interop/servers/servers.ts';
-import { registryUnavailable } from '../../support/registry.ts';
 import { chosenParts, goal, type Bench, type BenchContext, type Goal } from '../bench.ts';
 import { isImported } from '../measured-daemon.ts';
 import { measureDelay } from './delay.ts';
 import { bareReaderPercent, idlePercent } from './idle.ts';
-import { measureImport } from './import.ts';
-import { startConsul } from './registries/consul.ts';
-import { startEureka } from './registries/eureka.ts';
-import { startKubernetes } from './registries/kubernetes.ts';
-import { startNacos } from './registries/nacos.ts';
-import { startServiceCenter } from './registries/servicecenter.ts';
-import { startZooKeeper } from './registries/zookeeper.ts';
+import { kinds, startTwo, type Kind } from './kinds.ts';
 import { fill, nativesPerService, serviceNames, type Registry } from './registry.ts';
 import { startSite } from './site.ts';
-
-interface Kind {
-  readonly start: () => Promise<Registry>;
-  /** Why its server cannot be started. */
-  readonly missing: string | undefined;
-}
-
-const kinds: Readonly<Record<string, Kind>> = {
-  servicecenter: { start: startServiceCenter, missing: registryUnavailable('servicecenter') },
-  eureka: { start: startEureka, missing: servers.eurekaMissing },
-  nacos: { start: startNacos, missing: servers.nacosMissing },
-  consul: { start: startConsul, missing: servers.consulMissing },
-  zookeeper: { start: startZooKeeper, missing: servers.zookeeperMissing },
-  kubernetes: { start: startKubernetes, missing: servers.kubernetesMissing },
-};
 
 /** A daemon polls less often once nothing has changed for 15 s, so it is idle after `quietSeconds`. */
 const sizes = {
   full: {
     services: 500,
     changed: 15,
-    copies: 3_000,
     quietSeconds: 16,
     idleSeconds: 8,
     limitSeconds: 3,
@@ -46,7 +22,6 @@ const sizes = {
   quick: {
     services: 50,
     changed: 4,
-    copies: 200,
     quietSeconds: 2,
     idleSeconds: 2,
     limitSeconds: 1,
@@ -65,8 +40,8 @@ export const runKindsBench: Bench = async (context) => {
   const leftOut: string[] = [];
   const goals: Goal[] = [];
   const table = [
-    '| registry | delay, median | its own | idle load | with a bare reader | without a syncer | import | bare loader |',
-    '| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |',
+    '| registry | delay, median | its own | idle load | with a bare reader | without a syncer |',
+    '| --- | ---: | ---: | ---: | ---: | ---: |',
   ];
   for (const [name, { start, missing }] of Object.entries(kinds)) {
     if (!chosen.includes(name)) continue;
@@ -76,23 +51,20 @@ export const runKindsBench: Bench = async (context) => {
     }
     const say = (text: string): void => context.say(`${name}: ${text}`);
     const result = await measureKind({ ...context, say }, start, size);
-    const { delay, idlePercentOfCore: idle, firstImport } = result;
+    const { delay, idlePercentOfCore: idle } = result;
     const delays = [delay.medianMs, delay.limitMs] as const;
     const loads = [idle.syncer, idle.bareReader] as const;
-    const imports = [firstImport.daemon.seconds, firstImport.bareLoader.seconds] as const;
     const judge = (figure: string, [measured, limit]: readonly [number, number]): Goal =>
       goal(`kinds: ${name}, ${figure}`, { atMost: 2 * limit }, measured, !context.quick);
     results[name] = result;
     goals.push(
       judge('delay at p50, ms', delays),
       judge('idle load on the registry, % of a core', loads),
-      judge(`import of ${size.copies}, s`, imports),
     );
     const cells = [
       name,
       ...delays.map((ms) => `${Math.round(ms)} ms`),
       ...[...loads, idle.withoutSyncer].map((percent) => `${percent} %`),
-      ...imports.map((seconds) => `${seconds} s`),
     ];
     table.push(`| ${cells.join(' | ')} |`);
   }
@@ -103,24 +75,17 @@ export const runKindsBench: Bench = async (context) => {
 async function measureKind(context: BenchContext, start: Kind['start'], size: Size) {
   const { say, signal } = context;
   await using stack = new AsyncDisposableStack();
-  const starts = [start(), start()] as const;
-  // If one does not start, the other must still be stopped.
-  for (const each of await Promise.allSettled(starts)) {
-    if (each.status === 'fulfilled') stack.use(each.value);
-  }
-  const pair = await Promise.all(starts);
+  const pair = await startTwo(start, stack);
   const [origin] = pair;
   const { syncer, intervalMs, delay } = await measureWithDaemons(context, pair, size);
 
   say('idle without a syncer');
   const bareReader = await bareReaderPercent(origin, intervalMs, size.limitSeconds, signal);
   const withoutSyncer = await idlePercent(origin, size.limitSeconds, signal);
-  say('import');
   return {
     delay,
     idlePercentOfCore: { syncer, bareReader, withoutSyncer },
     pollIntervalMs: Math.round(intervalMs),
-    firstImport: await measureImport(context, pair, size.copies),
   };
 }
 

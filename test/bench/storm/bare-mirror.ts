@@ -1,17 +1,44 @@
 // The limit of the benchmark: polls one registry, and registers and deletes in the other. It proves no removal, checks
-// no owner, stores nothing, and never reads the registry that it writes.
+// no owner, stores nothing, and never reads the registry that it writes. With `checks`, it adds only the reads that make
+// a removal safe: one past the origin's cache for each service, and one of the owner for each copy.
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { Agent, request } from 'undici';
 import { clientOf, createServices, services } from './applications.ts';
 import { Finder } from './finder.ts';
 
 const pauseMs = 100;
 
 /** Mirrors until `signal` aborts. Rejects with the first refusal. */
-export async function mirror(from: string, to: string, signal: AbortSignal): Promise<void> {
+export async function mirror(
+  from: string,
+  to: string,
+  checks: boolean,
+  signal: AbortSignal,
+): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const finder = stack.use(new Finder(from, services));
   const client = stack.adopt(clientOf(to), (each) => each.close());
+  const dispatcher = stack.adopt(new Agent({ connections: 16 }), (each) => each.destroy());
+  const check = async (url: string, path: string): Promise<void> => {
+    if (!checks) return;
+    const target = `${url}/v4/default/registry/microservices/${path}?noCache=1`;
+    const { statusCode, body } = await request(target, {
+      dispatcher,
+      headers: { 'x-domain-name': 'default' },
+    });
+    const text = await body.text();
+    if (statusCode !== 200) throw new Error(`GET ${path}: ${statusCode} ${text}`);
+  };
+  const remove = async (serviceId: string, ids: readonly string[]): Promise<void> => {
+    await check(from, `${serviceId}/instances`);
+    await Promise.all(
+      ids.map(async (instanceId) => {
+        await check(to, `${serviceId}/instances/${instanceId}`);
+        await client.unregister({ serviceId, instanceId });
+      }),
+    );
+  };
   await createServices(client);
   const written = new Map<number, ReadonlySet<string>>();
   while (!signal.aborted) {
@@ -23,9 +50,8 @@ export async function mirror(from: string, to: string, signal: AbortSignal): Pro
       for (const instance of found) {
         if (!before.has(instance.instanceId)) writes.push(client.register(serviceId, instance));
       }
-      for (const instanceId of before) {
-        if (!now.has(instanceId)) writes.push(client.unregister({ serviceId, instanceId }));
-      }
+      const gone = [...before].filter((instanceId) => !now.has(instanceId));
+      if (gone.length > 0) writes.push(remove(serviceId, gone));
       written.set(index, now);
     }
     await Promise.all(writes);

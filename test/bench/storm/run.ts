@@ -25,14 +25,25 @@ const eachKind: readonly Restart[] = ['allStopFirst', 'rolling'];
 /** The resolution, which counts against whatever is measured. */
 const lookEveryMs = 50;
 const limitMs = 60_000;
+const lastStateGoal = { atMost: 1 };
 
 /** Runs the benchmark. Takes a minute. */
 export async function runStormBench(context: BenchContext): Promise<object> {
-  const parts = chosenParts(context, ['syncers', 'bare']);
+  const parts = chosenParts(context, ['syncers', 'bare', 'checking']);
   const restarts = context.quick ? eachKind : [...eachKind, 'rolling' as const];
   const syncers = parts.includes('syncers') ? await withSyncers(context, restarts) : undefined;
   const bare = parts.includes('bare') ? await withBareMirror(context, eachKind) : undefined;
-  const worst = syncers && worstOf(syncers);
+  const checking = parts.includes('checking')
+    ? await withBareMirror(context, eachKind, true)
+    : undefined;
+  const limits = { 'bare mirror': bare, 'bare mirror that checks removals': checking };
+  const figures = Object.entries(limits).map(([of, limit]) => ({
+    name: 'restart of 2,000 instances in 5 s: last state at the other site after',
+    unit: 's',
+    measured: syncers === undefined ? Number.NaN : worstOf(syncers),
+    limit: { of, value: limit === undefined ? Number.NaN : worstOf(limit) },
+    ...(syncers && limit && { goal: lastStateGoal }),
+  }));
   return {
     registry: benchRegistryKind(),
     quick: context.quick,
@@ -40,8 +51,9 @@ export async function runStormBench(context: BenchContext): Promise<object> {
     instances,
     syncers,
     bare,
+    checking,
+    figures,
     goals: [
-      goal('storm: seconds until consumers see the last state', { atMost: 2 }, worst),
       goal('storm: writes per restarted instance', { atMost: 2 }, syncers?.writesPerInstance),
     ],
   };
@@ -54,7 +66,7 @@ export const stormStep: Step = async (context) => [
     unit: 's',
     measured: worstOf(await withSyncers(context, ['rolling', 'rolling'])),
     limit: { of: 'bare mirror', value: worstOf(await withBareMirror(context, ['rolling'])) },
-    goal: { atMost: 2 },
+    goal: lastStateGoal,
   },
 ];
 
@@ -87,13 +99,13 @@ async function withSyncers(context: BenchContext, restarts: readonly Restart[]) 
   return { restarts: measured, writesPerInstance: round(writes / restarts.length / instances, 2) };
 }
 
-async function withBareMirror(context: BenchContext, restarts: readonly Restart[]) {
+async function withBareMirror(context: BenchContext, restarts: readonly Restart[], checks = false) {
   await using stack = new AsyncDisposableStack();
   const sites = await startSites(context, stack);
   const ended = new AbortController();
   const [measured] = await Promise.all([
-    sites.measure('bare', restarts, {}).finally(() => ended.abort()),
-    mirror(sites.origin.url, sites.other.url, ended.signal),
+    sites.measure(checks ? 'checking' : 'bare', restarts, {}).finally(() => ended.abort()),
+    mirror(sites.origin.url, sites.other.url, checks, ended.signal),
   ]);
   return { restarts: measured };
 }
