@@ -1,5 +1,5 @@
-// All that differs between a single syncer (coordinator-standalone.ts) and one of several replicas (replica.ts). No
-// other part asks in which mode it runs.
+// The interface over what differs between a single syncer (coordinator-standalone.ts) and one of several replicas
+// (replica.ts).
 
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
