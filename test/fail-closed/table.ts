@@ -1,4 +1,4 @@
-// The table of docs/concepts/security.md: everything that is stored, against everything that can happen to it. Each row is a
+// The table of docs/reference/security.md: everything that is stored, against everything that can happen to it. Each row is a
 // test file in this folder.
 
 import { describe, it } from 'vitest';

@@ -45,7 +45,6 @@ export async function callersPage(
   };
   const text = [
     head,
-    `Results of the run on ${new Date().toISOString().slice(0, 10)}:\n`,
     table([
       ['an application at ↓ calls one at →', ...titles],
       ...titles.map((caller) => [caller, ...titles.map((called) => cell(caller, called))]),
