@@ -13,20 +13,26 @@ import { listMetrics } from '../references/metrics.ts';
 import { commandCodeFacts, type RunnableCommand } from './command-code.ts';
 import { protobufFacts } from './protobuf.ts';
 import { schemaFacts } from './schema.ts';
-import { openSource } from './source.ts';
+import { openSource, type Source } from './source.ts';
 import { kitFacts, pathFacts, variableFacts, webhookFacts } from './source-facts.ts';
 
-export async function describeInterface(): Promise<readonly string[]> {
+export async function describeCommands(source: Source): Promise<readonly string[]> {
   const commands = (await loadCommands()).flatMap((spec) => withSubcommands(spec, ''));
   const runnable = commands.flatMap(([name, spec]): RunnableCommand[] =>
     spec.run === undefined
       ? []
       : [{ name, run: spec.run, flags: optionsOf(spec).map(({ flags }) => flags) }],
   );
-  const source = openSource();
-  const facts = [
+  return [
     ...commands.flatMap(([name, spec]) => [...commandFacts(`command ${name}`, spec)]),
     ...(await commandCodeFacts(source, runnable)),
+  ];
+}
+
+export async function describeInterface(): Promise<readonly string[]> {
+  const source = openSource();
+  const facts = [
+    ...(await describeCommands(source)),
     ...configFacts(),
     ...driverFacts(),
     ...codeFacts(),

@@ -11,6 +11,7 @@ import { commandReference } from './commands.ts';
 import { compatibilityReference } from './compatibility.ts';
 import { dataFileReference } from './data-files.ts';
 import { httpApiReference } from './http-api.ts';
+import { jsonReference, readCommandFacts } from './json.ts';
 import { metricReference } from './metrics.ts';
 
 export interface GeneratedPage {
@@ -43,6 +44,11 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
       path: `${folder}/reference/http-api.md`,
       mark: 'methods',
       generate: () => httpApiReference(locale),
+    },
+    {
+      path: `${folder}/reference/json.md`,
+      mark: 'documents',
+      generate: () => jsonReference(readCommandFacts()),
     },
     {
       path: `${folder}/reference/metrics.md`,
