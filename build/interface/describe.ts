@@ -16,8 +16,11 @@ import { schemaFacts } from './schema.ts';
 import { openSource, type Source } from './source.ts';
 import { kitFacts, pathFacts, variableFacts, webhookFacts } from './source-facts.ts';
 
-export async function describeCommands(source: Source): Promise<readonly string[]> {
-  const commands = (await loadCommands()).flatMap((spec) => withSubcommands(spec, ''));
+export async function describeCommands(
+  source: Source,
+  specs: readonly CommandSpec[],
+): Promise<readonly string[]> {
+  const commands = specs.flatMap((spec) => withSubcommands(spec, ''));
   const runnable = commands.flatMap(([name, spec]): RunnableCommand[] =>
     spec.run === undefined
       ? []
@@ -32,7 +35,7 @@ export async function describeCommands(source: Source): Promise<readonly string[
 export async function describeInterface(): Promise<readonly string[]> {
   const source = openSource();
   const facts = [
-    ...(await describeCommands(source)),
+    ...(await describeCommands(source, await loadCommands())),
     ...configFacts(),
     ...driverFacts(),
     ...codeFacts(),

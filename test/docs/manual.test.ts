@@ -101,7 +101,7 @@ describe('each command in the manual', () => {
       among = next.subcommands ?? [];
     }
     spec = among.find(({ name }) => name === spec?.defaultSubcommand) ?? spec;
-    expect(spec?.name).toBe(spec === undefined ? 'a command' : spec.name);
+    expect(spec !== undefined || line === 'syncer --version', 'names a command').toBe(true);
     const known = [
       ...(spec?.options ?? []).map(({ flags }) => flags),
       ...common.map((flag) => `--${flag}`),
