@@ -41,8 +41,8 @@ export async function renderManual(root: string): Promise<ReadonlyMap<string, st
     for (const page of [...pages].filter((name) => localeOf(name) === locale).sort()) {
       const rendered = renderPage(page, await readFile(path.join(root, page), 'utf8'), pages);
       files.set(page.replace(/\.md$/, '.html'), frame(rendered, contents));
-      // The other pages are for developers.
-      if (contents.some((entry) => entry.page === page)) sections.push(...rendered.sections);
+      // The protocols are for developers.
+      if (!page.includes('/protocols/')) sections.push(...rendered.sections);
     }
   }
   // A script, because the content security policy lets a page fetch nothing else.

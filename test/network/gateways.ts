@@ -11,7 +11,7 @@ import { systemClock as clock } from '../../daemon/support/clock.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { GatewayClient, type ClientOptions } from '../../daemon/calls/gateway-client.ts';
 
-export const host = '127.0.0.1';
+const host = '127.0.0.1';
 
 export function gatewayOf(
   { closedPool: pool, dataDir, transport, links }: Awaited<ReturnType<typeof start>>,

@@ -36,8 +36,7 @@ export const activityCommand: CommandSpec = {
       return;
     }
     const onlyChanges = options.changes === true;
-    if (onlyChanges)
-      refuseOptions(options, ['site', 'instance', 'action'], '--service, --limit');
+    if (onlyChanges) refuseOptions(options, ['site', 'instance', 'action'], '--service, --limit');
     const client = await session.connect();
     const { entries: all, missingReplicas } = await client.call('listActivity', {
       cluster: textOption(options, 'site') ?? '',

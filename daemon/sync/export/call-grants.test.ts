@@ -38,7 +38,7 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
   const log = new OfferingLog('a', nullStore);
   await log.load(new Map());
   const view = new LocalView();
-  const peers = { all: new Map<string, PeerState>() };
+  const peers = { all: new Map<string, Pick<PeerState, 'closed'>>() };
   const state = {
     cluster: 'a',
     view,
@@ -210,9 +210,9 @@ describe('grants', () => {
     expect(grantedWith({ ...facts, isStopped: true })).toEqual([]);
     expect(grantedWith(facts)).toEqual(['b 10.0.0.1']);
     // A withdrawal only ends the import.
-    peers.all.set('b', { closed: 'withdrawn' } as PeerState);
+    peers.all.set('b', { closed: 'withdrawn' });
     expect(grantedWith(facts)).toEqual(['b 10.0.0.1']);
-    peers.all.set('b', { closed: 'retired' } as PeerState);
+    peers.all.set('b', { closed: 'retired' });
     expect(grantedWith(facts)).toEqual([]);
   });
 

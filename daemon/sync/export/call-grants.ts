@@ -10,7 +10,7 @@ import { serviceDigest } from '../../model/import-report.ts';
 import type { RegistryChange } from '../../registry/driver.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { LocalView } from '../local/local-view.ts';
-import type { PeerRegistry } from '../peers/peer-registry.ts';
+import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { answerTo, endpointCheck, grantsOf, requestOf } from './call-access.ts';
 import { CallableServices } from './callable-services.ts';
@@ -35,7 +35,7 @@ interface GrantDependencies {
   readonly state: {
     readonly cluster: string;
     readonly view: LocalView;
-    readonly peers: Pick<PeerRegistry, 'all'>;
+    readonly peers: { readonly all: ReadonlyMap<string, Pick<PeerState, 'closed'>> };
     readonly rules: CompiledRules;
     readonly leads: boolean;
     readonly viewed: boolean;

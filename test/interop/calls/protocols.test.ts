@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import http2 from 'node:http2';
 import { createServer, type Server } from 'node:net';
-import type { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import tls from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
@@ -49,7 +48,7 @@ const protocols: Readonly<Record<string, () => Echo>> = {
     const server = new grpc.Server();
     onTestFinished(() => server.forceShutdown());
     const echo = (stream: grpc.ServerDuplexStream<Buffer, Buffer>) =>
-      stream.pipe(stream as unknown as Writable);
+      stream.on('data', (bytes: Buffer) => stream.write(bytes)).on('end', () => stream.end());
     server.register('/echo/Echo', echo, same, same, 'bidi');
     const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
     return {

@@ -36,6 +36,14 @@ it('counts the connections of all replicas at a follower, and names those that d
   });
 });
 
+it('shows no request of an expelled site', () => {
+  const request = requestFor();
+  const backend = fixtureBackend(tmpdir(), { engine: { callRequests: () => [request] } });
+  expect(callFacts(backend)?.requests).toEqual([request]);
+  backend.sites.admissions = () => new Map([[request.site, { state: 'expelled', sinceMs: 0 }]]);
+  expect(callFacts(backend)).toBeUndefined();
+});
+
 it('has metrics only once there are calls, and none for an untried path', async () => {
   const backend = fixtureBackend(tmpdir());
   const registry = createMetrics({

@@ -35,10 +35,12 @@ export function callFacts(backend: ControlBackend): CallFacts | undefined {
 }
 
 /** The leader hears all requests. What a follower has heard may have been cancelled at another replica since. */
-function currentRequests({ engine, replicas }: ControlBackend): readonly CallRequest[] {
-  const requests = engine.callRequests();
-  if (requests.length === 0 || replicas === undefined || engine.status().role === 'leader')
-    return requests;
+function currentRequests({ engine, replicas, sites }: ControlBackend): readonly CallRequest[] {
+  const all = engine.callRequests();
+  if (all.length === 0) return all;
+  const admissions = sites.admissions();
+  const requests = all.filter(({ site }) => admissions.get(site)?.state !== 'expelled');
+  if (replicas === undefined || engine.status().role === 'leader') return requests;
   return requests.flatMap((request) => {
     const services = request.services.flatMap((each) =>
       each.isAllowed ? { ...each, isRequested: false } : [],
