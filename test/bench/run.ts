@@ -55,6 +55,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./page/run.ts')).runPageBench(context),
     hasQuick: true,
   },
+  'consul-delay': {
+    run: async (context) => (await import('./kinds/consul-delay.ts')).runConsulDelayBench(context),
+    hasQuick: false,
+  },
   failover: {
     run: async (context) => (await import('./failover/run.ts')).runFailoverBench(context),
     hasQuick: true,

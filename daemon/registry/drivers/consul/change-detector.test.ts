@@ -116,6 +116,20 @@ describe('an unknown change', () => {
     expect(asked).toHaveLength(2);
   });
 
+  it.each([
+    [true, 10],
+    [false, 2],
+  ])('is searched without a pause while searches find natives (%s)', async (finds, searches) => {
+    const { detector, search, asked, write, fake, delaysMs } = await world();
+    for (let round = 0; round < 10; round += 1) {
+      if (finds) write('orders', 2);
+      delaysMs.push(50);
+      detector.suspect(fake.index);
+      await search();
+    }
+    expect(asked.filter((call) => call === 'all')).toHaveLength(searches);
+  });
+
   it('is searched again if the answer is older than the change', async () => {
     const { detector, search, asked, write, fake, clock, pollWhenDue } = await world();
     write('orders', 2);

@@ -20,7 +20,7 @@ const smallService = 4;
 const maxPauseMs = 5_000;
 const bySummary: Step = { share: 1 / 5, maxPauseMs };
 /** Further time for summaries while they find changes of applications, for which other sites wait. */
-const earlySummary: Step = { share: 1 / 50, savingsMs: 2_000 };
+const earlySummary: Step = { share: 1 / 50, savingsMs: 5_000 };
 const nativesByIndex: Step = { share: 1 / 5, maxPauseMs };
 /** Most changes of services with only copies are ours. */
 const copiesByIndex: Step = { share: 1 / 20, maxPauseMs };

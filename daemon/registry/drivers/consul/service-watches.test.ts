@@ -39,9 +39,10 @@ it('names a service that changes again, and leaves no query open when it is quie
   watches.changed('orders');
   await clock.advanceAsync(1_000);
   watches.expire();
-  expect(hints).toEqual([]);
+  expect([hints, watches.hasUnread]).toEqual([[], false]);
   open.get('orders')?.(at(8));
   await clock.advanceAsync(60_000);
+  expect(watches.hasUnread).toBe(true);
   watches.expire();
   expect([hints, open.size]).toEqual([['orders'], 0]);
 });

@@ -37,6 +37,11 @@ export class ServiceWatches {
     this.#options = options;
   }
 
+  /** Whether a query has reported a change that no read has shown yet. */
+  get hasUnread(): boolean {
+    return [...this.#watched].some(([name, { watch }]) => this.#isUnread(name, watch));
+  }
+
   /** A read has shown a change of this service. */
   changed(name: string): void {
     const changedMs = this.#options.clock.monotonicMs();
@@ -75,8 +80,13 @@ export class ServiceWatches {
     }
   }
 
+  #isUnread(name: string, { last }: BlockingWatch<void>): boolean {
+    // A service without instances has no listing. The query for all names reports its return.
+    return (last?.index ?? 0) > (this.#options.listings.get(name)?.index ?? Infinity);
+  }
+
   #start(name: string): BlockingWatch<void> {
-    const { api, informer, listings, clock, random } = this.#options;
+    const { api, informer, clock, random } = this.#options;
     const watch: BlockingWatch<void> = createBlockingWatch({
       clock,
       random,
@@ -84,7 +94,7 @@ export class ServiceWatches {
       entries: () => this.#options.sizeOf(name),
       changed: (blindMs) => {
         if (!watch.isWorking) this.failed();
-        else if ((watch.last?.index ?? 0) > (listings.get(name)?.index ?? 0)) {
+        else if (this.#isUnread(name, watch)) {
           informer.notified(blindMs);
           informer.hint(name);
         }

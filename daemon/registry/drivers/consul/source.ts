@@ -74,6 +74,7 @@ export class ConsulSource implements Source<EntryData> {
   #nodesIndex = 0;
   /** If the last poll searched: its time without that. A search has its own share, and must not delay the next poll. */
   #maxCostMs: number | undefined;
+  #isSearchDeferred = false;
   #indexResets = 0;
   #interruptions = 0;
   /** In Enterprise, other namespaces never list Consul's own servers. */
@@ -259,7 +260,13 @@ export class ConsulSource implements Source<EntryData> {
     this.#nodesIndex = nodesIndex;
 
     let error = await this.#readServices(changed, output);
-    if (error === undefined && this.#detector.isPending) {
+    // A hinted read goes before the search, but not twice in a row.
+    this.#isSearchDeferred =
+      !this.#isSearchDeferred &&
+      this.#detector.isPending &&
+      this.#serviceWatches?.hasUnread === true;
+    if (this.#isSearchDeferred) read.requestPoll();
+    else if (error === undefined && this.#detector.isPending) {
       // The search may take seconds, so the certain changes go first.
       output.flush();
       this.#maxCostMs = this.#options.clock.monotonicMs() - beganMs;
