@@ -82,6 +82,7 @@ async function setUp() {
           return {
             covers: true,
             excess: 0,
+            followFailover: () => undefined,
             state: '',
             start: idle,
             want: idle,
