@@ -19,7 +19,7 @@ export interface Pool {
   readonly startSyncer: (site: SoakSite) => Promise<void>;
   /** Appends the new lines in the log of a syncer to the file of its site. */
   readonly keepLog: (site: SoakSite) => Promise<void>;
-  /** Prints the dead copies by origin, and writes the episodes and the decisions of all syncers. */
+  /** Writes the episodes, and the decisions of all syncers. */
   keepResults(episodes: readonly Episode[]): Promise<void>;
 }
 
@@ -88,13 +88,6 @@ export async function startPool(
     startSyncer,
     keepLog,
     async keepResults(episodes) {
-      for (const site of sites) {
-        const dead = episodes.filter(({ kind, origin }) => kind === 'dead' && origin === site.kind);
-        const seconds = dead.reduce((sum, { fromMs, toMs }) => sum + (toMs - fromMs) / 1_000, 0);
-        process.stdout.write(
-          `Dead copies from ${site.kind}, also during faults: ${seconds.toFixed(0)} s × instances\n`,
-        );
-      }
       await writeFile(join(logs, 'episodes.json'), JSON.stringify(episodes, undefined, 1));
       for (const { cluster, dataDir } of daemons.values()) {
         for (const command of ['activity', 'instances', 'diff']) {

@@ -3,13 +3,9 @@
 
 import { hashOf, keyOf, type DeltaEntry, type EurekaInstance, type EurekaStatus } from './wire.ts';
 
-export interface Delta {
+interface Delta {
   readonly present: readonly EurekaInstance[];
-  readonly deleted: readonly {
-    readonly key: string;
-    readonly deregistered: boolean;
-    readonly registration: string | undefined;
-  }[];
+  readonly deleted: readonly { readonly key: string; readonly deregistered: boolean }[];
 }
 
 export class Cursor {
@@ -23,10 +19,6 @@ export class Cursor {
   }
   get hash(): string {
     return hashOf(this.#counts);
-  }
-
-  has(key: string): boolean {
-    return this.#statuses.has(key);
   }
 
   reset(instances: readonly EurekaInstance[]): void {
@@ -45,11 +37,7 @@ export class Cursor {
     for (const { action, instance } of entries) {
       if (action !== 'DELETED') continue;
       this.#delete(keyOf(instance));
-      deleted.push({
-        key: keyOf(instance),
-        deregistered: instance.cancelled === true,
-        registration: instance.registeredMs?.toString(),
-      });
+      deleted.push({ key: keyOf(instance), deregistered: instance.cancelled === true });
     }
     return { present, deleted };
   }

@@ -20,11 +20,10 @@ import type { DriverEnvironment } from '../../driver.ts';
 import { badAnswer } from '../../result.ts';
 import type { EurekaApi } from './api.ts';
 import { decodeInstance, formerRefOf, identityIn } from './codec.ts';
-import { Cursor, type Delta } from './cursor.ts';
+import { Cursor } from './cursor.ts';
 import { createLookUp } from './lookup.ts';
 import type { EurekaSettings } from './options.ts';
 import { createOwnRegion } from './own-region.ts';
-import { PollChoice } from './poll-choice.ts';
 import type { ServerMonitor } from './server-monitor.ts';
 import { hashOfAll, keyOf, type EurekaInstance } from './wire.ts';
 
@@ -32,10 +31,6 @@ import { hashOfAll, keyOf, type EurekaInstance } from './wire.ts';
 const deltaReachMs = 150_000;
 /** The hash can stay wrong if a server's lists are from different moments, so repairs are limited. */
 const repairLimit: Step = { share: 0.1, minIntervalMs: 500 };
-/** While polls read the list, this many deltas prove the removals that another server has not learnt of. */
-const proofStep: Step = { share: 0.1, minIntervalMs: 3_000, maxPauseMs: 3_000 };
-/** Until then, such a removal is no sign that the servers differ. */
-const proofWaitMs = 10_000;
 /** A renewal doubles the registered lease. */
 const leaseFactor = 2;
 /** The most that the server spends on an answer, and on each instance in it. Any further time is waiting for a busy machine. */
@@ -60,11 +55,7 @@ export function createSource(options: SourceOptions): Source<App> {
   const { cache } = informer;
   const region = createOwnRegion(api, settings.auditMs, clock, logger);
   const cursor = new Cursor();
-  const choice = new PollChoice();
-  const isLoadBalanced = (): boolean => settings.addresses.length === 1 && monitor.mayHavePeers;
   let lastReadMs = -Infinity;
-  /** When a poll last read the list instead of a delta. */
-  let listedMs = -Infinity;
   /** Some servers never have deltas, and a Netflix server has none for five minutes after a start. */
   let noDeltasUntilMs = -Infinity;
   let repairs = 0;
@@ -105,41 +96,12 @@ export function createSource(options: SourceOptions): Source<App> {
       return readAll(output);
     }
     answerSize = delta.value.entries.length;
-    choice.deltaSize = answerSize;
     const { present, deleted } = cursor.advance(delta.value.entries);
     output.emit({ entries: entriesOf(present, options), deleted });
     if (cursor.hash === delta.value.hash) return { ok: true };
     repairs += 1;
     read.requestAll(repairLimit);
     return { ok: true, exhaustive: false };
-  };
-
-  const readProofs = async (): Promise<Delta['deleted']> => {
-    const delta = await region.delta();
-    const entries = (delta.ok ? delta.value?.entries : undefined) ?? [];
-    // After a failure, this makes the poll ask for the delta again, and report why it fails.
-    choice.deltaSize = entries.length;
-    return cursor.advance(entries).deleted;
-  };
-
-  const readChanges = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
-    // Behind a load balancer, each removal without a proof takes 30 lookups.
-    if (!informer.settled || isLoadBalanced()) choice.doubt(clock.monotonicMs());
-    if (!choice.takesList(cursor.size, clock.monotonicMs())) return readDelta(read, output);
-    const proofs = read.isDue(proofStep) ? await read.run(proofStep, readProofs) : [];
-    const listing = await region.list();
-    if (!listing.ok) return listing;
-    const instances = listing.value.entries.map(({ instance }) => instance);
-    const isComplete = hashOfAll(instances) === listing.value.hash;
-    if (!isComplete || !choice.takesList(instances.length, clock.monotonicMs())) {
-      return readDelta(read, output);
-    }
-    answerSize = instances.length;
-    listedMs = clock.monotonicMs();
-    cursor.reset(instances);
-    const deleted = proofs.filter(({ key }) => !cursor.has(key));
-    output.emit({ entries: entriesOf(instances, options), deleted, complete: true });
-    return { ok: true };
   };
 
   return {
@@ -150,14 +112,14 @@ export function createSource(options: SourceOptions): Source<App> {
         noDeltasUntilMs = -Infinity;
       }
       const needsAll = read.scope === 'all' || beganMs - lastReadMs > deltaReachMs;
-      const result = await (needsAll ? readAll(output) : readChanges(read, output));
+      const result = await (needsAll ? readAll(output) : readDelta(read, output));
       if (result.ok) lastReadMs = beganMs;
       lastTookMs = result.ok ? clock.monotonicMs() - beganMs : 0;
       return result;
     },
     lookUp: createLookUp({
       api,
-      isLoadBalanced,
+      isLoadBalanced: () => settings.addresses.length === 1 && monitor.mayHavePeers,
       entryOf: (raw) => entryOf(raw, options),
     }),
     afterRead: (read) => monitor.afterRead(read, cache, cursor.size),
@@ -167,11 +129,7 @@ export function createSource(options: SourceOptions): Source<App> {
       // If the server itself is slow, it still gets a pause.
       minIntervalMs: Math.max(monitor.minIntervalMs, lastTookMs),
     }),
-    status: () => ({
-      address: api.address().shown,
-      lagMs: clock.monotonicMs() < listedMs + proofWaitMs ? proofWaitMs : 0,
-      asksEachServer: true,
-    }),
+    status: () => ({ address: api.address().shown }),
     facts() {
       if (!informer.synced) return { version: 'unknown', findings: {} };
       const findings = {

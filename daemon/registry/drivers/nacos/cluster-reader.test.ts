@@ -40,11 +40,3 @@ it('keeps it for a lease if the server in use stops, and then sees it leave', as
   expect(removed()).toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
   expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));
 });
-
-it('goes on reading while the remaining server is slow to report its state', async () => {
-  const { clock, failOver, register, ids } = await onlyAt(0);
-  failOver(true);
-  register('10.0.0.3');
-  await clock.advanceAsync(2_000);
-  expect(ids()).toContain('10.0.0.3:80');
-});

@@ -82,7 +82,6 @@ async function setUp() {
           return {
             covers: true,
             excess: 0,
-            followFailover: () => undefined,
             state: '',
             start: idle,
             want: idle,

@@ -21,7 +21,6 @@ import type {
 } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
-import { ClusterState } from './cluster-state.ts';
 import { keyOf } from './codec.ts';
 import { DeferredHints } from './deferred-hints.ts';
 import { sameAddress } from './endpoints.ts';
@@ -88,14 +87,17 @@ export class NacosSource implements Source<Listing> {
   readonly #nativeAddresses = new Map<Group, ReadonlySet<string>>();
   /** How long the requests of the last read took, and how much of that can have been the server's work. */
   #cost = { costMs: 0, maxCostMs: 0 };
-  readonly #state: ClusterState;
+  #version: string | undefined;
+  #isClustered = false;
+  /** The cluster names each of our addresses as one of its servers, so none is a load balancer. */
+  #isDirect = false;
+  #isStateDue = true;
   /** A service has got its first copy of another tool, or lost its last. */
   #haveToolGroupsChanged = false;
 
   constructor(options: SourceOptions) {
     const { api, informer, clock } = options;
     this.#options = options;
-    this.#state = new ClusterState(api, options.settings.addresses);
     this.#deferred = new DeferredHints(clock, (group) => informer.hint(group));
     this.#servers = new ClusterReader({
       api,
@@ -143,7 +145,6 @@ export class NacosSource implements Source<Listing> {
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
   afterRead(_read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
     this.#options.observations.afterRead();
-    this.#subscriptions.followFailover();
     if (!servicesChanged && !this.#haveToolGroupsChanged) return;
     this.#haveToolGroupsChanged = false;
     const natives: Group[] = [];
@@ -171,12 +172,12 @@ export class NacosSource implements Source<Listing> {
   }
 
   status(): SourceStatus {
-    const isSingle = !this.#state.isClustered && this.#options.settings.addresses.length === 1;
+    const isSingle = !this.#isClustered && this.#options.settings.addresses.length === 1;
     return {
       address: this.#options.address().shown,
       lagMs: isSingle ? 0 : replicationLagMs,
       // A server that does not answer may be the one that has listed a new instance.
-      asksEachServer: this.#state.isDirect && this.#servers.isComplete,
+      asksEachServer: this.#isDirect && this.#servers.isComplete,
     };
   }
 
@@ -185,7 +186,7 @@ export class NacosSource implements Source<Listing> {
     let hidden = 0;
     for (const { data } of informer.cache.entries()) if (data.hidden) hidden += 1;
     return {
-      version: this.#state.version ?? 'unknown',
+      version: this.#version ?? 'unknown',
       warnings: this.#options.warnings(),
       findings: {
         namespaces: String(settings.projects.length),
@@ -219,7 +220,9 @@ export class NacosSource implements Source<Listing> {
 
   async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
     const { informer, settings, tools, clock } = this.#options;
-    this.#state.beginFullRead(informer.afterGap);
+    // The server may have returned with another version.
+    if (informer.afterGap) this.#version = undefined;
+    this.#isStateDue = true;
     this.#changed.clear();
     this.#deferred.take();
     // Counting first makes the next poll find what changes during this read.
@@ -352,8 +355,24 @@ export class NacosSource implements Source<Listing> {
 
   /** Returns the other servers of the cluster. Those beside a standalone server are other registries. */
   async #peers(): Promise<readonly NacosAddress[]> {
-    await this.#state.update();
-    return this.#state.isClustered ? this.#others() : [];
+    // A server that does not report its state is asked once in each full read.
+    if (this.#isStateDue && this.#version === undefined) {
+      this.#isStateDue = false;
+      const state = await this.#options.api.state();
+      this.#version = state?.version;
+      this.#isClustered = state?.isClustered ?? this.#isClustered;
+      this.#isDirect = this.#isClustered && (await this.#areMembers());
+    }
+    return this.#isClustered ? this.#others() : [];
+  }
+
+  async #areMembers(): Promise<boolean> {
+    const { api, settings } = this.#options;
+    const members = await api.members();
+    return (
+      members.ok &&
+      settings.addresses.every(({ origin }) => members.value.includes(new URL(origin).host))
+    );
   }
 
   #others(): readonly NacosAddress[] {
@@ -363,11 +382,7 @@ export class NacosSource implements Source<Listing> {
 
   /** Whether several servers may answer at the only address. */
   #isBalanced(): boolean {
-    return (
-      this.#state.isClustered &&
-      !this.#state.isDirect &&
-      this.#options.settings.addresses.length === 1
-    );
+    return this.#isClustered && !this.#isDirect && this.#options.settings.addresses.length === 1;
   }
 }
 

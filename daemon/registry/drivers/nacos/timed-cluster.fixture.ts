@@ -42,7 +42,6 @@ export function timedCluster(count: number, isDirect = true) {
   let subscribed = new Set<string>();
   let others: 'answer' | 'fail' | 'hang' = 'answer';
   let inUse = 0;
-  let isFirstFrozen = false;
 
   /** Registers an instance, or removes what is at its address. */
   const write = (target: Target, instance?: NacosInstance): void => {
@@ -74,10 +73,7 @@ export function timedCluster(count: number, isDirect = true) {
     return read('lists', at, () => listAt(at).filter((each) => keys.has(locationKey(each))));
   };
   const api = {
-    async state() {
-      if (isFirstFrozen) await sleep(clock, requestTimeoutMs.default);
-      return { version: '3.1.0', isClustered: count > 1 };
-    },
+    state: () => Promise.resolve({ version: '3.1.0', isClustered: count > 1 }),
     members: () =>
       call('members', () =>
         (isDirect ? addresses : ['http://10.9.9.9:8848']).map((url) => new URL(url).host),
@@ -123,7 +119,6 @@ export function timedCluster(count: number, isDirect = true) {
             excess: 0,
             state: '',
             start: () => undefined,
-            followFailover: () => undefined,
             want: (locations) => void (subscribed = new Set(locations.map(locationKey))),
             stop: () => Promise.resolve(),
           };
@@ -152,9 +147,9 @@ export function timedCluster(count: number, isDirect = true) {
     stopOthers: () => void (others = 'fail'),
     /** The same, but the calls to the others only end with their time limit. */
     freezeOthers: () => void (others = 'hang'),
-    /** Stops or freezes the first of two servers, so that the driver changes to the second. */
-    failOver: (isFrozen = false) => {
-      [inUse, others, isFirstFrozen] = [1, 'fail', isFrozen];
+    /** Stops the first of two servers, so that the driver changes to the second. */
+    failOver: () => {
+      [inUse, others] = [1, 'fail'];
       failover?.interrupted('another address answers');
     },
     /** Registers an instance that only this server ever lists. */

@@ -40,8 +40,6 @@ export interface Subscriptions {
   start(): void;
   /** Subscribes to these services. If there are too many, the first ones are preferred. */
   want(locations: readonly ServiceLocation[]): void;
-  /** Connects again if HTTP calls have left the connected server. If that is frozen, its silence looks like no change. */
-  followFailover(): void;
   stop(): Promise<void>;
 }
 
@@ -75,8 +73,6 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
   let running: Promise<void> | undefined;
   /** The address of the connected server, for people. */
   let served = '';
-  /** The connected server, once HTTP calls have used it too. */
-  let shared: NacosAddress | undefined;
   let state = 'not connected yet';
 
   /** Logs why there is no push, once for each reason. */
@@ -193,7 +189,6 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
         const sinceMs = clock.monotonicMs();
         connection = opened;
         served = address.shown;
-        shared = address === options.address() ? address : undefined;
         subscribed.clear();
         void pump();
         const end = await opened.ended;
@@ -228,11 +223,6 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
       excess = locations.length - first.length;
       wanted = new Map(first.map((location) => [locationKey(location), location]));
       void pump();
-    },
-    followFailover() {
-      const inUse = options.address();
-      if (inUse.shown === served) shared = inUse;
-      else if (shared !== undefined) connection?.close('another server is in use');
     },
     async stop() {
       stopping.abort();
