@@ -48,7 +48,8 @@ export function offerHandover(path: string, own: Predecessor, stop: () => void):
       },
     }),
   );
-  return server.listen(path);
+  // Without the socket, as on a full disk, calls still work, and end with the daemon.
+  return server.on('error', ignore).listen(path);
 }
 
 function rpcOver(socket: Socket, own: Partial<Predecessor>): Predecessor {

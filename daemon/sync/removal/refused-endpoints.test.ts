@@ -6,7 +6,11 @@ import { RefusedEndpoints } from './refused-endpoints.ts';
 
 function copyAt(instanceId: string, ...endpoints: readonly string[]): LocalCopy {
   const stamp = { originCluster: 'b', originService: 's', originInstance: instanceId, epoch: 1 };
-  return { instance: { instanceId, endpoints }, stamp, hash: 0 } as unknown as LocalCopy;
+  return {
+    instance: { instanceId, endpoints, properties: {} },
+    stamp,
+    hash: 0,
+  } as unknown as LocalCopy;
 }
 
 /** Asks about `missing` beside `living`; returns who was asked, and the ids that are proven dead. */
