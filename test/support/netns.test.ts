@@ -7,10 +7,10 @@ function reaches(from: Host, to: Host): boolean {
   const listener = `
     const socket = require('node:dgram').createSocket('udp4');
     socket.bind(5555, () => {
-      require('node:child_process').spawn(process.argv[1], JSON.parse(process.argv[2]), { stdio: 'ignore' });
+      require('node:child_process').spawn(process.argv[1], JSON.parse(process.argv[2]), { stdio: 'ignore' })
+        .on('exit', () => setTimeout(() => process.exit(3), 1000));
     });
-    socket.on('message', () => process.exit(0));
-    setTimeout(() => process.exit(3), 1500);`;
+    socket.on('message', () => process.exit(0));`;
   const sender = `
     const socket = require('node:dgram').createSocket('udp4');
     socket.send('x', 5555, '${to.address}', () => socket.close());`;
