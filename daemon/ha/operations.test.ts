@@ -106,7 +106,7 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
     expect(await clock.runUntil(() => over, 60_000)).toBe(true);
     return promise;
   };
-  return { operations, calls, rejections, members, settle, clock };
+  return { replicas, operations, calls, rejections, members, settle, clock };
 }
 
 describe('the operations of a cluster', () => {
@@ -155,6 +155,13 @@ describe('the operations of a cluster', () => {
     await expect(nobody).rejects.toMatchObject({ code: 'cluster.no-leader' });
     const alone = setUp({ leader: 'one', dead: ['two', 'three'] }).operations.transferLeader();
     await expect(alone).rejects.toMatchObject({ code: 'cluster.nobody-else' });
+  });
+
+  it('makes the others forget a replica that only etcd knows here', async () => {
+    const { operations, calls, replicas } = setUp({ leader: 'one' });
+    replicas.pop();
+    await operations.remove('three', false);
+    expect(calls).toContain('force-leave three');
   });
 
   it('forgets only a replica that has stopped', async () => {

@@ -225,7 +225,8 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       await deleteAdmission(etcd, name);
       logger.warn({ replica: name, rejoin }, `the etcd member of ${name} was taken out`);
     }
-    if (!rejoin && at !== undefined) await pool.forceLeave(name, true);
+    // Even if it failed before our start, and only the other replicas list it.
+    if (!rejoin) await pool.forceLeave(name, true);
   };
 
   /** Handles a syncer in single mode that stopped without leaving: a person confirms that it is gone. */

@@ -162,11 +162,12 @@ export class Serf {
 
   /**
    * Makes all members treat a failed one as left, and with `prune` remove it at once. A live member
-   * refutes this. Rejects with `SerfStateError` for an unknown name.
+   * refutes this. Rejects with `SerfStateError` for an unknown name, except with `prune`: the others
+   * may still list a member that failed before we joined.
    */
   async forceLeave(node: string, prune: boolean): Promise<void> {
     this.#requireRunning();
-    if (this.#state.members.get(node) === undefined) {
+    if (!prune && this.#state.members.get(node) === undefined) {
       throw new SerfStateError(
         `no member is named "${node}"; the names are those that \`members\` lists`,
       );
