@@ -122,6 +122,18 @@ describe('a pool in a worker thread', () => {
     expect((await one.stats()).events).toBe(1);
   });
 
+  it('prunes a member that failed before it joined', async () => {
+    const { one, two, address } = await pair();
+    await two.close();
+    await vi.waitFor(() => expect(statuses(one).two).toBe('failed'), limitMs);
+    const three = create('three');
+    await three.start();
+    await three.join([address]);
+    expect(statuses(three)).toEqual({ one: 'alive', three: 'alive' });
+    await three.forceLeave('two', true);
+    await vi.waitFor(() => expect(statuses(one)).toEqual(statuses(three)), limitMs);
+  });
+
   it('stays alive for the others while the main thread is blocked for 5 s', async () => {
     const { one, two } = await pair();
     const seen: PoolEvent[] = [];
