@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect as connectHttp2, performServerHandshake } from 'node:http2';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Session, sessionOptions } from './session.ts';
 
 // Unlike TCP on loopback, a Unix socket holds less than one window, as a slow link does.
@@ -40,3 +40,34 @@ it.skipIf(process.platform === 'win32')(
     expect(await buffer(stream.end(bytes))).toHaveLength(bytes.length);
   },
 );
+
+it('keeps a quiet call after GOAWAY, when Node sends no more pings', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const server = createServer((accepted) => {
+    const { http2 } = new Session(performServerHandshake(accepted, sessionOptions), accepted);
+    http2.on('stream', (stream) => {
+      stream.respond();
+      stream.pipe(stream);
+      http2.close();
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  onTestFinished(() => {
+    socket.destroy();
+    server.close();
+    vi.useRealTimers();
+  });
+  await once(socket, 'connect');
+  const { http2 } = new Session(
+    connectHttp2('http://gateway', { createConnection: () => socket }),
+    socket,
+  );
+  const stream = http2.request({ ':method': 'CONNECT', ':authority': 'instance' });
+  await once(http2, 'goaway');
+  for (let round = 0; round < 12; round++) {
+    vi.advanceTimersByTime(5_000);
+    await Promise.all([once(http2, 'localSettings'), once(http2, 'remoteSettings')]);
+  }
+  expect(String(await buffer(stream.end('still there')))).toBe('still there');
+});

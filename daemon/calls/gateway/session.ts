@@ -53,7 +53,7 @@ export class Session<Http2 extends Http2Session> {
         this.#limitUnread();
       }
       if (++seconds - heardAt > maxSilentSeconds) socket.destroy();
-      else if (seconds % pingSeconds === 0) this.ping().catch(ignore);
+      else if (seconds % pingSeconds === 0) this.#keepAlive();
     }, 1_000);
     socket.on('close', () => clearInterval(timer));
     http2.on('error', ignore).setLocalWindowSize(this.#window.bytes);
@@ -86,6 +86,12 @@ export class Session<Http2 extends Http2Session> {
     if (this.#window.received(bytes, performance.now()) && !this.http2.destroyed) {
       this.http2.setLocalWindowSize(this.#window.bytes);
     }
+  }
+
+  /** After GOAWAY, Node sends no pings, but the open calls go on. Empty settings are acknowledged, too. */
+  #keepAlive(): void {
+    if (!this.http2.closed) this.ping().catch(ignore);
+    else if (!this.http2.destroyed) this.http2.settings({});
   }
 
   /** What was sent may still wait for the window, and fill the socket later. */
