@@ -136,7 +136,7 @@ describe('the unit', async () => {
     new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1];
 
   it('lets the daemon stop its etcd, after it has handed over', () => {
-    expect(setting('KillMode')).toBe('process');
+    expect(setting('KillMode')).toBe('mixed');
   });
 
   it('uses the paths where commands and the desktop program look', () => {
