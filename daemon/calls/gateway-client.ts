@@ -49,9 +49,7 @@ export class GatewayClient implements CallGateway {
   traffic: readonly CallTraffic[] = [];
   readonly #options: ClientOptions;
   readonly #changes = new Emitter();
-  readonly #trafficChanges = new Emitter();
   readonly onChange = this.#changes.on;
-  readonly onTraffic = this.#trafficChanges.on;
   #settings: GatewaySettings = {};
   #ports = new Map<number, PortState>();
   #paths = new Map<string, CallPath>();
@@ -220,8 +218,6 @@ export class GatewayClient implements CallGateway {
     if (ports) this.#ports = new Map(ports);
     if (paths) this.#paths = new Map(paths);
     if (!isDeepStrictEqual(before, [this.#ports, this.#paths])) this.#changes.emit();
-    if (traffic === undefined) return;
-    this.traffic = traffic;
-    this.#trafficChanges.emit();
+    if (traffic) this.traffic = traffic;
   }
 }

@@ -59,15 +59,11 @@ export interface CalledService {
     readonly address: string;
     readonly refusal: DialRefusal | 'unresolved' | undefined;
   }[];
-  /** The narrowest entries that `calls.serve` lacks for it. */
-  readonly missingServe: readonly string[];
 }
 
 export interface CallRequest {
   readonly site: string;
   readonly services: readonly CalledService[];
-  /** The narrowest entries that `calls.serve` lacks for all these services. */
-  readonly missingServe: readonly string[];
   /** Those of their addresses that no setting can allow. */
   readonly forbidden: readonly string[];
 }

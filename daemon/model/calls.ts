@@ -139,6 +139,4 @@ export interface CallGateway {
   readonly traffic: readonly CallTraffic[];
   /** Reports changes of `portState` and `pathTo`. */
   onChange(listener: () => void): () => void;
-  /** Reports changes of `traffic`. */
-  onTraffic(listener: () => void): () => void;
 }

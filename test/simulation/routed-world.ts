@@ -31,7 +31,6 @@ export class Gateway implements CallGateway {
   readonly changes = new Emitter();
   readonly traffic = [];
   readonly onChange = this.changes.on;
-  readonly onTraffic = new Emitter().on;
   readonly serve = () => undefined;
   readonly listen = async (table: PortTable) => void (this.table = table);
   readonly entry = (port: number) => this.table?.ports.find((each) => each.port === port);

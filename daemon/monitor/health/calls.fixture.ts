@@ -54,7 +54,6 @@ export function requestFor(subjects = [orders], isAllowed = false): CallRequest 
     isRequested: true,
     isAllowed,
     addresses,
-    missingServe: [],
   }));
-  return { site, services, missingServe: [], forbidden: [] };
+  return { site, services, forbidden: [] };
 }

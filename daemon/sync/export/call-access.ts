@@ -9,12 +9,7 @@ import {
   type CallRequest,
 } from '../../model/call-consent.ts';
 import type { Grant } from '../../model/calls.ts';
-import {
-  compileDialPolicy,
-  serveEntriesFor,
-  type DialPolicy,
-  type DialRefusal,
-} from '../../model/dial-policy.ts';
+import { compileDialPolicy, type DialPolicy, type DialRefusal } from '../../model/dial-policy.ts';
 import { serviceDigest } from '../../model/import-report.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
@@ -105,8 +100,6 @@ export function requestOf(
   const listed = services
     .filter((each) => allows(each, site) || (isRequested(each) && each.goesTo(site)))
     .sort((a, b) => (serviceTitle(a.service) < serviceTitle(b.service) ? -1 : 1));
-  const missingFor = (endpoints: readonly ExportedEndpoint[]) =>
-    serveEntriesFor(endpoints.map(check).filter(({ refusal }) => refusal === 'not-listed'));
   const addressesOf = (endpoints: readonly ExportedEndpoint[]) =>
     Array.from(
       new Map(endpoints.map((each) => [hostPort(each.host, each.port), check(each).refusal])),
@@ -121,9 +114,7 @@ export function requestOf(
       isRequested: isRequested(each),
       isAllowed: allows(each, site),
       addresses: addressesOf(each.endpoints),
-      missingServe: missingFor(each.endpoints),
     })),
-    missingServe: missingFor(all),
     forbidden: addressesOf(all).flatMap(({ address, refusal }) =>
       refusal === 'forbidden' ? address : [],
     ),

@@ -252,10 +252,12 @@ describe('consent', () => {
       {
         site: 'b',
         services: [{ service: { name: 'orders' }, isRequested: true, isAllowed: false }],
-        missingServe: ['10.0.0.1:81', '10.0.1.9:80'],
         forbidden: ['127.0.0.1:30191'],
       },
     ]);
+    const { addresses } = grants.requests()[0]!.services[0]!;
+    const unlisted = addresses.filter(({ refusal }) => refusal === 'not-listed');
+    expect(unlisted.map(({ address }) => address)).toEqual(['10.0.0.1:81', 'box:80']);
   });
 
   it.each(['transport', 'heartbeats'] as const)(
