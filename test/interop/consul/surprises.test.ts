@@ -388,6 +388,26 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     );
     expect(observed.removed).toEqual([]);
   });
+
+  it('a removal between our own transactions is found, although no list shows it', async () => {
+    const consul = await server();
+    const node = { Node: 'host', Address: '10.0.0.1' };
+    for (const ID of ['stays', 'goes']) {
+      await call(consul.url, 'PUT', '/catalog/register', {
+        ...node,
+        Service: { ID, Service: 'billing', Port: 80 },
+      });
+    }
+    const observed = driverAt(consul.url);
+    await observed.untilCondition('answering', limitMs);
+    const { ref, copies } = await withCopies(observed, 1);
+    await observed.until(() => observed.instance({ ...ref, ...copies[0]! }), limitMs);
+    await withCopies(observed, 300);
+    await call(consul.url, 'PUT', '/catalog/deregister', { ...node, ServiceID: 'goes' });
+    await withCopies(observed, 300);
+    await observed.until(() => observed.removed[0], limitMs);
+    expect(observed.removed).toMatchObject([{ instanceId: 'goes@host' }]);
+  });
 });
 
 /** Checks that the driver keeps reporting missing permissions, and no changes. */

@@ -10,10 +10,11 @@ import { isFiltered, type Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
 import {
   decodeTransactionErrors,
+  decodeTransactionIndex,
   encodeOperation,
   encodeTransaction,
-  type Operation,
   type EncodedOperation,
+  type Operation,
 } from './transaction-wire.ts';
 import {
   decodeAgent,
@@ -44,7 +45,8 @@ export interface Blocking {
  * All operations were applied, or none. `errors` has Consul's messages by the index of the operation.
  */
 export type Transacted =
-  | { readonly done: true }
+  /** `index` is the highest of the entries in the answer. Deletions have none. */
+  | { readonly done: true; readonly index?: number }
   | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
 
 export interface ConsulApi {
@@ -282,8 +284,10 @@ export function createApi(
         signal,
       });
       if (answer.kind === 'ok') {
-        const read = decoded(() => decodeTransactionErrors(answer.body), '/v1/txn');
-        return read.ok ? { ok: true, value: { done: true } } : read;
+        return decoded(
+          () => ({ done: true, index: decodeTransactionIndex(answer.body) }),
+          '/v1/txn',
+        );
       }
       if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, error: answer };
       return decoded(

@@ -24,11 +24,8 @@ export class ChangeFinder {
     return this.#names.value.keys();
   }
 
-  /** Compares the lists with those of the previous call. If `indexMoved`, any other service may have changed, too. */
-  compare(
-    names: Names,
-    checks: readonly ConsulCheck[],
-  ): { readonly changed: ReadonlySet<string>; readonly indexMoved: boolean } {
+  /** Compares the lists with those of the previous call, and returns the names that differ. */
+  compare(names: Names, checks: readonly ConsulCheck[]): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const [name, tags] of names.value) {
       if (this.#names.value.get(name) !== tags) changed.add(name);
@@ -36,11 +33,10 @@ export class ChangeFinder {
     for (const name of this.#names.value.keys()) {
       if (!names.value.has(name)) changed.add(name);
     }
-    const indexMoved = names.index !== this.#names.index;
     this.#names = names;
     this.#compareChecks(checks, changed);
     changed.delete(serversName);
-    return { changed, indexMoved };
+    return changed;
   }
 
   #compareChecks(checks: readonly ConsulCheck[], changed: Set<string>): void {

@@ -62,7 +62,7 @@ export function decodeEntries(
   for (const from of instances) {
     const instance = decodeInstance(from);
     const key = instanceKey(instance);
-    const data = { node: from.node, id: from.id, stamp: stampIn(from) };
+    const data = { node: from.node, id: from.id, stamp: readInstanceStamp(instance.properties) };
     const other = entries.get(key);
     if (other !== undefined && !takesPrecedence(data, other.data)) continue;
     entries.set(key, {
@@ -116,7 +116,8 @@ export function decodeInstance(from: ConsulInstance): Instance {
       : nativeDataCenter(from),
     version: identity.key.version,
   };
-  if (stampIn(from) === undefined || isUpToDate(from, instance)) return instance;
+  if (readInstanceStamp(instance.properties) === undefined || isUpToDate(from, instance))
+    return instance;
   return { ...instance, properties: { ...instance.properties, ...outdated } };
 }
 
@@ -227,7 +228,8 @@ export function normaliseInstance(instance: Instance): Instance {
 
 /** Returns the stamp of a copy, or `undefined` for an application's own instance. */
 export function stampIn({ meta }: Pick<ConsulInstance, 'meta'>): InstanceStamp | undefined {
-  return readInstanceStamp(meta[contentKeys.model] === undefined ? meta : propertiesIn(meta));
+  const hasCombined = contentKeys.model in meta && contentKeys.more in meta;
+  return readInstanceStamp(hasCombined ? propertiesIn(meta) : meta);
 }
 
 function isModelled({ meta }: ConsulInstance): boolean {

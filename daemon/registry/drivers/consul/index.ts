@@ -51,7 +51,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     const api = createApi(client, settings);
     const serverCheck = createServerCheck(api, settings, clock);
     const node = createOwnNode(api, settings);
-    const transactions = createTransactions(api, api.encode(node.operation));
+    const transactions = createTransactions(api, api.encode(node.operation), (index) =>
+      source.wrote(index),
+    );
     const source: ConsulSource = new ConsulSource({
       api,
       client,

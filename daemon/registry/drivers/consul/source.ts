@@ -27,6 +27,7 @@ import type { Client } from './client.ts';
 import { decodeEntries, type EntryData } from './codec.ts';
 import { ContinuityCheck } from './continuity-check.ts';
 import type { DroppedAddresses } from './dropped-addresses.ts';
+import { IndexCursor } from './index-cursor.ts';
 import { Listings } from './listings.ts';
 import { atLevel } from './native-fields.ts';
 import type { ServerCheck } from './server-check.ts';
@@ -70,6 +71,7 @@ export class ConsulSource implements Source<EntryData> {
   readonly #watches;
   readonly #serviceWatches: ServiceWatches | undefined;
   readonly #polls = new EventTarget();
+  readonly #cursor = new IndexCursor();
   /** The index of the nodes at the last poll. */
   #nodesIndex = 0;
   /** If the last poll searched: its time without that. A search has its own share, and must not delay the next poll. */
@@ -144,6 +146,11 @@ export class ConsulSource implements Source<EntryData> {
   async stop(): Promise<void> {
     this.#serviceWatches?.stop();
     await Promise.all(Object.values(this.#watches).map((watch) => watch.stop()));
+  }
+
+  /** One of our transactions has taken this index. */
+  wrote(index: number): void {
+    this.#cursor.wrote(index);
   }
 
   /** Another Consul may answer from now on. */
@@ -232,6 +239,7 @@ export class ConsulSource implements Source<EntryData> {
     const checks = await this.#api.failingChecks();
     if (!checks.ok) return checks;
     this.#finder.compare(names.value, checks.value.value);
+    this.#cursor.reset(names.value.index);
     this.#nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
     this.#detector.reset();
 
@@ -250,16 +258,28 @@ export class ConsulSource implements Source<EntryData> {
     if (!names.ok) return names;
     const checks = await this.#watches.checks.latestOr(() => this.#api.failingChecks());
     if (!checks.ok) return checks;
-    const { changed, indexMoved } = this.#finder.compare(names.value, checks.value.value);
+    const changed = this.#finder.compare(names.value, checks.value.value);
     this.#continuity.saw(names.value.index);
     // Instances without an address of their own change with their node.
     const nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
-    if (indexMoved || nodesIndex !== this.#nodesIndex) {
+    const writers = this.#cursor.advanceTo(names.value.index);
+    if (writers === 'others' || nodesIndex !== this.#nodesIndex) {
       this.#detector.suspect(Math.max(names.value.index, nodesIndex));
     }
     this.#nodesIndex = nodesIndex;
+    if (writers === 'undecided') read.requestPoll();
 
-    let error = await this.#readServices(changed, output);
+    let isExhaustive = writers !== 'undecided';
+    // Our copies are read back as hints, whose share of the time keeps an import fast.
+    const readChanged = (found: Iterable<string>) => {
+      const { later = [], now = [] } = Object.groupBy(found, (name) =>
+        this.#hasOnlyNewCopies(name) ? 'later' : 'now',
+      );
+      for (const name of later) this.#informer.hint(name);
+      isExhaustive &&= later.length === 0;
+      return this.#readServices(now, output);
+    };
+    let error = await readChanged(changed);
     // A hinted read goes before the search, but not twice in a row.
     this.#isSearchDeferred =
       !this.#isSearchDeferred &&
@@ -270,10 +290,16 @@ export class ConsulSource implements Source<EntryData> {
       // The search may take seconds, so the certain changes go first.
       output.flush();
       this.#maxCostMs = this.#options.clock.monotonicMs() - beganMs;
-      error = await this.#detector.search(read, (found) => this.#readServices(found, output));
+      error = await this.#detector.search(read, readChanged);
     }
     if (error !== undefined) return { ok: false, error };
-    return { ok: true, exhaustive: !this.#detector.isPending };
+    return { ok: true, exhaustive: isExhaustive && !this.#detector.isPending };
+  }
+
+  #hasOnlyNewCopies(name: string): boolean {
+    return (
+      this.#listings.get(name)?.hasNatives !== true && this.#informer.hasUnreadPut(name, Infinity)
+    );
   }
 
   #readServices(

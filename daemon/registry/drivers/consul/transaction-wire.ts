@@ -78,6 +78,16 @@ export function decodeTransactionErrors(body: unknown): ReadonlyMap<number, stri
   return errors;
 }
 
+/** Returns the highest index of the entries that a transaction has returned, or 0. */
+export function decodeTransactionIndex(body: unknown): number {
+  const indexes = listIn(objectOf(body, 'answer').Results, 'Results').map((result) => {
+    const { Service, Check } = objectOf(result, 'result');
+    const { ModifyIndex } = objectOf(Service ?? Check ?? {}, 'entry');
+    return typeof ModifyIndex === 'number' ? ModifyIndex : 0;
+  });
+  return Math.max(0, ...indexes);
+}
+
 function wireOf(
   operation: Operation,
   { namespace, partition }: Pick<ConsulSettings, 'namespace' | 'partition'>,

@@ -47,10 +47,11 @@ interface Submission {
   readonly settle: (sent: Result<Submitted>) => void;
 }
 
-/** Each transaction begins with the operation `first`, which writes the node. */
+/** Each transaction begins with the operation `first`, which writes the node. `wrote` gets its index. */
 export function createTransactions(
   api: Pick<ConsulApi, 'transact'>,
   first: EncodedOperation,
+  wrote?: (index: number) => void,
 ): Transactions {
   const stopping = new AbortController();
   const limits = { operations: maxOperations, bytes: maxBytes };
@@ -112,6 +113,7 @@ export function createTransactions(
     }
     const result = sent.value;
     if (result.done) {
+      wrote?.(result.index ?? 0);
       for (const submission of batch) submission.settle({ ok: true, value: result });
       return;
     }
