@@ -108,7 +108,9 @@ export function createContents(
   ];
   const below = (root: string, path: string): readonly string[] | undefined => {
     if (path === root) return [];
-    return path.startsWith(`${root}/`) ? path.slice(root.length + 1).split('/') : undefined;
+    return path[root.length] === '/' && path.startsWith(root)
+      ? path.slice(root.length + 1).split('/')
+      : undefined;
   };
   const interestIn = (path: string): Interest | undefined => {
     for (const [root, interest] of interests) {

@@ -1,6 +1,6 @@
 // Tests where copies are written for consumers of Spring Cloud and java-chassis.
 
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeServer } from './fake-server.fixture.ts';
 import {
   chassisInstance,
@@ -39,6 +39,28 @@ describe('an application that is called over HTTP', () => {
     expect(instances.filter(({ instanceId }) => instanceId !== 'c1')).toMatchObject([
       { instanceId: '6a156682', endpoints: ['rest://10.0.0.6:8080'], properties: { zone: 'z1' } },
     ]);
+  });
+
+  it('is cached as another syncer reads it', async () => {
+    await syncer.put(plain, restInstance);
+    const reader = syncerAt(server);
+    await reader.tree.refresh();
+    const contentOf = ({ index }: typeof syncer) =>
+      new Map([...index.copies(), ...index.projections()].map(({ path, value }) => [path, value]));
+    expect(contentOf(syncer).size).toBe(3);
+    expect(contentOf(syncer)).toEqual(contentOf(reader));
+  });
+
+  it('is checked during an import only if somebody else changes something', async () => {
+    await syncer.put(plain, restInstance);
+    await syncer.reconcile();
+    await syncer.put({ ...plain, name: 'second' }, restInstance);
+    expect(syncer.reconciler.isNeeded).toBe(true);
+    vi.spyOn(syncer.context.store, 'isWriting', 'get').mockReturnValue(true);
+    expect(syncer.reconciler.isNeeded).toBe(false);
+    server.remove('/services/stock/syncer-copy-c1');
+    await syncer.reconcile();
+    expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
   });
 
   it('stays when the last application of its service leaves', async () => {

@@ -11,7 +11,7 @@ import { providersFolder, urlOf, urlText } from './layouts/dubbo-url.ts';
 import { chassisFolder, writeChassis } from './layouts/java-chassis.ts';
 import type { DubboUrl } from './layouts/native.ts';
 import { writeSpring } from './layouts/spring-cloud.ts';
-import { copyName } from './records.ts';
+import { copyName, nodeName } from './records.ts';
 import { join, parentOf, type Tree } from './tree.ts';
 import type { NodeIndex } from './node-index.ts';
 
@@ -28,6 +28,8 @@ const payloadOf = {
 export interface Projected {
   readonly path: string;
   readonly data: string;
+  /** What the tree would read of it. */
+  readonly value?: Content;
   /**
    * Several copies share this node. It is written before them, and stays while one of them needs
    * it.
@@ -42,11 +44,7 @@ export interface Projector {
   isRead(layout: LayoutName): boolean;
   /** Whether a copy can be in the folder of this name for Spring Cloud. */
   isOpen(name: string): boolean;
-  /**
-   * Returns a string for everything else that the nodes depend on. If it is the same, the nodes are,
-   * too.
-   */
-  fingerprint(copy: Instance, service: Service): string;
+  /** The result is cached until something changes that it depends on. */
   nodesOf(copy: Instance, service: Service): readonly Projected[];
   /**
    * Returns the nodes that an existing copy may have. That of a Dubbo provider has another name if it
@@ -120,34 +118,56 @@ export function createProjector({
     const used = layouts();
     if (url !== undefined) return used.includes('dubbo') ? dubboNodes(url, id) : [];
     const projected: Projected[] = [];
+    const add = (folder: string, payload: Payload, data: string): void => {
+      const value = {
+        is: 'projection',
+        payload,
+        of: nodeName(copy.instanceId),
+        text: data,
+      } as const;
+      projected.push({ path: join(folder, id), data, value });
+    };
     // This is the name of a Dubbo application. With another class of payload under it, readers of
     // `/services` would ignore the whole service.
     if (isDubboApplication(copy.properties)) return projected;
     if (used.includes('spring-cloud')) {
       const data = writeSpring(copy, service.name, id);
       if (data !== undefined && isOpen(service.name)) {
-        projected.push({ path: `${roots.services}/${service.name}/${id}`, data });
+        add(`${roots.services}/${service.name}`, 'spring', data);
       }
     }
     // java-chassis has no names with slashes.
     if (used.includes('java-chassis') && !service.name.includes('/')) {
       const folder = [roots.chassis, ...chassisFolder(service)].join('/');
-      projected.push({ path: join(folder, id), data: writeChassis(copy, service, id) });
+      add(folder, 'chassis', writeChassis(copy, service, id));
     }
     return projected;
   };
+
+  /** Stands for everything else that the nodes depend on. */
+  const fingerprint = (copy: Instance, service: Service): string => {
+    const url = urlOf(copy, nowMs());
+    if (url !== undefined)
+      return `dubbo ${layouts().includes('dubbo')} ${JSON.stringify(levels.of(url).places)}`;
+    return `${layouts().join()} ${isOpen(service.name)}`;
+  };
+  const cache = new WeakMap<
+    Instance,
+    { readonly by: string; readonly service: Service; readonly nodes: readonly Projected[] }
+  >();
 
   return {
     layouts,
     isOpen,
     isRead: (layout) => wanted.includes(layout) || index.counts.native.has(payloadOf[layout]),
-    fingerprint(copy, service) {
-      const url = urlOf(copy, nowMs());
-      if (url !== undefined)
-        return `dubbo ${layouts().includes('dubbo')} ${JSON.stringify(levels.of(url).places)}`;
-      return `${layouts().join()} ${isOpen(service.name)}`;
+    nodesOf(copy, service) {
+      const by = fingerprint(copy, service);
+      const before = cache.get(copy);
+      if (before?.by === by && before.service === service) return before.nodes;
+      const nodes = nodesAt(copy, service, nowMs());
+      cache.set(copy, { by, service, nodes });
+      return nodes;
     },
-    nodesOf: (copy, service) => nodesAt(copy, service, nowMs()),
     nodesSince(copy, service) {
       const now = nodesAt(copy, service, nowMs());
       if (urlOf(copy, 0) === undefined) return now;

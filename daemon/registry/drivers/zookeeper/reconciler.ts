@@ -35,28 +35,13 @@ export function createReconciler(
   { background, clock, logger }: Pick<BuiltInEnvironment, 'background' | 'clock' | 'logger'>,
 ): Reconciler {
   const { tree, index, roots, store, projector, owner } = context;
-  const known = new WeakMap<
-    Node,
-    { readonly by: string; readonly service: object; readonly nodes: readonly Projected[] }
-  >();
   /** When each unnecessary node of ours was first seen. */
   let orphans = new Map<string, number>();
   /** Dubbo's empty folders that were made to stay. */
   const keptFolders = new Set<string>();
   let reconciledAt = -1;
-
-  const nodesOf = (node: Node): readonly Projected[] => {
-    if (node.value.is !== 'copy') return [];
-    const { copy } = node.value;
-    const service = index.service(copy.serviceId);
-    if (service === undefined) return [];
-    const by = projector.fingerprint(copy, service);
-    const before = known.get(node);
-    if (before?.by === by && before.service === service) return before.nodes;
-    const nodes = projector.nodesOf(copy, service);
-    known.set(node, { by, service, nodes });
-    return nodes;
-  };
+  const changesOfOthers = (): number => tree.changes - tree.ownChanges + index.nativeChanges;
+  let reconciledOthersAt = -1;
 
   /**
    * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them
@@ -129,11 +114,12 @@ export function createReconciler(
       copies.add(nodeName(copy.instanceId));
       const record = serviceRecords.has(copy.serviceId) ? undefined : missingServiceRecord(copy);
       if (record !== undefined) serviceRecords.set(copy.serviceId, record);
+      const service = index.service(copy.serviceId);
       // The informer does not list a copy without a service, so its lease would never end.
-      if (index.service(copy.serviceId) === undefined && isPastGrace(node)) {
+      if (service === undefined && isPastGrace(node)) {
         surplus.push({ kind: 'delete', path: node.path, version: node.version });
       }
-      for (const each of nodesOf(node)) {
+      for (const each of service === undefined ? [] : projector.nodesOf(copy, service)) {
         if (each.shared === true) sharedRecords.add(sharedRecordPath(roots.own, each.path));
         wanted.set(each.path, each);
       }
@@ -166,10 +152,14 @@ export function createReconciler(
 
   return {
     get isNeeded() {
+      // An import writes each copy as it should be, so one check at its end is enough.
+      if (store.isWriting && reconciledAt >= 0 && reconciledOthersAt === changesOfOthers())
+        return false;
       return owner.isOwner && (reconciledAt !== tree.changes || orphans.size > 0);
     },
     async reconcile() {
       reconciledAt = tree.changes;
+      reconciledOthersAt = changesOfOthers();
       try {
         const result = await background.run(async ({ signal }) => {
           await align(signal);

@@ -21,7 +21,7 @@ import { listedBytes } from './node-index.ts';
 import type { Projected } from './projection.ts';
 import { nodeName, recordText } from './records.ts';
 import { storedServices } from './services.ts';
-import { join, parentOf, type Tree } from './tree.ts';
+import { join, parentOf, type Tree, type TreeWrite } from './tree.ts';
 
 /** Each consumer reads as much for each copy. */
 const maxCopyBytes = 16_384;
@@ -139,12 +139,13 @@ function writesFor(
   const path = recordPath(roots, copy);
   const existing = tree.get(path);
   const before = existing?.value.is === 'copy' ? existing.value.copy : undefined;
-  const text = recordText({ is: 'copy', copy });
+  const value = { is: 'copy', copy } as const;
+  const text = recordText(value);
   const data = Buffer.from(text);
-  const writes: Write[] = [];
-  if (existing === undefined) writes.push({ kind: 'create', path, data });
+  const writes: TreeWrite<Content>[] = [];
+  if (existing === undefined) writes.push({ kind: 'create', path, data, value });
   else if (before === undefined || recordText({ is: 'copy', copy: before }) !== text) {
-    writes.push({ kind: 'set', path, data, version: existing.version });
+    writes.push({ kind: 'set', path, data, value, version: existing.version });
   }
   for (const node of wanted) if (node.shared !== true) writes.push(...writeOf(tree, node));
   const paths = new Set(wanted.map((node) => node.path));
@@ -175,9 +176,12 @@ function deletionsOf(tree: Tree<Content>, nodes: readonly Projected[]): readonly
 }
 
 /** Returns the writes that one of our nodes needs to get this content. */
-export function writeOf(tree: Tree<Content>, { path, data }: Projected): readonly Write[] {
+export function writeOf(
+  tree: Tree<Content>,
+  { path, data, value }: Projected,
+): readonly TreeWrite<Content>[] {
   const there = tree.get(path);
-  if (there === undefined) return [{ kind: 'create', path, data: Buffer.from(data) }];
+  if (there === undefined) return [{ kind: 'create', path, data: Buffer.from(data), value }];
   const isSame = there.value.is === 'projection' && there.value.text === data;
   return isSame ? [] : [{ kind: 'set', path, data: Buffer.from(data), version: there.version }];
 }

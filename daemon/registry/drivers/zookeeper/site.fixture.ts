@@ -72,6 +72,7 @@ export function syncerAt(
   return {
     ...driver,
     context,
+    reconciler,
     index,
     tree,
     wall,

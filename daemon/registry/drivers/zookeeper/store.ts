@@ -7,6 +7,8 @@ import { combineCalls } from './transactions.ts';
 import { parentOf, type Tree } from './tree.ts';
 
 export interface Store {
+  /** Whether a call is on its way. */
+  readonly isWriting: boolean;
   /**
    * Carries out all of `writes`, or none. Rejects like the client, but creates a folder again if it
    * has disappeared.
@@ -40,9 +42,16 @@ const staying = Buffer.from('syncer');
 export function createStore({ client, tree, roots: { own, dubbo }, user }: StoreOptions): Store {
   /** Folders that are being created. */
   const making = new Map<string, Promise<void>>();
+  let calls = 0;
   const write = combineCalls(async (writes) => {
     const [first, ...rest] = writes;
-    if (first !== undefined) tree.wrote(writes, await client.write(first, ...rest));
+    if (first === undefined) return;
+    calls += 1;
+    try {
+      tree.wrote(writes, await client.write(first, ...rest));
+    } finally {
+      calls -= 1;
+    }
   });
 
   const isRecord = (path: string): boolean => `${path}/`.startsWith(`${own}/`);
@@ -117,6 +126,10 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
   const isMissing = (path: string): boolean => path !== '/' && tree.get(path) === undefined;
 
   return {
+    get isWriting() {
+      return calls > 0;
+    },
+
     async write(writes) {
       const folders = new Set(
         writes.flatMap(({ kind, path }) => (kind === 'create' ? [parentOf(path)] : [])),

@@ -42,6 +42,9 @@ export interface TreeNode<T> {
  */
 export type Interest = 'folder' | 'data' | 'data-and-folder' | 'name';
 
+/** With `value`, the tree need not parse the data that we have just made of it. */
+export type TreeWrite<T> = Write & { readonly value?: T | undefined };
+
 export interface TreeOptions<T> {
   readonly client: Pick<ZooKeeperClient, 'children' | 'get' | 'exists' | 'sync' | 'watchTree'>;
   /** The highest nodes that matter. They need not exist. */
@@ -82,6 +85,8 @@ export class Tree<T> {
   #isWhole = false;
   /** Grows with every change. */
   changes = 0;
+  /** How many of them are known to be our own writes. */
+  ownChanges = 0;
   /**
    * Reads all changes that the ensemble had when this was called. Rejects if the connection breaks.
    */
@@ -136,8 +141,9 @@ export class Tree<T> {
    * Applies our own writes, so that they need not be read. A `set` without a version is read
    * anyway.
    */
-  wrote(writes: readonly Write[], { change }: Written): void {
+  wrote(writes: readonly TreeWrite<T>[], { change }: Written): void {
     if (this.#watchesEachNode || this.#isUnwatched) return;
+    const before = this.changes;
     for (const write of writes) {
       const { path } = write;
       if (write.kind === 'check' || this.#options.interestIn(path) === undefined) continue;
@@ -148,7 +154,7 @@ export class Tree<T> {
         this.#forget(path);
         continue;
       }
-      const value = this.#options.read(path, Buffer.from(write.data));
+      const value = write.value ?? this.#options.read(path, Buffer.from(write.data));
       const known = this.#nodes.get(path);
       const isSet = write.kind === 'set' && known !== undefined;
       this.#keep(
@@ -157,6 +163,7 @@ export class Tree<T> {
           : nodeAt(path, value, 0, change),
       );
     }
+    this.ownChanges += this.changes - before;
   }
 
   async #refresh(): Promise<void> {

@@ -137,11 +137,12 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
  * would hardly call such a provider.
  */
 export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
+  const interfaceName = interfaceIn(copy.properties);
+  if (interfaceName === undefined) return undefined;
   const properties = withoutStamp(copy.properties);
-  const interfaceName = interfaceIn(properties);
   const { path, timestamp = '', protocol: _protocol, category: _all, ...rest } = properties;
   const endpoint = endpointPartsOf(copy.endpoints[0] ?? '');
-  if (endpoint === undefined || interfaceName === undefined) return undefined;
+  if (endpoint === undefined) return undefined;
   const { scheme: protocol, host, port } = endpoint;
   const own = Object.entries(rest).filter(
     // Properties that cannot be in a URL are not from a provider.
