@@ -100,7 +100,8 @@ export function createResourceWatch<T extends Named>(
     const key = objectKey(object.metadata);
     const existing = objects.get(key);
     if (isDeleted(object)) return;
-    if (existing !== undefined && isOlder(object, existing)) return;
+    // The answer to our write and its event are the same object.
+    if (existing !== undefined && (isOlder(object, existing) || isSame(object, existing))) return;
     objects.set(key, object);
     options.changed(key, object);
   };
@@ -243,6 +244,10 @@ export function createResourceWatch<T extends Named>(
  */
 function isOlder(left: Named, right: Named): boolean {
   return Number(left.metadata.resourceVersion) < Number(right.metadata.resourceVersion);
+}
+
+function isSame({ metadata: left }: Named, { metadata: right }: Named): boolean {
+  return left.uid === right.uid && left.resourceVersion === right.resourceVersion;
 }
 
 /** Reads all pages of a list. Returns the objects by key, and the version that they show. */

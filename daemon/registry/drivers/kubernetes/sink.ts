@@ -148,6 +148,8 @@ export function createSink(options: SinkOptions): Sink<Registration> {
 /** The service of an application is its Service. Ours exist while they have copies, and their versions share a Service. */
 function createServices({
   client,
+  informer,
+  watches,
   settings,
   managed,
   placement,
@@ -163,7 +165,13 @@ function createServices({
     carries: ({ slice }, { text }) => slice !== undefined && decodeSlice(slice)?.content === text,
 
     async list(serviceId, signal) {
-      const group = await getGroup(client, locate(serviceId).place, signal);
+      const { place } = locate(serviceId);
+      // To list the slices of one Service, the server looks at all of them. An import would ask for that all the time.
+      if (informer.current && watches.view.group(objectKey(place)) === undefined) {
+        const found = await client.call('GET', objectPath('services', place), undefined, signal);
+        if (isNotFound(found)) return { ok: true, value: [] };
+      }
+      const group = await getGroup(client, place, signal);
       if (!group.ok) return group;
       const { service, slices } = group.value;
       const members = [...slices.values()]

@@ -22,6 +22,12 @@ useApiServer();
 
 const inShop = { domain: 'default', project: 'default', environment: '', app: 'shop' };
 
+it('lists no slices for a service that does not exist', async () => {
+  await start().untilCondition('answering');
+  await put(sampleService());
+  expect(server.asked.filter((call) => call.includes('labelSelector'))).toEqual([]);
+});
+
 it('creates a Service for foreign instances, so that pods find them', async () => {
   const seen = start();
   await seen.untilCondition('answering');
