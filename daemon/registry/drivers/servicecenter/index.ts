@@ -75,6 +75,7 @@ export function createDriver(
         lacks: (ref) => lacks(ref) && !source.isUnreadable(ref),
         lacksService,
         capabilities,
+        creating: () => source.creating(),
         detailsWritten,
       }),
       // A longer host name is cut, and kept in the properties.

@@ -35,6 +35,7 @@ export interface ServiceSinkOptions {
   readonly api: ServiceCenterApi;
   readonly logger: Logger;
   readonly capabilities: () => Capabilities | undefined;
+  readonly creating: () => void;
   /** The tags and schemas of a service were written. */
   readonly detailsWritten: (ref: ServiceRef) => void;
 }
@@ -173,6 +174,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     get: (ref, signal) => api.service(ref, ref.serviceId, true, signal),
 
     create(service, signal) {
+      options.creating();
       justCreated.set(serviceKeyText(service), true);
       const fitted = fitService(service);
       return create(fitted, fitted.alias, signal);

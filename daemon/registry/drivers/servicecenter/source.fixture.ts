@@ -4,7 +4,10 @@ import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
 import type { EtcdWatchListener } from '../../../support/etcd/kv.ts';
 import { sleep } from '../../../support/clock.ts';
-import { sampleInstance } from '../../../driver-kit/conformance/native-application.ts';
+import {
+  sampleInstance,
+  sampleService,
+} from '../../../driver-kit/conformance/native-application.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { RegistryChange, Span } from '../../driver.ts';
 import type { Answer } from '../../http/answer.ts';
@@ -127,6 +130,11 @@ export class Scene {
     return this.clock.monotonicMs();
   }
 
+  /** Asks the registry for a new service, whatever it answers. */
+  async createService(): Promise<void> {
+    await this.#driver.ensureService(sampleService(), 'beijing', new AbortController().signal);
+  }
+
   /** Returns the time from `sinceMs` until a change was reported that `wanted` accepts. */
   async delay(sinceMs: number, wanted: (change: RegistryChange) => boolean): Promise<number> {
     const found = (): Report | undefined =>
@@ -210,6 +218,7 @@ export class Scene {
     }
     const [, serviceId] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
     if (serviceId === undefined) return refused(403, '403001');
+    if (!this.instances.has(serviceId)) return refused(400, '400012');
     if (method === 'POST') return ok();
     if (path.includes('/instances/')) return refused(400, '400017');
     const instances = this.#of(serviceId).ids.map((instanceId) => ({ serviceId, instanceId }));

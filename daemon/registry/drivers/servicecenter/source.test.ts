@@ -36,6 +36,20 @@ describe('the source of a large registry', () => {
     await scene.stop();
   });
 
+  it('lists the services only every three seconds while we create one after the other', async () => {
+    const scene = new Scene(50);
+    await scene.settle();
+    scene.lists = 0;
+    for (let count = 0; count < 40; count += 1) {
+      await scene.createService();
+      await scene.clock.advanceAsync(100);
+    }
+    expect(scene.lists).toBe(1);
+    await scene.clock.advanceAsync(600);
+    expect(scene.lists).toBeGreaterThan(1);
+    await scene.stop();
+  });
+
   it('reads names that changed recently before each poll', async () => {
     const scene = new Scene(500, 'applications');
     await scene.settle();

@@ -54,6 +54,8 @@ const listStep: Step = {
   whileQuiet: { share: 0.0025, maxPauseMs: 1_100 },
   concurrent: true,
 };
+/** While we create one service after the other, each list would be followed by reads of their tags and schemas. */
+const listWhileCreating = { afterLastMs: 500, atLeastEveryMs: 3_000 };
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
@@ -103,6 +105,8 @@ export class ServiceCenterSource implements Source {
   #exportedError: RegistryError | undefined;
   #pollCostMs: number | undefined;
   #sweptAtMs = 0;
+  #listedAtMs = -Infinity;
+  #createdAtMs = -Infinity;
 
   constructor(options: SourceOptions) {
     const { api, settings, informer, clock } = options;
@@ -137,6 +141,11 @@ export class ServiceCenterSource implements Source {
   interrupted(detail: string): void {
     this.#mayBeReplaced = true;
     this.#options.informer.interrupted(detail);
+  }
+
+  /** We are creating a service. */
+  creating(): void {
+    this.#createdAtMs = this.#clock.monotonicMs();
   }
 
   /** We have written tags or schemas, which no list shows. */
@@ -263,9 +272,13 @@ export class ServiceCenterSource implements Source {
   async #findAll(read: Read, output: PageOutput<undefined>): Promise<RegistryError | undefined> {
     let costMs: number | undefined;
     let hasListed = false;
+    const nowMs = this.#clock.monotonicMs();
+    const mayList =
+      nowMs >= this.#createdAtMs + listWhileCreating.afterLastMs ||
+      nowMs >= this.#listedAtMs + listWhileCreating.atLeastEveryMs;
     for (const state of this.#tenants) {
       const finder = this.#finderOf(state.catalog, read, output);
-      const isListDue = read.scope === 'all' || read.isDue(state.listStep);
+      const isListDue = read.scope === 'all' || (mayList && read.isDue(state.listStep));
       const error = await this.#pollTenant(state, finder, { read, output, isListDue });
       if (error !== undefined) return error;
       hasListed ||= isListDue;
@@ -275,6 +288,7 @@ export class ServiceCenterSource implements Source {
     }
     this.#pollCostMs = costMs;
     if (hasListed) {
+      this.#listedAtMs = nowMs;
       this.#exportedError = await lookUpExported(this.#exported, this.#catalogs, this.#options.api);
     }
     return undefined;
