@@ -25,7 +25,7 @@ export class Steps {
     this.#runs.set(step, { cost, savings, startMs, endMs });
   }
 
-  /** `quietIntervalMs` is the interval of polls while the registry is quiet, and `undefined` while it is not. */
+  /** `quietIntervalMs` is the interval of polls while `Step.whileQuiet` applies, and otherwise `undefined`. */
   dueMs(step: Step, quietIntervalMs: number | undefined): number {
     const run = this.#runs.get(step);
     if (run === undefined) return -Infinity;

@@ -53,7 +53,7 @@ export interface Step {
   readonly maxPauseMs?: number;
   /** How much of its unused time it can save, to run several times without a pause. */
   readonly savingsMs?: number;
-  /** Further limits while nothing happens at the registry. */
+  /** Further limits while nothing happens at the registry, or reads wait for the operator's limit. */
   readonly whileQuiet?: Step;
   /** It runs beside other requests, so its time is not part of the time of the read. */
   readonly concurrent?: boolean;

@@ -158,6 +158,21 @@ describe('the operator’s limit', () => {
 });
 
 describe('steps', () => {
+  it('leave most of the operator’s limit to the polls', async () => {
+    const step = { share: 0.02, whileQuiet: { share: 0.002 } };
+    const { clock, schedule, timesOf } = start({
+      maxShare: 0.01,
+      takesMs: () => 5,
+      async during(read) {
+        schedule.endQuiet();
+        if (read.isDue(step)) await read.run(step, () => sleep(clock, 10));
+      },
+    });
+    await clock.advanceAsync(100_000);
+    // The limit is enough for 200 polls, or for 67 with the step.
+    expect(timesOf('changes').length).toBeGreaterThan(150);
+  });
+
   async function startsOf(step: Step, takesMs: number, maxCostMs?: number): Promise<number[]> {
     const starts: number[] = [];
     const { clock } = start({

@@ -354,8 +354,7 @@ class ReadSchedule implements Schedule {
       if (cause === 'hint') this.wake();
       else this.#pollDueMs = Math.min(this.#pollDueMs, atMs);
     };
-    const dueMs = (step: Step): number =>
-      this.#steps.dueMs(step, this.#quiet.isQuiet(this.#now()) ? this.#interval.ms : undefined);
+    const dueMs = (step: Step): number => this.#steps.dueMs(step, this.#savingIntervalMs());
     const throttled = scope === 'changes' ? this.#groups.throttled(startMs) : new Set<Group>();
     const mayProbe = this.#mayProbe && scope === 'changes';
     // A poll that leaves out groups is no basis for probes.
@@ -383,6 +382,12 @@ class ReadSchedule implements Schedule {
         pollBy(this.#now());
       },
     };
+  }
+
+  /** The interval of polls while steps should be rare: nothing happens, or they would take the polls' part of the limit. */
+  #savingIntervalMs(): number | undefined {
+    if (this.#account.isCapped) return Math.max(this.#lastPoll.afterMs, this.#interval.ms ?? 0);
+    return this.#quiet.isQuiet(this.#now()) ? this.#interval.ms : undefined;
   }
 
   async #run<T>(step: Step, work: () => Promise<T>, maxCostMs?: number): Promise<T> {
