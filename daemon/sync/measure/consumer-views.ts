@@ -38,7 +38,7 @@ import type { ViewExample } from '../types.ts';
 const portion = 400;
 const restMs = 5;
 /** The pause between portions while copies are being written, which is more urgent. */
-const restWhileWritingMs = 500;
+const restWhileWritingMs = 2_000;
 
 /** The written copies of one site. */
 interface ViewCounts {
@@ -160,15 +160,19 @@ export class ConsumerViews {
   }
 
   #update(): void {
-    if (this.#timer === undefined) this.#budget = portion;
+    if (this.#timer === undefined && this.#budget < portion && !this.#isWriting())
+      this.#budget = portion;
     if (this.#counts.update()) this.#sums.clear();
     if (this.#timer === undefined && this.#open.size > 0) this.#rest();
   }
 
+  #isWriting(): boolean {
+    return [...this.#options.plans.counts.values()].some(({ pending }) => pending > portion);
+  }
+
   #rest(): void {
-    const { plans, clock } = this.#options;
-    const isWriting = [...plans.counts.values()].some(({ pending }) => pending > portion);
-    this.#timer = clock.after(isWriting ? restWhileWritingMs : restMs, () => this.#nextPortion());
+    const pauseMs = this.#isWriting() ? restWhileWritingMs : restMs;
+    this.#timer = this.#options.clock.after(pauseMs, () => this.#nextPortion());
   }
 
   #nextPortion(): void {

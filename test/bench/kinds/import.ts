@@ -51,6 +51,7 @@ export const runImportsBench: Bench = async (context) => {
         const result = await measureImport(context, pair, copies);
         const limit = { of: 'bare loader', value: result.bareLoader.seconds };
         const goal = { atMost: 2 * limit.value + 1 };
+        context.say(`${result.daemon.seconds} s, bare loader ${limit.value} s`);
         results.push({ kind, ...result });
         figures.push({ name, unit: 's', measured: result.daemon.seconds, limit, goal });
       } catch (error) {
