@@ -133,8 +133,15 @@ export interface Page<Data = undefined> {
   readonly complete?: boolean;
   /** A lookup found `entries`, but the registry's list lacks them. Their content is updated, and they stay missing. */
   readonly unlisted?: boolean;
-  /** Instances that a delta or a watch no longer lists. `deregistered`: the registry shows that no lease ran out. */
-  readonly deleted?: Iterable<{ readonly key: string; readonly deregistered?: boolean }>;
+  /**
+   * Instances that a delta or a watch no longer lists. `deregistered`: the registry shows that no lease ran out. For one
+   * that is already missing, this only counts with the `registration` that was last read.
+   */
+  readonly deleted?: Iterable<{
+    readonly key: string;
+    readonly deregistered?: boolean;
+    readonly registration?: string | undefined;
+  }>;
   /** The registry has provably lost nothing, so whatever this page lacks was removed, however much it is. */
   readonly lossless?: boolean;
   /** References that were never or are no longer right, although the instance exists. Removed without further proof. */

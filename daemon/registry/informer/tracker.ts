@@ -127,8 +127,18 @@ export class Tracker<Data> {
         record.missing.deregistered = false;
       } else cache.setMissing(record, undefined);
     }
-    for (const { key, deregistered = false } of page.deleted ?? []) {
-      unlist(cache.get(key), deregistered);
+    for (const { key, deregistered = false, registration } of page.deleted ?? []) {
+      const record = cache.get(key);
+      unlist(record, deregistered);
+      const isProof = deregistered && registration !== undefined;
+      if (
+        isProof &&
+        record?.registration === registration &&
+        record.missing?.deregistered === false
+      ) {
+        // A new object is confirmed and judged again.
+        cache.setMissing(record, { ...record.missing, deregistered });
+      }
     }
     if (page.complete === true) {
       this.#writes.covered(group, requestedMs);

@@ -2,8 +2,10 @@
 // that stay.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { driver as eureka } from '../../../daemon/registry/drivers/eureka/index.ts';
+import { PollChoice } from '../../../daemon/registry/drivers/eureka/poll-choice.ts';
+import { eachLimited } from '../../../daemon/registry/each-limited.ts';
 import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
@@ -301,6 +303,33 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
 const skipped = missing || (process.env.TEST_NIGHTLY === '1' ? '' : ' (skipped: at night only)');
 
 describe.skipIf(skipped !== '')(`a driver with several Eurekas${skipped}`, () => {
+  it('while the delta is long, removals are proven although a peer misses them or is frozen', async () => {
+    // They do not know each other, so nothing is replicated.
+    const servers = await Promise.all([server(), server()]);
+    const [here, peer] = [eurekaNative(servers[0].url), eurekaNative(servers[1].url)];
+    const ref = await here.registerService(sampleService());
+    const add = (at: typeof here, instanceId: string) =>
+      at.registerInstance(ref, sampleInstance({ instanceId }));
+    await eachLimited([...Array(1_050).keys()], 8, async (number) => {
+      const one = await add(here, `${number}`);
+      if (number >= 20) await here.removeInstance(one);
+    });
+    await add(peer, '1');
+    const takesList = vi.spyOn(PollChoice.prototype, 'takesList');
+    onTestFinished(() => takesList.mockRestore());
+    const observed = driverAt(servers.map(({ url }) => url));
+    await expect.poll(() => takesList, { timeout: cacheLimitMs }).toHaveLastReturnedWith(true);
+
+    for (const instanceId of ['0', '1', '2']) {
+      if (instanceId === '2') servers[1].freeze();
+      const one = { ...ref, instanceId };
+      await here.removeInstance(one);
+      expect((await observed.until(() => observed.removal(one))).proof).toBe('tombstone');
+    }
+    expect(takesList).toHaveLastReturnedWith(true);
+    expect(observed.removed).toHaveLength(3);
+  });
+
   it('ignores another region, without repeated full reads', async () => {
     const far = await server();
     const near = await server([

@@ -3,9 +3,13 @@
 
 import { hashOf, keyOf, type DeltaEntry, type EurekaInstance, type EurekaStatus } from './wire.ts';
 
-interface Delta {
+export interface Delta {
   readonly present: readonly EurekaInstance[];
-  readonly deleted: readonly { readonly key: string; readonly deregistered: boolean }[];
+  readonly deleted: readonly {
+    readonly key: string;
+    readonly deregistered: boolean;
+    readonly registration: string | undefined;
+  }[];
 }
 
 export class Cursor {
@@ -19,6 +23,10 @@ export class Cursor {
   }
   get hash(): string {
     return hashOf(this.#counts);
+  }
+
+  has(key: string): boolean {
+    return this.#statuses.has(key);
   }
 
   reset(instances: readonly EurekaInstance[]): void {
@@ -37,7 +45,11 @@ export class Cursor {
     for (const { action, instance } of entries) {
       if (action !== 'DELETED') continue;
       this.#delete(keyOf(instance));
-      deleted.push({ key: keyOf(instance), deregistered: instance.cancelled === true });
+      deleted.push({
+        key: keyOf(instance),
+        deregistered: instance.cancelled === true,
+        registration: instance.registeredMs?.toString(),
+      });
     }
     return { present, deleted };
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { EurekaApi } from './api.ts';
 import type { Cached, Entry } from '../../assemble.ts';
 import { createLookUp } from './lookup.ts';
@@ -7,6 +8,8 @@ import type { EurekaInstance } from './wire.ts';
 function lookUpWith(api: Partial<EurekaApi>, isLoadBalanced = false) {
   const lookUp = createLookUp({
     api: { ...(api as EurekaApi), others: () => [] },
+    clock: new VirtualClock(),
+    awaitsDelta: () => false,
     isLoadBalanced: () => isLoadBalanced,
     entryOf: () => ({}) as Entry<string>,
   });

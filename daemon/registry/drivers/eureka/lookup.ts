@@ -1,38 +1,43 @@
 // The confirmation read: asks for each missing instance, past the response cache. Unless a delta has shown that it was
 // deregistered, every server that answers is asked.
 
+import type { Clock } from '../../../support/clock.ts';
 import type { Cached, Entry, Source } from '../../assemble.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { askAllBackends } from '../../http/load-balancer.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import { isAboutId, isUnreachableId, type EurekaApi } from './api.ts';
-import type { EurekaAddress } from './options.ts';
 import type { EurekaInstance } from './wire.ts';
 
 const concurrency = 6;
 /** After this many searches behind a load balancer have failed in a row, all servers have had the same loss. */
 const maxFailedSearches = 20;
+/** If a delta can still prove a removal, a silent server delays the next poll only this long. */
+const peerWaitMs = 1_000;
 
 /** Its `data` is the name of its application. */
 type Missing = Cached<string>;
 
 export interface LookUpOptions {
   readonly api: Pick<EurekaApi, 'instance' | 'application' | 'others'>;
+  readonly clock: Clock;
+  /** Whether a delta may still show that this instance has deregistered. */
+  awaitsDelta(key: string): boolean;
   /** Whether the address in use may be that of several servers. */
   isLoadBalanced(): boolean;
   entryOf(instance: EurekaInstance): Entry<string>;
 }
 
 export function createLookUp(options: LookUpOptions): NonNullable<Source<string>['lookUp']> {
-  const { api } = options;
+  const { api, clock } = options;
 
   const find = async (
     { data: app, instanceId: id }: Missing,
-    address?: EurekaAddress,
+    how: Parameters<EurekaApi['instance']>[2] = {},
   ): Promise<Result<EurekaInstance | undefined>> => {
-    const single = isUnreachableId(id) ? undefined : await api.instance(app, id, { address });
+    const single = isUnreachableId(id) ? undefined : await api.instance(app, id, how);
     const isUseless = single === undefined || (!single.ok && isAboutId(single.error, id));
-    const answer = isUseless ? await api.application(app, { address }) : single;
+    const answer = isUseless ? await api.application(app, how) : single;
     if (!answer.ok) return answer;
     const found = [answer.value ?? []].flat().find((each) => each.id === id);
     // If another tool has overwritten a native, the native is gone.
@@ -44,10 +49,28 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
 
   const isElsewhere = async (missing: Missing): Promise<boolean> => {
     for (const address of api.others()) {
-      const found = await find(missing, address);
+      const found = await find(missing, { address });
       if (found.ok && found.value !== undefined) return true;
     }
     return false;
+  };
+
+  /** Returns those that all other servers lack too. The others stay undecided, because replication takes time. */
+  const absentEverywhere = async (all: readonly Missing[]): Promise<readonly Missing[]> => {
+    const absent: Missing[] = [];
+    const limit = new AbortController();
+    const { signal } = limit;
+    const timer = clock.after(peerWaitMs, () => limit.abort());
+    await eachLimited(all, concurrency, async (missing) => {
+      if (signal.aborted) return;
+      const answers = await Promise.all(
+        api.others().map((address) => find(missing, { address, signal }).catch(() => undefined)),
+      );
+      if (answers.every((found) => found?.ok === true && found.value === undefined))
+        absent.push(missing);
+    });
+    timer.cancel();
+    return absent;
   };
 
   return async (all, output) => {
@@ -75,13 +98,19 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
       return { ok: true, value: instance };
     };
 
-    await eachLimited(all, concurrency, async (missing) => {
+    const unproven = new Set(all.filter(({ key }) => options.awaitsDelta(key)));
+    const asked = [
+      ...all.filter((missing) => !unproven.has(missing)),
+      ...(await absentEverywhere([...unproven])),
+    ];
+    await eachLimited(asked, concurrency, async (missing) => {
       const here = await search(missing);
       if (!here.ok) error = here.error;
       else if (here.value !== undefined) {
         entries.push(options.entryOf(here.value));
         late.push(missing);
-      } else if (!missing.deregistered && (await isElsewhere(missing))) elsewhere.push(missing);
+      } else if (missing.deregistered || unproven.has(missing)) absent.push(missing);
+      else if (await isElsewhere(missing)) elsewhere.push(missing);
       else absent.push(missing);
     });
     output.emit({ entries, unlisted: true });

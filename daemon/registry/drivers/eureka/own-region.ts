@@ -13,6 +13,8 @@ import { keyOf, type DeltaEntry, type EurekaInstance, type Listing } from './wir
 export interface OwnRegion {
   /** Returns everything in the server's own region. */
   all(): Promise<Result<RegionListing>>;
+  /** The same for frequent polls, without a check for other regions. */
+  list(): Promise<Result<Listing>>;
   delta: EurekaApi['delta'];
   /** Forgets what was found out about the server, because another one may answer from now on. */
   forget(): void;
@@ -83,6 +85,7 @@ export function createOwnRegion(
       logger.info({ others: remote.length }, 'this Eureka lists other regions: they are left out');
       return { ok: true, value: { ...region.value, remote } };
     },
+    list: () => api.all(onlyOwn),
     delta: () => api.delta(onlyOwn),
     forget() {
       onlyOwn = false;

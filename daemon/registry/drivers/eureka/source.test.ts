@@ -1,4 +1,5 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { once } from 'node:events';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -8,6 +9,7 @@ import { ToolFilter } from '../../informer/tool-filter.ts';
 import type { EurekaApi } from './api.ts';
 import { Cursor } from './cursor.ts';
 import { eurekaSettings } from './options.ts';
+import { PollChoice } from './poll-choice.ts';
 import { createServerMonitor } from './server-monitor.ts';
 import { createSource, type App } from './source.ts';
 import { decodeListing, type Listing } from './wire.ts';
@@ -30,21 +32,27 @@ function listing(actionType: string, endedMs: number, registeredMs = renewedMs):
 }
 
 /** Reads a server whose lists the test sets, and which finds no single instance. */
-async function started() {
+async function started(peers: readonly string[] = []) {
   const clock = new VirtualClock();
   const logger = silentLogger;
   const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
   const server = { all: listing('ADDED', 0), delta: listing('ADDED', 0), fullReads: 0 };
+  const atPeer = new Map<string, unknown>();
   const api = {
     address: () => settings.addresses[0],
-    others: () => [],
+    others: () => ['peer'],
     async all() {
       server.fullReads += 1;
       return { ok: true, value: server.all };
     },
     delta: async () => ({ ok: true, value: server.delta }),
-    instance: async () => ({ ok: true, value: undefined }),
-    state: async () => ({ peers: [] }),
+    async instance(_app: string, id: string, how: { address?: unknown; signal: AbortSignal }) {
+      const value = how.address === undefined ? undefined : atPeer.get(id);
+      if (value !== 'silent') return { ok: true, value };
+      await once(how.signal, 'abort');
+      throw new Error('aborted');
+    },
+    state: async () => ({ peers }),
   } as unknown as EurekaApi;
   const monitor = createServerMonitor(api, settings, clock, logger);
   const informer = new Informer<App>(
@@ -61,10 +69,14 @@ async function started() {
       }),
   );
   const changes: RegistryChange[] = [];
-  informer.start({ changed: (change) => changes.push(change), condition: () => undefined });
+  const states: string[] = [];
+  informer.start({
+    changed: (change) => changes.push(change),
+    condition: ({ state }) => states.push(state),
+  });
   onTestFinished(() => informer.stop());
   await clock.advanceAsync(1_000);
-  return { informer, server, clock, changes };
+  return { informer, server, clock, changes, states, atPeer };
 }
 
 it.each([
@@ -72,7 +84,7 @@ it.each([
   ['one whose lease ran out', renewedMs + 91_000, false],
 ])('recognises %s by its lease', (_what, endedMs, deregistered) => {
   const { deleted } = new Cursor().advance(listing('DELETED', endedMs).entries);
-  expect(deleted).toEqual([{ key: 'ORDERS/a', deregistered }]);
+  expect(deleted).toEqual([{ key: 'ORDERS/a', deregistered, registration: `${renewedMs}` }]);
 });
 
 it('gives an owner twice the registered lease, because a renewal doubles it', async () => {
@@ -114,4 +126,112 @@ it('takes markers from registration times, and computes them again only if one h
   server.delta = listing('DELETED', renewedMs + 20_000);
   await clock.advanceAsync(1_000);
   expect(informer.markers()).toEqual([]);
+});
+
+describe('with a delta that is much longer than the list', () => {
+  const many = (from: number, to: number, { entries }: Listing) =>
+    entries.flatMap((entry) =>
+      Array.from({ length: to - from }, (_, at) => ({
+        ...entry,
+        instance: { ...entry.instance, id: `${from + at}` },
+      })),
+    );
+
+  async function churning(peers?: readonly string[]) {
+    const site = await started(peers);
+    const { server, clock, changes, states } = site;
+    /** Of 3,000 instances, all but `count` have deregistered. */
+    const keep = (count: number, registeredMs?: number): void => {
+      const entries = [...listing('ADDED', 0).entries, ...many(0, count, listing('ADDED', 0))];
+      const gone = many(count, 3_000, listing('DELETED', renewedMs + 20_000, registeredMs));
+      server.all = { ...server.all, entries, hash: `UP_${entries.length}_` };
+      server.delta = { ...server.all, entries: [...entries, ...gone] };
+    };
+    keep(20);
+    await clock.advanceAsync(20_000);
+    states.length = 0;
+    const removed = () =>
+      changes.flatMap((change) =>
+        change.removedInstances.map((each) => `${each.instanceId} ${each.proof}`),
+      );
+    return { ...site, keep, removed };
+  }
+
+  it('polls the list, until the delta is short again', async () => {
+    const { server, clock, keep, removed } = await churning();
+    const { delta } = server;
+    keep(19);
+    server.delta = delta;
+    await clock.advanceAsync(500);
+    expect(removed()).toEqual(['19 tombstone']);
+    server.delta = server.all;
+    await clock.advanceAsync(31_000);
+    server.fullReads = 0;
+    await clock.advanceAsync(4_000);
+    expect(server.fullReads).toBe(0);
+  });
+
+  it.each([
+    ['the same', renewedMs, ['19 tombstone'], []],
+    ['an earlier', renewedMs - 1, [], ['unknown']],
+  ])(
+    'what a peer still has is decided by a later delta about %s registration',
+    async (_which, registeredMs, expected, conditions) => {
+      const { server, clock, keep, removed, atPeer, states } = await churning();
+      const { delta, all } = server;
+      atPeer.set('19', all.entries.at(-1)?.instance);
+      keep(19);
+      server.delta = delta;
+      await clock.advanceAsync(1_000);
+      expect(removed()).toEqual([]);
+      keep(19, registeredMs);
+      await clock.advanceAsync(4_000);
+      expect([removed(), states]).toEqual([expected, conditions]);
+    },
+  );
+
+  it('takes the proof from a delta if a peer is silent', async () => {
+    const { clock, keep, removed, atPeer, states } = await churning();
+    atPeer.set('19', 'silent');
+    keep(19);
+    await clock.advanceAsync(2_000);
+    expect([removed(), states]).toEqual([['19 tombstone'], []]);
+  });
+
+  it('waits for the owner of what left in a gap, whatever later deltas show', async () => {
+    const { informer, clock, keep, removed } = await churning();
+    informer.context.answered();
+    informer.context.interrupted();
+    informer.context.answered();
+    keep(19);
+    await clock.advanceAsync(5_000);
+    expect(removed()).toEqual([]);
+  });
+
+  it('keeps to deltas while a silence may explain an absence', () => {
+    const choice = new PollChoice();
+    choice.deltaSize = 3_000;
+    expect(choice.takesList(20, 0)).toBe(true);
+    let nowMs = 60_000;
+    while (!choice.takesList(20, nowMs)) nowMs += 1_000;
+    expect(nowMs).toBeGreaterThan(60_000 + 182_000);
+  });
+
+  it('believes at once that most instances have deregistered', async () => {
+    const { clock, keep, removed, states } = await churning();
+    keep(2);
+    await clock.advanceAsync(500);
+    expect([removed().length, states]).toEqual([18, []]);
+  });
+
+  it('ignores a list that does not match its hash', async () => {
+    const { server, clock, removed, states } = await churning();
+    server.all = { ...server.all, entries: server.all.entries.slice(1) };
+    await clock.advanceAsync(2_000);
+    expect([removed(), states]).toEqual([[], []]);
+  });
+
+  it('keeps to deltas behind a load balancer', async () => {
+    expect((await churning(['peer'])).server.fullReads).toBe(1);
+  });
 });

@@ -24,13 +24,19 @@ import { Cursor } from './cursor.ts';
 import { createLookUp } from './lookup.ts';
 import type { EurekaSettings } from './options.ts';
 import { createOwnRegion } from './own-region.ts';
+import { PollChoice } from './poll-choice.ts';
 import type { ServerMonitor } from './server-monitor.ts';
+import { Unproven } from './unproven.ts';
 import { hashOfAll, keyOf, type EurekaInstance } from './wire.ts';
 
 /** A delta contains the changes of 180 s. After this long without one, everything is read. */
 const deltaReachMs = 150_000;
 /** The hash can stay wrong if a server's lists are from different moments, so repairs are limited. */
 const repairLimit: Step = { share: 0.1, minIntervalMs: 500 };
+/** While polls read the list, deltas prove the removals that another server has not learnt of. */
+const proofStep: Step = { share: 0.1, maxPauseMs: 3_000 };
+/** Without such removals, a delta only has to show whether it is still long. */
+const deltaCheckMs = 30_000;
 /** A renewal doubles the registered lease. */
 const leaseFactor = 2;
 /** The most that the server spends on an answer, and on each instance in it. Any further time is waiting for a busy machine. */
@@ -55,7 +61,11 @@ export function createSource(options: SourceOptions): Source<App> {
   const { cache } = informer;
   const region = createOwnRegion(api, settings.auditMs, clock, logger);
   const cursor = new Cursor();
+  const choice = new PollChoice();
+  const unproven = new Unproven();
+  const isLoadBalanced = (): boolean => settings.addresses.length === 1 && monitor.mayHavePeers;
   let lastReadMs = -Infinity;
+  let lastDeltaMs = -Infinity;
   /** Some servers never have deltas, and a Netflix server has none for five minutes after a start. */
   let noDeltasUntilMs = -Infinity;
   let repairs = 0;
@@ -87,8 +97,15 @@ export function createSource(options: SourceOptions): Source<App> {
     return { ok: true, coverage: 'all' };
   };
 
-  const readDelta = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
+  const fetchDelta: typeof region.delta = async () => {
     const delta = await region.delta();
+    if (delta.ok) choice.deltaSize = delta.value?.entries.length ?? 0;
+    lastDeltaMs = clock.monotonicMs();
+    return delta;
+  };
+
+  const readDelta = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
+    const delta = await fetchDelta();
     if (!delta.ok) return delta;
     if (delta.value === undefined) {
       noDeltasUntilMs = clock.monotonicMs() + settings.auditMs;
@@ -97,29 +114,61 @@ export function createSource(options: SourceOptions): Source<App> {
     }
     answerSize = delta.value.entries.length;
     const { present, deleted } = cursor.advance(delta.value.entries);
-    output.emit({ entries: entriesOf(present, options), deleted });
+    output.emit({ entries: entriesOf(present, options), deleted: unproven.settle(deleted) });
     if (cursor.hash === delta.value.hash) return { ok: true };
     repairs += 1;
     read.requestAll(repairLimit);
     return { ok: true, exhaustive: false };
   };
 
+  const readChanges = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
+    const beganMs = clock.monotonicMs();
+    // Behind a load balancer, each removal without a proof takes 30 lookups.
+    if (!informer.settled || isLoadBalanced()) choice.doubt(beganMs);
+    if (!choice.takesList(cursor.size, beganMs)) return readDelta(read, output);
+    const needsDelta = unproven.needsDelta(beganMs) || beganMs - lastDeltaMs > deltaCheckMs;
+    const delta =
+      needsDelta && read.isDue(proofStep) ? await read.run(proofStep, fetchDelta) : undefined;
+    if (delta?.ok === false) return delta;
+    const listing = await region.list();
+    if (!listing.ok) return listing;
+    const instances = listing.value.entries.map(({ instance }) => instance);
+    const isComplete = hashOfAll(instances) === listing.value.hash;
+    if (!isComplete || !choice.takesList(instances.length, clock.monotonicMs())) {
+      return readDelta(read, output);
+    }
+    answerSize = instances.length;
+    // The two answers may be from different moments, so only the list says what is there.
+    const proofs = delta?.value === undefined ? [] : cursor.advance(delta.value.entries).deleted;
+    cursor.reset(instances);
+    for (const { key, listed } of cache.entries()) {
+      if (listed && !cursor.has(key)) unproven.add(key, clock.monotonicMs());
+    }
+    const deleted = unproven.settle(proofs.filter(({ key }) => unproven.has(key)));
+    output.emit({ entries: entriesOf(instances, options), deleted, complete: true });
+    return { ok: true };
+  };
+
   return {
     async list(read, output) {
       const beganMs = clock.monotonicMs();
+      unproven.prune(cache, beganMs);
       if (informer.afterGap) {
+        unproven.clear();
         region.forget();
         noDeltasUntilMs = -Infinity;
       }
       const needsAll = read.scope === 'all' || beganMs - lastReadMs > deltaReachMs;
-      const result = await (needsAll ? readAll(output) : readDelta(read, output));
+      const result = await (needsAll ? readAll(output) : readChanges(read, output));
       if (result.ok) lastReadMs = beganMs;
       lastTookMs = result.ok ? clock.monotonicMs() - beganMs : 0;
       return result;
     },
     lookUp: createLookUp({
       api,
-      isLoadBalanced: () => settings.addresses.length === 1 && monitor.mayHavePeers,
+      clock,
+      isLoadBalanced,
+      awaitsDelta: (key) => unproven.has(key),
       entryOf: (raw) => entryOf(raw, options),
     }),
     afterRead: (read) => monitor.afterRead(read, cache, cursor.size),
