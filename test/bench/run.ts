@@ -87,6 +87,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./storm/run.ts')).runStormBench(context),
     hasQuick: true,
   },
+  overload: {
+    run: async (context) => (await import('./overload/run.ts')).runOverloadBench(context),
+    hasQuick: false,
+  },
   growth: {
     run: async (context) => (await import('./growth/run.ts')).runGrowthBench(context),
     hasQuick: true,

@@ -4,6 +4,7 @@
 import { every, systemClock, type Clock } from '../../daemon/support/clock.ts';
 import { sortedJson, type FoundInstance, type RegistryContent } from './checker/read-registry.ts';
 import { nativesOf } from './checker/compare.ts';
+import { httpCall } from './checker/http-call.ts';
 
 /** The client name of these applications in the history of a lab. */
 export const applicationAgent = 'application';
@@ -205,18 +206,16 @@ function isRaised(said: unknown, held: unknown): boolean {
 }
 
 async function call(method: string, url: string, body?: object): Promise<unknown> {
-  const response = await fetch(url, {
-    method,
+  const { status, text } = await httpCall(method, url, {
     headers: {
       'content-type': 'application/json',
       'x-domain-name': 'default',
       'x-lab-client': applicationAgent,
     },
     // Very long, because a thousand concurrent calls take a while on a busy machine.
-    signal: AbortSignal.timeout(60_000),
+    limitMs: 60_000,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
-  const text = await response.text();
-  if (response.status !== 200) throw new Error(`${method} ${url}: ${response.status} ${text}`);
+  if (status !== 200) throw new Error(`${method} ${url}: ${status} ${text}`);
   return text === '' ? {} : JSON.parse(text);
 }

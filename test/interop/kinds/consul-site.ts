@@ -1,5 +1,6 @@
 // A site with a real Consul. Its applications register with the agent.
 
+import { httpCall } from '../../support/checker/http-call.ts';
 import { readConsul } from '../../support/checker/read-consul.ts';
 import { startConsul } from '../consul/consul-server.ts';
 import { layLine } from '../eureka/cut-line.ts';
@@ -39,21 +40,18 @@ export async function consulApplications(url: string): Promise<Applications> {
   return {
     natives,
     read: () => readConsul(url),
-    register: (wish) => natives.add(application(url, Config.NodeName, wish)),
+    register: (wish) => natives.add(consulApplication(url, Config.NodeName, wish)),
   };
 }
 
-function application(base: string, node: string, wish: NativeWish): Native {
+export function consulApplication(base: string, node: string, wish: NativeWish): Native {
   const { name, host, port, version, leaseSeconds } = wish;
   const ID = `${name}-${host}-${port}`;
   const call = async (path: string, body?: object): Promise<void> => {
-    const answer = await fetch(`${base}/v1/agent/${path}`, {
-      method: 'PUT',
-      signal: AbortSignal.timeout(10_000),
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    const { status, text } = await httpCall('PUT', `${base}/v1/agent/${path}`, {
+      body: body && JSON.stringify(body),
     });
-    if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`);
-    await answer.arrayBuffer();
+    if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
   };
   // Without a check, an application that crashes passes forever. Consul deregisters after a minute at the earliest.
   const Checks =

@@ -1,5 +1,6 @@
 // A site with a real Eureka. Its applications register like Spring Cloud.
 
+import { httpCall } from '../../support/checker/http-call.ts';
 import { readEureka } from '../../support/checker/read-eureka.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import { startEureka } from '../eureka/eureka-server.ts';
@@ -34,11 +35,11 @@ export function eurekaApplications(url: string, reviving = false, renewMs?: numb
   return {
     natives,
     read: () => readEureka(url),
-    register: (wish) => natives.add(application(url, wish)),
+    register: (wish) => natives.add(eurekaApplication(url, wish)),
   };
 }
 
-function application(base: string, wish: NativeWish): Native {
+export function eurekaApplication(base: string, wish: NativeWish): Native {
   const { name, host, port, version, leaseSeconds = 60, isPlainOnly = false } = wish;
   const app = name.toUpperCase();
   const instanceId = `${host}:${name}:${port}`;
@@ -87,12 +88,10 @@ function application(base: string, wish: NativeWish): Native {
 }
 
 async function call(method: string, url: string, status: number, body?: object): Promise<void> {
-  const answer = await fetch(url, {
-    method,
+  const answer = await httpCall(method, url, {
     headers: { 'content-type': 'application/json' },
-    signal: AbortSignal.timeout(10_000),
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
-  const text = await answer.text();
-  if (answer.status !== status) throw new Error(`${method} ${url}: ${answer.status} ${text}`);
+  if (answer.status !== status)
+    throw new Error(`${method} ${url}: ${answer.status} ${answer.text}`);
 }

@@ -1,5 +1,6 @@
 // A site with a real Nacos. Its applications register with the open API.
 
+import { httpCall } from '../../support/checker/http-call.ts';
 import { readNacos } from '../../support/checker/read-nacos.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import { fastLists, startNacos } from '../nacos/nacos-server.ts';
@@ -34,11 +35,11 @@ export function nacosApplications(url: string, reviving = false, renewMs?: numbe
   return {
     natives,
     read: () => readNacos(url),
-    register: (wish) => natives.add(application(url, wish)),
+    register: (wish) => natives.add(nacosApplication(url, wish)),
   };
 }
 
-function application(base: string, wish: NativeWish): Native {
+export function nacosApplication(base: string, wish: NativeWish): Native {
   const { name, host, port, version, leaseSeconds } = wish;
   const lease =
     leaseSeconds === undefined
@@ -58,14 +59,12 @@ function application(base: string, wish: NativeWish): Native {
     });
   const call = async (method: 'POST' | 'DELETE', body: URLSearchParams): Promise<void> => {
     const url = `${base}/v3/client/ns/instance`;
-    const answer = await fetch(method === 'DELETE' ? `${url}?${body.toString()}` : url, {
-      method,
-      signal: AbortSignal.timeout(10_000),
-      ...(method === 'DELETE' ? {} : { body }),
-    });
-    const text = await answer.text();
+    const headers = { 'content-type': 'application/x-www-form-urlencoded;charset=UTF-8' };
+    const { status, text } = await (method === 'DELETE'
+      ? httpCall(method, `${url}?${body.toString()}`)
+      : httpCall(method, url, { headers, body: body.toString() }));
     const { code } = JSON.parse(text) as { readonly code?: number };
-    if (code !== 0) throw new Error(`${method} ${name}: ${answer.status} ${text}`);
+    if (code !== 0) throw new Error(`${method} ${name}: ${status} ${text}`);
   };
   return {
     found: {

@@ -1,20 +1,25 @@
-// Runs the registries and syncers of a soak until the end of the test, and keeps their logs.
+// Runs the registries and syncers of a soak until the end of the run, and keeps their logs.
 
 import { appendFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import type { Episode } from '../../support/checker/consumers-log.ts';
-import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
-import { runSyncer } from '../../support/run-syncer.ts';
+import { startDaemon, type DaemonOptions, type TestDaemon } from '../../support/daemon.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
 import type { SoakSite } from './sites.ts';
 
-export interface Pool {
-  readonly sites: readonly SoakSite[];
-  readonly daemons: ReadonlyMap<SoakSite, TestDaemon>;
+export interface Run {
+  /** Ends what was started. */
+  readonly stack: AsyncDisposableStack;
   /** The folder for logs. A failure may not happen again, so they are always written. */
   readonly logs: string;
+}
+
+export interface Pool {
+  readonly daemons: ReadonlyMap<SoakSite, TestDaemon>;
+  /** Kills the syncer of a site, and starts it again after `meanwhile`. */
+  kill(site: SoakSite, meanwhile: () => Promise<void>): Promise<void>;
   /** Starts the syncer of a site again, with its data and its gossip address. */
   readonly startSyncer: (site: SoakSite) => Promise<void>;
   /** Appends the new lines in the log of a syncer to the file of its site. */
@@ -23,26 +28,28 @@ export interface Pool {
   keepResults(episodes: readonly Episode[]): Promise<void>;
 }
 
-/** `firstProgram` returns the version with which a site begins. */
-export async function startPool(
-  starts: readonly (() => Promise<SoakSite>)[],
-  firstProgram: (site: SoakSite) => string = () => syncerProgram,
-): Promise<Pool> {
-  const logs = process.env.SOAK_LOGS ?? (await mkdtemp(join(tmpdir(), 'soak-logs-')));
-  const closers: (() => Promise<unknown>)[] = [];
-  onTestFinished(async ({ task }) => {
-    for (const close of closers.reverse()) await close();
-    const keeps = process.env.SOAK_LOGS !== undefined || task.result?.state === 'fail';
-    if (keeps) process.stdout.write(`The logs are in ${logs}.\n`);
-    else await rm(logs, { recursive: true, force: true });
-  }, 120_000);
-  await mkdir(logs, { recursive: true });
+interface Programs extends Pick<DaemonOptions, 'program' | 'wrap'> {
+  /** Returns the version with which a site begins, if that is another one. */
+  readonly firstProgram?: (site: SoakSite) => string;
+}
 
+export async function startSites(
+  { stack, logs }: Run,
+  starts: readonly (() => Promise<SoakSite>)[],
+): Promise<readonly SoakSite[]> {
+  await mkdir(logs, { recursive: true });
   const started = await Promise.allSettled(starts.map((start) => start()));
   const sites = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-  for (const site of sites) closers.push(() => site.close());
+  for (const site of sites) stack.defer(() => site.close());
   for (const one of started) if (one.status === 'rejected') throw one.reason;
+  return sites;
+}
 
+export async function startPool(
+  { stack, logs }: Run,
+  sites: readonly SoakSite[],
+  { program: current = syncerProgram, firstProgram, ...how }: Programs = {},
+): Promise<Pool> {
   const daemons = new Map<SoakSite, TestDaemon>();
   const dataDirs = new Map<SoakSite, string>();
   const keptLines = new WeakMap<TestDaemon, number>();
@@ -54,11 +61,12 @@ export async function startPool(
     const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
     await appendFile(join(logs, `${site.kind}.log`), text);
   };
-  const startSyncer = async (site: SoakSite, program = syncerProgram): Promise<void> => {
+  const startSyncer = async (site: SoakSite, program = current): Promise<void> => {
     const others = [...daemons].filter(([other]) => other !== site).map(([, { gossip }]) => gossip);
     const own = daemons.get(site)?.gossip.split(':')[1];
     await keepLog(site);
     const daemon = await startDaemon({
+      ...how,
       cluster: site.kind,
       registries: site.addresses,
       dataDir: dataDirs.get(site)!,
@@ -72,26 +80,29 @@ export async function startPool(
   };
   for (const site of sites) {
     const dataDir = await mkdtemp(join(tmpdir(), `soak-${site.kind}-`));
-    closers.push(() => rm(dataDir, { recursive: true, force: true }));
+    stack.defer(() => rm(dataDir, { recursive: true, force: true }));
     dataDirs.set(site, dataDir);
-    await startSyncer(site, firstProgram(site));
-    closers.push(async () => {
+    await startSyncer(site, firstProgram?.(site));
+    stack.defer(async () => {
       await daemons.get(site)?.stop();
       await keepLog(site);
     });
   }
 
   return {
-    sites,
     daemons,
-    logs,
+    async kill(site, meanwhile) {
+      await daemons.get(site)?.stop('SIGKILL');
+      await meanwhile();
+      await startSyncer(site);
+    },
     startSyncer,
     keepLog,
     async keepResults(episodes) {
       await writeFile(join(logs, 'episodes.json'), JSON.stringify(episodes, undefined, 1));
       for (const { cluster, dataDir } of daemons.values()) {
         for (const command of ['activity', 'instances', 'diff']) {
-          const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
+          const { out } = await askSyncer(dataDir, [command, '--limit', '1000', '--json']);
           await writeFile(join(logs, `${cluster}-${command}.json`), out);
         }
       }

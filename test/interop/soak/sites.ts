@@ -71,6 +71,16 @@ export const restarting =
     await server.start();
   };
 
+/** Returns the headers that a server of `nacosPair` requires. */
+export async function logInAtNacos(base: string): Promise<Record<string, string>> {
+  const body = new URLSearchParams({ username: 'nacos', password });
+  const { accessToken } = await poll(
+    () => post(`${base}/v3/auth/user/login`, { body }).catch(() => undefined),
+    limitMs,
+  );
+  return { accessToken };
+}
+
 /** Two servers with logins. */
 export async function nacosPair(
   renewMs?: number,
@@ -85,14 +95,7 @@ export async function nacosPair(
       ),
     limitMs,
   );
-  const login = async (): Promise<Record<string, string>> => {
-    const body = new URLSearchParams({ username: 'nacos', password });
-    const { accessToken } = await poll(
-      () => post(`${base}/v3/auth/user/login`, { body }).catch(() => undefined),
-      limitMs,
-    );
-    return { accessToken };
-  };
+  const login = () => logInAtNacos(base);
   const origins = servers.map(({ url }) => new URL(url).origin);
   const lines = await Promise.all([
     layLoginLine(origins, login),

@@ -24,7 +24,7 @@ import {
 import { kubernetesServer } from './kubernetes.ts';
 import { beginLife } from './life.ts';
 import { lineOf, observe } from './observer.ts';
-import { startPool } from './pool.ts';
+import { startPool, startSites } from './pool.ts';
 import {
   consulCluster,
   eurekaPair,
@@ -33,6 +33,7 @@ import {
   zookeeperServer,
   type SoakSite,
 } from './sites.ts';
+import { beginTestRun } from './test-run.ts';
 
 const minutes = Number(process.env.SOAK_MINUTES ?? 10);
 const seed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000);
@@ -91,13 +92,17 @@ it.skipIf(missing.length > 0)(
       recoveryMs: 25_000 * patience,
     });
 
-    const pool = await startPool(
+    const run = await beginTestRun();
+    const sites = await startSites(
+      run,
       Object.entries(starts)
         .filter(([kind]) => only?.includes(kind) ?? true)
         .map(([, start]) => start),
-      ({ kind }) => (upgraded.includes(kind) ? releasedProgram() : syncerProgram),
     );
-    const { sites, daemons, logs, startSyncer, keepLog } = pool;
+    const pool = await startPool(run, sites, {
+      firstProgram: ({ kind }) => (upgraded.includes(kind) ? releasedProgram() : syncerProgram),
+    });
+    const { daemons, startSyncer, keepLog } = pool;
 
     // Refuses a mistyped pattern now, and not minutes later.
     if (wanted !== 'none') anyTrouble();
@@ -107,7 +112,7 @@ it.skipIf(missing.length > 0)(
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
-    const looking = observe(sites, log, logs, ended.signal);
+    const looking = observe(sites, log, run.logs, ended.signal);
     await wait(10_000 * patience);
     for (const site of sites.filter(({ kind }) => upgraded.includes(kind))) {
       await daemons.get(site)!.stop();
@@ -173,11 +178,7 @@ it.skipIf(missing.length > 0)(
       const daemon = daemons.get(site)!;
       const { kind } = site;
       const troubles: Readonly<Record<string, () => Promise<void>>> = {
-        'its syncer was killed': async () => {
-          await daemon.stop('SIGKILL');
-          await wait(2_000);
-          await startSyncer(site);
-        },
+        'its syncer was killed': () => pool.kill(site, () => wait(2_000)),
         'its syncer was restarted': async () => {
           await daemon.stop();
           await startSyncer(site);

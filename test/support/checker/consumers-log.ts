@@ -23,6 +23,10 @@ export interface Episode {
   explainedMs: number;
 }
 
+interface WorstAge extends Pick<Episode, 'reader' | 'address'> {
+  readonly ageMs: number;
+}
+
 export interface ConsumersLog {
   /** Records that an application at `origin` has registered with this address. */
   lives(origin: string, address: string): void;
@@ -41,7 +45,7 @@ export interface ConsumersLog {
   silent(site: string, servers: number, forMs: number): readonly string[];
   readonly episodes: readonly Episode[];
   /** The longest time that an instance was late or dead without a fault, by `registry | kind | origin`. */
-  readonly worstAgesMs: ReadonlyMap<string, number>;
+  readonly worstAges: ReadonlyMap<string, WorstAge>;
   /** Observed instances × seconds. */
   readonly lookedSeconds: number;
 }
@@ -83,7 +87,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   /** The episodes of copies that had gone, and came back. */
   const hasReturned = new WeakSet<Episode>();
   const lastLookMs = new Map<string, number>();
-  const worstAgesMs = new Map<string, number>();
+  const worstAges = new Map<string, WorstAge>();
   let lookedSeconds = 0;
 
   const isExplained = (kind: Episode['kind'], site: string, origin: string): boolean =>
@@ -147,7 +151,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
 
   return {
     episodes,
-    worstAgesMs,
+    worstAges,
     get lookedSeconds() {
       return lookedSeconds;
     },
@@ -192,6 +196,9 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
           continue;
         }
         lookedSeconds += sinceMs / 1_000;
+        // Most instances of a long run were already dead and gone at the last look.
+        const wasDead = life.state === 'dead' && life.sinceMs < nowMs - sinceMs;
+        if (wasDead && !isShown && life.missedBy.has(reader)) continue;
         const key = `${reader} ${address}`;
         const ageMs = nowMs - tookMs - life.sinceMs;
         const settled = ageMs > allowanceMs;
@@ -202,7 +209,8 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         const hasAge = wrong !== undefined && wrong !== 'vanished' && !isBack;
         if (hasAge && !hasReturned.has(open.get(key)!) && !isExplained(wrong, site, life.origin)) {
           const row = `${site} | ${wrong} | ${life.origin}`;
-          worstAgesMs.set(row, Math.max(worstAgesMs.get(row) ?? 0, ageMs));
+          if (ageMs > (worstAges.get(row)?.ageMs ?? 0))
+            worstAges.set(row, { ageMs, reader, address });
         }
         if (isShown) life.missedBy.delete(reader);
         else life.missedBy.add(reader);

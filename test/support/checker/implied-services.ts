@@ -21,6 +21,20 @@ export interface SaidService {
   readonly originCluster: string | undefined;
 }
 
+const noContent = commonContent({});
+let parsed = {
+  text: undefined as string | undefined,
+  content: jsonIn(undefined),
+  common: noContent,
+};
+
+/** Remembers the last description, because all instances of a service repeat it. */
+function parse(text: string | undefined): typeof parsed {
+  if (text === parsed.text) return parsed;
+  const content = jsonIn(text);
+  return (parsed = { text, content, common: commonContent(content) });
+}
+
 /** Returns the service as one of its instances describes it. */
 export function impliedService({
   serviceId,
@@ -28,12 +42,12 @@ export function impliedService({
   content: text,
   originCluster: origin,
 }: SaidService): FoundService {
-  const content = jsonIn(text);
+  const { content, common } = parse(text);
   return {
     serviceId,
     key: keyText(key),
     content: undefined,
-    common: commonContent(content),
+    common,
     properties: {
       ...content.properties,
       ...(origin === undefined ? {} : { 'syncer-origin-cluster': content.from ?? origin }),
@@ -68,7 +82,7 @@ export function serviceSaidBy(
 /** Adds the service of an instance. The first instance with more than the key of the service wins. */
 export function addService(services: Map<string, FoundService>, service: FoundService): void {
   const before = services.get(service.serviceId);
-  if (before === undefined || before.common === commonContent({})) {
+  if (before === undefined || before.common === noContent) {
     services.set(service.serviceId, service);
   }
 }

@@ -21,14 +21,14 @@ const ownKeys = new Set(
   ].map((key) => `syncer-${key}`),
 );
 
-/** Reads all services except Consul's own. */
-export async function readConsul(url: string): Promise<RegistryContent> {
+/** Reads all services whose names begin with `prefix`, except Consul's own. */
+export async function readConsul(url: string, prefix = ''): Promise<RegistryContent> {
   const names = await getJson(`${url}/v1/catalog/services?consistent`, {});
   const services = new Map<string, FoundService>();
   const instances: FoundInstance[] = [];
   const found = new Map<string, Json[]>();
   const left = Object.keys(names)
-    .filter((each) => each !== 'consul')
+    .filter((each) => each !== 'consul' && each.startsWith(prefix))
     .values();
   // On a busy machine, one call after the other would take longer than the delays that are looked for.
   await Promise.all(

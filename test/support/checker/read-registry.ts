@@ -2,6 +2,7 @@
 // product, because it would then share the mistakes of the driver.
 
 import { commonContent, sortedJson } from './common-words.ts';
+import { httpCall } from './http-call.ts';
 
 export { sortedJson } from './common-words.ts';
 
@@ -62,6 +63,8 @@ export async function readRegistry(
     readonly domain?: string;
     readonly project?: string;
     readonly instancesAlone?: boolean;
+    /** Reads only the services whose names begin with this. */
+    readonly prefix?: string;
   } = {},
 ): Promise<RegistryContent> {
   const base = `${url}/v4/${scope.project ?? 'default'}/registry`;
@@ -73,6 +76,7 @@ export async function readRegistry(
   const readService = async (service: Json): Promise<void> => {
     const id: string = service.serviceId;
     if (service.serviceName === 'SERVICECENTER') return;
+    if (!String(service.serviceName).startsWith(scope.prefix ?? '')) return;
     const reading = get(`/microservices/${id}/instances?noCache=1`);
     if (scope.instancesAlone === true) {
       for (const instance of (await reading).instances ?? [])
@@ -147,14 +151,7 @@ export async function getJson(
   let status: number;
   let text: string;
   try {
-    const response = await fetch(url, {
-      // On one machine, compressing takes longer than sending.
-      headers: { 'accept-encoding': 'identity', ...headers },
-      signal: AbortSignal.timeout(10_000),
-    });
-    ({ status } = response);
-    // An incomplete answer counts as no answer.
-    text = await response.text();
+    ({ status, text } = await httpCall('GET', url, { headers }));
   } catch (error) {
     throw new RegistryReadError(0, `${url}: ${String(error)}`);
   }
