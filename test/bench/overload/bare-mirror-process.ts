@@ -7,6 +7,8 @@ import type { SoakSite } from '../../interop/soak/sites.ts';
 import { connect, copyMark, type BareServer } from './bare-servers.ts';
 
 const pauseMs = 400;
+/** With more at a time, a slow server would get ever more repeated writes. */
+const maxWrites = 16;
 /** A server whose list is this much older than that of another one is silent. */
 const silenceMs = 3_000;
 /** The servers of a cluster lose writes. One that a server does not show after this time is repeated there. */
@@ -18,6 +20,7 @@ interface Server extends BareServer {
   /** The services of its natives, by address. */
   natives: ReadonlyMap<string, string>;
   readMs: number;
+  writes: number;
 }
 
 interface Copy {
@@ -42,7 +45,7 @@ const given = JSON.parse(process.argv[2] ?? '') as Pick<SoakSite, 'kind' | 'addr
 const sites: Site[] = [];
 for (const { kind, addresses } of given) {
   const connected = await Promise.all(addresses.map((url) => connect(kind, url)));
-  const servers = connected.map((each) => ({ ...each, natives: new Map(), readMs: 0 }));
+  const servers = connected.map((each) => ({ ...each, natives: new Map(), readMs: 0, writes: 0 }));
   sites.push({ kind, servers, copies: new Map() });
 }
 await Promise.all(sites.flatMap((site) => site.servers.map((server) => follow(site, server))));
@@ -99,12 +102,14 @@ async function write(
   name: string,
   isPresent: boolean,
 ) {
-  if (site.copies.get(address)?.writtenMs === Infinity) return;
+  if (server.writes >= maxWrites || site.copies.get(address)?.writtenMs === Infinity) return;
+  server.writes += 1;
   site.copies.set(address, { name, isPresent, writtenMs: Infinity });
   const [host = '', port = ''] = address.split(':');
   const copy = server.copyOf({ name, host, port: Number(port), properties: copyMark });
   const beganMs = performance.now();
   const error = await (isPresent ? copy.register(copyMark) : copy.remove()).then(() => '', String);
+  server.writes -= 1;
   const writtenMs = performance.now();
   note(site, `${isPresent ? '+' : '-'} ${address} ${Math.round(writtenMs - beganMs)} ms ${error}`);
   // At a cluster, `repair` finds out whether a failed write is still needed.

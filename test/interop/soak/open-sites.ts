@@ -10,9 +10,15 @@ import { eurekaApplications } from '../kinds/eureka-site.ts';
 import { pausing, restarting, type SoakSite } from './sites.ts';
 
 /** Two servers that copy from each other. Applications use the first. */
-export async function openEurekaPair(renewMs: number): Promise<SoakSite> {
+export async function openEurekaPair(
+  renewMs: number,
+  properties: readonly string[],
+): Promise<SoakSite> {
   const start = (port: number, peerPort: number) =>
-    startEureka(fastServer, { port, peers: [`http://localhost:${peerPort}/eureka/`] });
+    startEureka([...fastServer, ...properties], {
+      port,
+      peers: [`http://localhost:${peerPort}/eureka/`],
+    });
   const [one, other] = [await freePort(), await freePort()];
   const servers = await Promise.all([start(one, other), start(other, one)]);
   const applications = eurekaApplications(servers[0].url, true, renewMs);

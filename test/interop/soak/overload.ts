@@ -30,6 +30,9 @@ export const limitMs = 5_000;
 const recoveryMs = 22_000 + limitMs;
 /** As often as the clients of Nacos renew. */
 const renewMs = 5_000;
+/** Nobody reads the servers' logs and metrics of each call. */
+const quietNacos = `--logging.config=${join(import.meta.dirname, 'nacos-logback.xml')}`;
+const noCallMetrics = '--management.observations.enable.all=false';
 const phasesMs = { calm: 25_000, storm: 30_000, outage: 20_000, end: 15_000 };
 
 export const overloadMissing = consulMissing ?? nacosMissing ?? eurekaMissing;
@@ -73,8 +76,8 @@ export async function runOverload(
   run.stack.defer(() => rm(folder, { recursive: true, force: true }));
   const sites = await startSites(run, [
     serviceCenterServer,
-    () => nacosPair(renewMs, accessLogIn(folder)),
-    () => openEurekaPair(renewMs),
+    () => nacosPair(renewMs, [...accessLogIn(folder), quietNacos, noCallMetrics]),
+    () => openEurekaPair(renewMs, [noCallMetrics]),
     openConsul,
   ]);
   const mirror = await options.start(sites);
@@ -148,10 +151,13 @@ export async function runOverload(
     expectReadable();
   };
   const looking = observe(sites, log, run.logs, signal);
-  const living = churns.map((churn) => churn.run(signal));
+  const living = churns.map((churn, index) =>
+    churn.run(signal).catch((error: unknown) => {
+      problems.push(`an application of ${sites[index]!.kind} could not register: ${String(error)}`);
+    }),
+  );
   try {
-    // Applications stop after the last phase, or earlier with an error.
-    await Promise.race([story(), ...living]).finally(() => ended.abort());
+    await story().finally(() => ended.abort());
     await Promise.all([...living, looking]);
   } finally {
     print([...tableOf(log), ...agesTable(log)]);
