@@ -12,6 +12,7 @@ import type { Directory } from './directory/directory.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import type { PoolSettings } from './gossip/pool.ts';
 import { linkProtocol } from './links/handshake.ts';
+import { subscribeProtocol } from './replication/framed/subscribe.ts';
 import { Transport } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
@@ -199,7 +200,7 @@ export function createTransport(
     trust: trustIn(pool, parts.clock, (site, aheadMs) =>
       parts.directory.reportClock(site, aheadMs),
     ),
-    protocols: usesLinks(config) ? [linkProtocol] : [],
+    protocols: usesLinks(config) ? [linkProtocol, subscribeProtocol] : [],
     greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
   };
   const transport = new Transport({ ...parts, closed });

@@ -47,6 +47,7 @@ const replication = await transport.listen(
   { options: serverOptions(defaultLimits) },
 );
 serveReplication(transport, {
+  limits: defaultLimits,
   lookup: { find: () => [], withholds: () => false },
   onSubscribe: () => refused,
   onPush: () => refused,

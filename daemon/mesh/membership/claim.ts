@@ -144,7 +144,8 @@ export class Claim {
 
   #check(pool: ClaimPool): void {
     this.#findRivals();
-    const listed = new Set(this.#higherRanked().map(({ member }) => describeMember(member)));
+    const higher = this.#rivals.size === 0 ? [] : this.#higherRanked();
+    const listed = new Set(higher.map(({ member }) => describeMember(member)));
     for (const [key, rival] of this.#rivals) {
       const isListed = listed.has(key);
       if (rival.seen.answeredMs === undefined) {

@@ -1,5 +1,6 @@
 // How often a stream has heartbeats, and what their absence means. Both ends choose it when the stream opens.
 
+import type { Clock, Timer } from '../../support/clock.ts';
 import type { Tunnel } from '../transport/types.ts';
 import { isLargePool, largePoolGridMs, onGrid, quietGridMs, relativePoolSize } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
@@ -17,6 +18,9 @@ export interface Carrier {
 export function carrierOf(tunnel?: Tunnel): Carrier {
   return tunnel ? { liveness: 'transport', through: tunnel.relays[0] } : { liveness: 'heartbeats' };
 }
+
+/** What repeats on one timer, by the `streams` of each syncer. */
+const sharedRepeats = new WeakMap<() => number, Set<() => void>>();
 
 export class HeartbeatPolicy {
   /** Otherwise the stream is always quiet, and is never closed for silence. */
@@ -70,8 +74,45 @@ export class HeartbeatPolicy {
     return Math.min(3, size - 1) * 2 * quietGridMs;
   }
 
-  /** Returns the time until the importer in a tunnel repeats a heartbeat to itself. In a large pool, all do so together. */
-  repeatMs(nowMs: number): number {
+  /**
+   * Calls `run` whenever the importer in a tunnel repeats a heartbeat to itself. In a large pool, all share one timer,
+   * because hundreds of new timers every two seconds would fill the heap of an idle edge.
+   */
+  repeat(clock: Clock, run: () => void): Timer {
+    let own: Timer | undefined;
+    const arm = (): void => {
+      if (this.#isLargePool) this.#shared(clock).add(run);
+      else {
+        own = clock.after(this.heartbeatMs, () => {
+          arm();
+          run();
+        });
+      }
+    };
+    arm();
+    return {
+      cancel: () => {
+        own?.cancel();
+        sharedRepeats.get(this.#streams)?.delete(run);
+      },
+    };
+  }
+
+  #shared(clock: Clock): Set<() => void> {
+    const known = sharedRepeats.get(this.#streams);
+    if (known !== undefined) return known;
+    const runs = new Set<() => void>();
+    const tick = (): void => {
+      if (runs.size === 0) sharedRepeats.delete(this.#streams);
+      else clock.after(this.#repeatMs(clock.nowMs()), tick);
+      for (const run of runs) run();
+    };
+    clock.after(this.#repeatMs(clock.nowMs()), tick);
+    sharedRepeats.set(this.#streams, runs);
+    return runs;
+  }
+
+  #repeatMs(nowMs: number): number {
     const { heartbeatMs } = this;
     if (!this.#isLargePool) return heartbeatMs;
     // The margin keeps a timer that ends a little early from running twice.

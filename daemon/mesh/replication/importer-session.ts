@@ -253,7 +253,7 @@ export class ImporterSession {
     this.#incoming.resume();
     this.#watch?.cancel();
     if (this.#quiet === undefined) this.#watchSilence();
-    else this.#awaitQuietBeat();
+    else this.#watch = policy.repeat(this.#options.clock, () => this.#onQuietBeat());
     this.#options.successors?.greeted(hello);
     this.#options.onConnected?.(hello);
   }
@@ -324,14 +324,6 @@ export class ImporterSession {
     if (clock.monotonicMs() - refusedMs < limits.refusedForMs) return false;
     this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
     return true;
-  }
-
-  #awaitQuietBeat(): void {
-    const { clock, policy } = this.#options;
-    this.#watch = clock.after(policy.repeatMs(clock.nowMs()), () => {
-      this.#awaitQuietBeat();
-      this.#onQuietBeat();
-    });
   }
 
   /** Does what a heartbeat without changes would cause, because a tunnel is only open while the peer lives. */

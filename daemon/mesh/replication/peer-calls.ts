@@ -4,10 +4,11 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Dialer } from './dialer.ts';
 import type { ExportStreams } from './export-streams.ts';
+import { subscribeFramed, subscribeProtocol } from './framed/subscribe.ts';
 import type { StreamEnd } from './frames.ts';
-import { carrierOf } from './heartbeat-policy.ts';
+import { carrierOf, HeartbeatPolicy } from './heartbeat-policy.ts';
 import { openImport, type ImportStream } from './import-stream.ts';
-import type { ReplicationLimits } from './limits.ts';
+import { isLargePool, type ReplicationLimits } from './limits.ts';
 import { isReachable, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
 
@@ -39,11 +40,12 @@ export interface PeerCallsOptions {
   readonly exports: ExportStreams;
   readonly transport: Transport;
   readonly limits: ReplicationLimits;
+  readonly streams: () => number;
   readonly mayExport: (() => boolean) | undefined;
 }
 
 export function createPeerCalls(options: PeerCallsOptions) {
-  const { cluster, through, peers, exports, transport, limits, mayExport } = options;
+  const { cluster, through, peers, exports, transport, limits, streams, mayExport } = options;
 
   const call = <Result>(
     { cluster: site, tls }: ReplicationPeer,
@@ -89,12 +91,34 @@ export function createPeerCalls(options: PeerCallsOptions) {
     const end = isMirrored ? await followThrough(current, signal) : undefined;
     if (end !== undefined) return end;
     try {
-      return await call(peer, address, (client) => pullOver(current, address, client));
+      const framed = isLargePool(limits, streams())
+        ? await pullFramed(current, address, signal)
+        : undefined;
+      signal.throwIfAborted();
+      // gRPC serves earlier versions, and reports why a site refuses us.
+      return framed ?? (await call(peer, address, (client) => pullOver(current, address, client)));
     } catch (error) {
       const none = { code: 'lost', reason: errorMessage(error) } as const;
-      stream.failed(none);
+      if (!signal.aborted) stream.failed(none);
       return none;
     }
+  };
+
+  const pullFramed = async (
+    { stream, peer, puller }: Peer,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<StreamEnd | undefined> => {
+    const { helloTimeoutMs: timeoutMs } = new HeartbeatPolicy('transport', limits, streams);
+    const [to, protocol] = [{ site: peer.cluster, address }, subscribeProtocol];
+    return transport.inTunnel(to, { protocol, timeoutMs }, async (socket, path) => {
+      signal.throwIfAborted();
+      const end = await subscribeFramed(socket, path, limits, (port) =>
+        openImport(stream, 'pull', address, port, carrierOf(path.tunnel)),
+      );
+      if (path.superseded?.aborted === true) puller.prefer(address);
+      return end;
+    });
   };
 
   const pullOver = async (

@@ -147,7 +147,16 @@ export function createReplication(options: ReplicationOptions): Replication {
     onEnded: (name) => peers.get(name)?.pusher?.resume(),
   });
   const peers = new Map<string, Peer>();
-  const calls = createPeerCalls({ cluster, through, peers, exports, transport, limits, mayExport });
+  const calls = createPeerCalls({
+    cluster,
+    through,
+    peers,
+    exports,
+    transport,
+    limits,
+    streams,
+    mayExport,
+  });
 
   const usual = new HeartbeatPolicy('heartbeats', limits, streams);
   let reviewTimer: Timer | undefined;
@@ -257,6 +266,7 @@ export function createReplication(options: ReplicationOptions): Replication {
   return {
     async start() {
       serveReplication(transport, {
+        limits,
         lookup: options.lookup,
         moveFacts: options.moveFacts,
         consumerNames: options.consumerNames,

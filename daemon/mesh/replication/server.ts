@@ -16,6 +16,7 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Caller } from '../transport/types.ts';
+import { serveFramed, subscribeProtocol } from './framed/subscribe.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
 import {
   decodeExporterFrame,
@@ -33,6 +34,7 @@ import { serveCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
 
 export interface ReplicationServerOptions {
+  readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
   /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
@@ -108,4 +110,7 @@ export function serveReplication(transport: Transport, options: ReplicationServe
     getGossipAddress: getGossipAddress as UntypedHandleCall,
   };
   transport.serve({ members: (server) => server.addService(replicationService, service) });
+  transport.acceptMembers(subscribeProtocol, (socket, caller) =>
+    serveFramed(socket, options.limits, (out) => options.onSubscribe(caller, out)),
+  );
 }

@@ -46,7 +46,7 @@ export interface Pipe {
 }
 
 /** How long the other side has to close a call that we have closed. */
-const closingMs = 1_000;
+export const closingMs = 1_000;
 
 /** Runs a session on a call that the server has accepted. */
 export function serveCall<In, Out>(

@@ -21,7 +21,7 @@ const rarePingOptions = { ...pingOptions, 'grpc.keepalive_time_ms': 300_000 } as
 /** An invitation and a root certificate fit into it many times. */
 const maxUnauthenticatedBytes = 64 * 1024;
 /** How long a shutdown waits for the goodbyes to be sent. */
-const goodbyeMs = 300;
+export const goodbyeMs = 300;
 
 /** Adds services to a server. */
 export interface Services {

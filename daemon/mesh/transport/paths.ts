@@ -1,5 +1,6 @@
 // Chooses between a direct connection and a tunnel for each member, and goes back to the direct one when it works again.
 
+import type { Duplex } from 'node:stream';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import { readAddress } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
@@ -55,7 +56,23 @@ export class Paths {
   }
 
   /** Calls `run` with the best path to a syncer. Rejects at once if there is none. */
-  async use<Result>(endpoint: Endpoint, run: (path: Path) => Promise<Result>): Promise<Result> {
+  use<Result>(endpoint: Endpoint, run: (path: Path) => Promise<Result>): Promise<Result> {
+    return this.useStream(endpoint, async (path, stream) => {
+      if (stream === undefined) return run(path);
+      const local = await forwardLocally(stream);
+      try {
+        return await run({ ...path, address: local.address });
+      } finally {
+        this.#options.clock.after(lingerMs, () => local.close());
+      }
+    });
+  }
+
+  /** Like `use`, but a tunnel is given as a stream, and has no local address. */
+  async useStream<Result>(
+    endpoint: Endpoint,
+    run: (path: Path, stream?: Duplex) => Promise<Result>,
+  ): Promise<Result> {
     const { clock } = this.#options;
     const { address } = endpoint;
     const destination = this.#find(endpoint);
@@ -70,14 +87,9 @@ export class Paths {
       if (route === undefined) return await run({ address, superseded: user.signal });
       const stream = route.open();
       close = () => void stream.destroy();
-      const local = await forwardLocally(stream);
-      close = () => local.close();
-      return await run({
-        address: local.address,
-        tunnel: { address, relays: route.relays },
-        superseded: user.signal,
-        failure: () => stream.failure,
-      });
+      const tunnel = { address, relays: route.relays };
+      const path = { address, tunnel, superseded: user.signal, failure: () => stream.failure };
+      return await run(path, stream);
     } finally {
       if (route !== undefined) clock.after(lingerMs, close);
       destination.users.delete(user);

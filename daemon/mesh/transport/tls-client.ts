@@ -55,9 +55,12 @@ export async function answersDirectly(
   }
 }
 
-export function withHandshakeTimeout(signal?: AbortSignal): AbortSignal {
+export function withHandshakeTimeout(
+  signal?: AbortSignal,
+  timeoutMs = handshakeTimeoutMs,
+): AbortSignal {
   const timeout = new AbortController();
-  const reason = new Error(`no answer within ${handshakeTimeoutMs / 1_000} s`);
-  setTimeout(() => timeout.abort(reason), handshakeTimeoutMs).unref();
+  const reason = new Error(`no answer within ${timeoutMs / 1_000} s`);
+  setTimeout(() => timeout.abort(reason), timeoutMs).unref();
   return signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal;
 }

@@ -15,10 +15,12 @@ import { plainCertificates, poolCertificates, watchCertificates } from './certif
 import type { Certificates, TlsFiles } from './certificates.ts';
 import { Gate, remoteAddressOf, type GateOptions } from './gate.ts';
 import { GrpcServers, type ServerTuning, type Services } from './grpc-servers.ts';
+import { MemberContext } from './member-context.ts';
+import { AcceptedStreams, openMemberStream } from './member-streams.ts';
 import { Paths } from './paths.ts';
-import { answersDirectly, secure } from './tls-client.ts';
+import { answersDirectly, secure, withHandshakeTimeout } from './tls-client.ts';
 import { TunnelServer } from './tunnel-server.ts';
-import type { Caller, Channel, Endpoint, HandOff, Identity, Trust, Tunnel } from './types.ts';
+import type { Caller, Channel, Endpoint, HandOff, Identity, Path, Trust, Tunnel } from './types.ts';
 
 export interface TransportOptions {
   /** Only in a closed pool. */
@@ -59,6 +61,8 @@ export class Transport {
   readonly #listener = createServer({ noDelay: true });
   /** By protocol. The port opens before all handlers are known. */
   readonly #handlers: ReadonlyMap<unknown, PromiseWithResolvers<Handler>>;
+  readonly #memberContext = new MemberContext();
+  readonly #accepted = new AcceptedStreams();
   #gate: Gate | undefined;
   #tunnels: TunnelServer | undefined;
 
@@ -126,6 +130,36 @@ export class Transport {
     slot.resolve(handler);
   }
 
+  /**
+   * Runs a protocol with mutual TLS in a tunnel to one syncer of a site. Returns nothing if the best path is no tunnel, or
+   * if that syncer does not accept it. Rejects without a path, and without an answer in time.
+   */
+  async inTunnel<Result>(
+    to: Endpoint,
+    { protocol, timeoutMs }: { readonly protocol: string; readonly timeoutMs: number },
+    run: (socket: TLSSocket, path: Path) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    const [trust, { site }] = [this.#options.closed?.trust, to];
+    if (trust?.isClosed() !== true) return undefined;
+    return this.paths.useStream(to, async (path, stream) => {
+      if (stream === undefined) return undefined;
+      const secureContext = this.#memberContext.including(site, trust);
+      const signal = withHandshakeTimeout(path.superseded, timeoutMs);
+      const wanted = { site, protocol, secureContext, trust };
+      const socket = await openMemberStream(stream, wanted, signal);
+      path.superseded?.throwIfAborted();
+      return socket && run(socket, path);
+    });
+  }
+
+  /** Answers `inTunnel` of members, if the port offers the protocol. */
+  acceptMembers(protocol: string, handler: (socket: TLSSocket, caller: Caller) => void): void {
+    this.#handlers.get(protocol)?.resolve((socket, identity) => {
+      if (!this.#accepted.take(socket, identity)) return;
+      handler(socket, { ...this.callerAt(remoteAddressOf(socket)), identity });
+    });
+  }
+
   /** Runs gRPC calls to one syncer of a site, on the best path. `tls` is what that site announces. Rejects at once without a path. */
   channel<Result>(
     to: Endpoint & { readonly tls: boolean },
@@ -166,7 +200,7 @@ export class Transport {
     this.#listener.close();
     this.#certificates.close();
     this.#gate?.close();
-    await this.#servers.shutDown();
+    await Promise.all([this.#servers.shutDown(), this.#accepted.shutDown()]);
   }
 
   get trust(): Trust {

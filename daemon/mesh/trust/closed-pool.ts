@@ -33,6 +33,11 @@ import {
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
+/**
+ * OpenSSL's `SSL_OP_DISABLE_TLSEXT_CA_NAMES`. Otherwise a server names all roots in each handshake: among 200 sites that
+ * is 9 KB, which take 100 KB at the caller for as long as it is connected.
+ */
+const withoutCaNames = 0x200;
 
 export interface PoolChange {
   /** What was just learned. */
@@ -176,7 +181,7 @@ export class ClosedPool {
     const { chain, key } = this.certificate;
     const sites = site === undefined ? this.roster.siteNames : [site];
     const ca = sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf));
-    return { minVersion: 'TLSv1.3', cert: chain, key, ca };
+    return { minVersion: 'TLSv1.3', cert: chain, key, ca, secureOptions: withoutCaNames };
   }
 
   get knowledge(): Knowledge {

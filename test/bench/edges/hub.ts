@@ -17,10 +17,12 @@ const settleMs = 60_000;
 const idleSeconds = { full: 40, quick: 8 };
 const samples = { full: 60, quick: 8 };
 
-/** Runs the benchmark. Takes about four minutes. */
+/** Runs the benchmark. The part `idle` leaves out the delays. */
 export async function runHubBench(context: BenchContext): Promise<object> {
   const { signal, say, quick } = context;
-  const edges = sizeOf(context, goalEdges);
+  const parts = context.parts.filter((part) => part !== 'idle');
+  const hasDelays = !context.parts.includes('idle');
+  const edges = sizeOf({ ...context, parts }, goalEdges);
   await using stack = new AsyncDisposableStack();
   const internet = openInternet(stack);
   const start = (membership: Membership, host: Host): Promise<Site> =>
@@ -60,9 +62,10 @@ export async function runHubBench(context: BenchContext): Promise<object> {
     loadOf(directB),
   ]);
 
-  say('measuring delays');
+  if (hasDelays) say('measuring delays');
+  const count = hasDelays ? samples[quick ? 'quick' : 'full'] : 0;
   const [relayed, direct]: [number[], number[]] = [[], []];
-  for (let number = 0; number < (quick ? samples.quick : samples.full); number++) {
+  for (let number = 0; number < count; number++) {
     relayed.push(await delayOf(edgeA, edgeB, number, signal));
     direct.push(await delayOf(directA, directB, number, signal));
   }
@@ -92,8 +95,10 @@ export async function runHubBench(context: BenchContext): Promise<object> {
     connecting,
     hub: { ...hubLoad, rssPeakMb: round(memoryMb(pid).peak), rssWithTwoEdgesMb: round(before.rss) },
     edge: edgeLoad,
-    millisecondsEdgeToEdge: distribution(relayed),
-    millisecondsDirect: distribution(direct),
+    ...(hasDelays && {
+      millisecondsEdgeToEdge: distribution(relayed),
+      millisecondsDirect: distribution(direct),
+    }),
     figures: [
       figure('processor', '% of a core', 3, ({ cores }) => round(cores * 100, 2)),
       figure('memory', 'MB', 220, ({ rssMb }) => rssMb),

@@ -8,7 +8,8 @@ import {
   asTunnelRoute,
   serveTunnel,
 } from '../../../daemon/mesh/links/tunnel-services.ts';
-import { canaryQuietMs } from '../../../daemon/mesh/replication/limits.ts';
+import { subscribeProtocol } from '../../../daemon/mesh/replication/framed/subscribe.ts';
+import { canaryQuietMs, defaultLimits } from '../../../daemon/mesh/replication/limits.ts';
 import { transportOf } from '../../../daemon/mesh/trust/transport.fixture.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { signMember } from '../../../daemon/mesh/links/member-record.ts';
@@ -31,6 +32,8 @@ import { ports, type Membership } from './pool.ts';
 const playedService = 'played';
 /** About the size of a heartbeat, and of its echo, within TLS. */
 const heartbeat = Buffer.alloc(150);
+const joiningAtOnce = 6;
+const realDaemons = 3;
 
 const replications: Replication[] = [];
 /** The ends that were accepted, so a tunnel only counts if the hub has passed it on. */
@@ -42,9 +45,11 @@ process.on('message', (message: PlayedOrder | 'counts') => void answer(message))
 
 async function answer(message: PlayedOrder | 'counts'): Promise<void> {
   if (message !== 'counts') {
-    for (const [index, one] of message.memberships.entries()) {
-      await play(one, index, message.address);
-    }
+    const waiting = message.memberships.entries();
+    const playNext = async (): Promise<void> => {
+      for (const [index, one] of waiting) await play(one, index, message);
+    };
+    await Promise.all(Array.from({ length: joiningAtOnce }, playNext));
   }
   const streams = replications
     .flatMap((replication) => replication.streams())
@@ -52,7 +57,11 @@ async function answer(message: PlayedOrder | 'counts'): Promise<void> {
   process.send?.({ streams, tunnels: tunnels.size, interruptions } satisfies PlayedCounts);
 }
 
-async function play({ content, secret }: Membership, index: number, host: string): Promise<void> {
+async function play(
+  { content, secret }: Membership,
+  index: number,
+  { address: host, memberships }: PlayedOrder,
+): Promise<void> {
   const { site } = content;
   const roster = new Roster(content.founder, content.statements);
   const pool = new ClosedPool(
@@ -60,10 +69,13 @@ async function play({ content, secret }: Membership, index: number, host: string
     clock,
   );
   const source = generateExport(site, index, { services: 1, instancesPerService: 2 });
-  const transport = transportOf(pool);
+  const transport = transportOf(pool, { protocols: [subscribeProtocol] });
+  // It has streams only with the real daemons, but must treat them as in a pool of the whole size.
+  const beatsPerSecond =
+    (defaultLimits.beatsPerSecond * realDaemons) / (memberships.length + realDaemons - 1);
   const { replication } = await startSite(
     { source, sinks: new Map() },
-    { node: site, push: 'never', transport },
+    { node: site, push: 'never', transport, limits: { beatsPerSecond } },
   );
   replications.push(replication);
 
@@ -97,12 +109,15 @@ async function play({ content, secret }: Membership, index: number, host: string
       await transport.connectAt(address, linkProtocol, { signal }),
       signal,
     );
+  // A busy hub may miss the deadline of a handshake.
+  const dialUntilLinked = (attempts = 5): Promise<unknown> =>
+    attempts === 1 ? dial() : dial().catch(() => dialUntilLinked(attempts - 1));
   network.onLink(({ link }) => {
     if (link.state !== 'suspended') return;
     interruptions++;
-    void dial();
+    void dialUntilLinked();
   });
-  await dial();
+  await dialUntilLinked();
 }
 
 /** Like real edges behind different routers, all have the same address. */
