@@ -131,6 +131,8 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
       pool.daemons([other]),
       ({ registry }) => registry,
     ).values()) {
+      // The second daemon of a move restarts when the first one joins.
+      await first!.syncer.untilRunning();
       await admit(syncer, first!.syncer, '--leave-pool');
       for (const replica of replicas) await admit(first!.syncer, replica.syncer, '--leave-pool');
     }

@@ -98,6 +98,11 @@ export class Console {
     return true;
   }
 
+  /** Later checks notice a daemon that stays away. */
+  async untilRunning(): Promise<void> {
+    await within(restartTimeoutMs, async () => (await this.read('getState', {})) !== undefined);
+  }
+
   restart(): Promise<boolean> {
     return this.restartBy(async () => (await this.request('restart', {})) !== undefined);
   }
