@@ -44,6 +44,8 @@ export interface DriverContext<Raw, Data = undefined> {
   readonly lacks: (ref: InstanceRef) => boolean;
   /** Tells the engine that `consumerView` answers differently for copies of this service. */
   readonly consumerViewChanged: (key: ServiceKey) => void;
+  /** No server was replaced, and no connection cut, since this time. Unlike `keptData`, that excuses no mass loss. */
+  readonly withdrawInterruptions: (sinceMs: number) => void;
 }
 
 export interface DriverParts<Raw, Data = undefined> extends Partial<
@@ -111,6 +113,7 @@ export function assembleDriver<Raw, Data = undefined>(
           context.cacheOf(ref).find(ref) === undefined &&
           !context.hasUnreadWrite(ref),
         consumerViewChanged: (key) => engine?.consumerViewChanged?.(key),
+        withdrawInterruptions: (sinceMs): void => informer.withdrawInterruptions(sinceMs),
       });
       return parts.source;
     },

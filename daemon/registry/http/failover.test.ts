@@ -2,7 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../../support/clock.ts';
 import { classifyError } from './call-failure.ts';
 import { exchange } from './exchange.ts';
 import { createFailover } from './failover.ts';
@@ -21,12 +22,14 @@ describe('two addresses of one registry', () => {
   const sockets: Socket[] = [];
   const closing: (() => Promise<void>)[] = [];
   const events: string[] = [];
+  const silences: unknown[] = [];
   afterEach(async () => {
     await Promise.all(closing.splice(0).map((close) => close()));
     for (const child of children.splice(0)) child.kill('SIGKILL');
     for (const socket of sockets.splice(0)) socket.destroy();
     for (const server of servers.splice(0)) server.close().closeAllConnections();
     events.length = 0;
+    silences.length = 0;
   });
 
   const serve = async (answer: RequestListener): Promise<string> => {
@@ -64,7 +67,10 @@ describe('two addresses of one registry', () => {
     });
     closing.push(() => pools.close());
     const failover = createFailover<string>(addresses[0], addresses, (each) => each, {
-      interrupted: (detail) => events.push(detail),
+      interrupted(detail, isSilence = false) {
+        events.push(detail);
+        silences.push(isSilence);
+      },
       answered: () => undefined,
     });
     return async (use: 'read' | 'write', only?: string) => {
@@ -99,6 +105,7 @@ describe('two addresses of one registry', () => {
       expect(write.answer).toMatchObject({ failure: { code: 'unreachable', sent: true } });
       expect((await call('write')).answer).toEqual({ kind: 'ok', from: alive });
       expect(events.filter((event) => event === `from ${dead} to ${alive}`)).toHaveLength(1);
+      expect(silences).toEqual([true, true]);
     },
   );
 
@@ -115,7 +122,7 @@ describe('two addresses of one registry', () => {
   );
 
   it(
-    'does not wait for a frozen one that is asked beside the one in use, and soon not at all',
+    'does not wait for a frozen one that is asked beside the one in use, and asks it again once it is back',
     { tags: 'posix' },
     async () => {
       const [alive, dead] = [await serve((_request, response) => response.end()), await frozen()];
@@ -127,6 +134,12 @@ describe('two addresses of one registry', () => {
       expect(next.answer).toEqual(first.answer);
       expect(next.sentTo).toEqual([]);
       expect(await call('read', alive)).toMatchObject({ answer: { kind: 'ok', from: alive } });
+      // Without the clock, only a probe can end the time in which it is avoided.
+      const nowMs = systemClock.monotonicMs();
+      const clock = vi.spyOn(systemClock, 'monotonicMs').mockReturnValue(nowMs);
+      onTestFinished(() => clock.mockRestore());
+      children[0]?.kill('SIGCONT');
+      await expect.poll(() => call('read', dead)).toMatchObject({ answer: { from: dead } });
       expect(events).toEqual([]);
     },
   );
@@ -142,6 +155,7 @@ describe('two addresses of one registry', () => {
     expect((await call('write')).answer).toMatchObject({ kind: 'refused', status: 502 });
     expect((await call('read')).answer).toEqual({ kind: 'ok', from: other });
     expect((await call('write')).answer).toEqual({ kind: 'ok', from: other });
+    expect(silences).not.toContain(true);
   });
 
   it(

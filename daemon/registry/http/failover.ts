@@ -5,8 +5,8 @@ import { probeHost, watchHost, type HostWatch } from './host-probe.ts';
 import { isAway, type RegistryError } from '../result.ts';
 
 export interface FailoverEvents {
-  /** A connection was refused or cut, or another address answers now. */
-  interrupted(detail: string): void;
+  /** A connection was refused or cut, or another address answers now. `isSilence`: the host has only stopped answering. */
+  interrupted(detail: string, isSilence?: boolean): void;
   /** A read was answered. */
   answered(): void;
 }
@@ -34,10 +34,10 @@ export function createFailover<A extends string | { readonly origin: string }>(
   events: FailoverEvents,
 ): Failover<A> {
   let current = first;
-  const move = (from: A, to: A): void => {
+  const move = (from: A, to: A, isSilence = false): void => {
     if (current !== from || from === to) return;
     current = to;
-    events.interrupted(`from ${nameOf(from)} to ${nameOf(to)}`);
+    events.interrupted(`from ${nameOf(from)} to ${nameOf(to)}`, isSilence);
   };
   const originOf = (address: A): string => (typeof address === 'string' ? address : address.origin);
   const watches = new Map<A, HostWatch>();
@@ -49,7 +49,7 @@ export function createFailover<A extends string | { readonly origin: string }>(
     };
     watches.set(
       address,
-      watchHost(originOf(address), findOther, (next) => move(address, next)),
+      watchHost(originOf(address), findOther, (next) => move(address, next, true)),
     );
   }
 
@@ -72,7 +72,10 @@ export function createFailover<A extends string | { readonly origin: string }>(
         const next: A | undefined = left.has(current) ? current : [...left][0];
         if (next === undefined || !mayAskAnother(use, answer)) {
           if (answer.kind === 'failed') {
-            if (answer.failure.interrupts) events.interrupted(answer.failure.detail);
+            const { interrupts, detail } = answer.failure;
+            const silence = watch?.silence;
+            const isSilence = silence?.kind === 'failed' && silence.failure.detail === detail;
+            if (interrupts) events.interrupted(detail, isSilence);
           } else if (answer.kind === 'refused' && isAway(answer)) {
             // A proxy keeps our connections when the server behind it ends, so this is the only sign of that.
             events.interrupted('a proxy has no server behind it');

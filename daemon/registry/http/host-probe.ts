@@ -4,7 +4,7 @@
 import { request as requestPlain, type RequestOptions } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { errors } from 'undici';
-import { systemClock } from '../../support/clock.ts';
+import { sleep, systemClock } from '../../support/clock.ts';
 import { classifyError } from './call-failure.ts';
 import type { RegistryError } from '../result.ts';
 
@@ -13,7 +13,7 @@ const quietMs = 500;
 /** A host that does not react to a probe for this long is silent. */
 const probeTimeoutMs = 1000;
 /**
- * Calls that do not depend on a silent host avoid it for this long.
+ * Calls that do not depend on a silent host avoid it for this long, unless it answers a probe.
  */
 const avoidMs = 10_000;
 
@@ -44,6 +44,20 @@ export function watchHost<A>(
   let answeredAtMs = 0;
   let last: { readonly atMs: number; readonly result: RegistryError } | undefined;
 
+  /** A host that was only busy is back soon. The pauses let the process end. */
+  const awaitReturn = async (): Promise<void> => {
+    const awaited = last;
+    const isAwaited = (): boolean => last === awaited && isAvoided();
+    while (isAwaited()) {
+      if ((await probeHost(origin)) === 'answers') answeredAtMs = systemClock.monotonicMs();
+      else await sleep(systemClock, quietMs / 2);
+    }
+  };
+  const isAvoided = (): boolean =>
+    last !== undefined &&
+    answeredAtMs <= last.atMs &&
+    systemClock.monotonicMs() - last.atMs < avoidMs;
+
   const watch = async (): Promise<void> => {
     isWatched = true;
     while (waiting.size > 0) {
@@ -61,15 +75,14 @@ export function watchHost<A>(
       const result = { kind: 'failed', failure: classifyError(reason) } as const;
       last = { atMs: systemClock.monotonicMs(), result };
       setImmediate(() => left.forEach((fail) => fail(result)));
+      void awaitReturn();
     }
     isWatched = false;
   };
 
   return {
     get silence() {
-      const sinceMs = last?.atMs ?? -Infinity;
-      const isOver = answeredAtMs > sinceMs || systemClock.monotonicMs() - sinceMs >= avoidMs;
-      return isOver ? undefined : last?.result;
+      return isAvoided() ? last?.result : undefined;
     },
     attend: (send) =>
       new Promise((resolve, reject) => {

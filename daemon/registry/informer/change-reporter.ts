@@ -90,9 +90,13 @@ export class ChangeReporter {
     this.#continuity = interrupted(this.#continuity);
   }
 
+  withdrawInterruptions(sinceMs: number): void {
+    this.#continuity = kept(this.#continuity, sinceMs);
+  }
+
   /** With `keptData`, the gaps since the last call no longer count as interruptions. */
   closeGaps(keptData: boolean): void {
-    if (keptData) this.#continuity = kept(this.#continuity, this.#gapsClosedMs);
+    if (keptData) this.withdrawInterruptions(this.#gapsClosedMs);
     this.#gapsClosedMs = this.#options.clock.monotonicMs();
   }
 

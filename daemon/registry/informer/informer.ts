@@ -127,6 +127,12 @@ export class Informer<Data = undefined> {
     this.#store.reporter.stopWaiting();
   }
 
+  /** See `DriverContext.withdrawInterruptions`. */
+  withdrawInterruptions(sinceMs: number): void {
+    this.#store.reporter.withdrawInterruptions(sinceMs);
+    this.wake();
+  }
+
   /** See `BuiltInFeatures.lastListedMs`. */
   lastListedMs(ref: InstanceRef): number | undefined {
     const missing = this.#store.partitionOf(ref).tracker.cache.find(ref)?.missing;

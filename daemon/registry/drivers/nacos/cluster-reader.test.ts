@@ -40,3 +40,11 @@ it('keeps it for a lease if the server in use stops, and then sees it leave', as
   expect(removed()).toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
   expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));
 });
+
+it('goes on reading while the remaining server is slow to report its state', async () => {
+  const { clock, freeze, register, ids } = await onlyAt(0);
+  freeze(0, 20_000);
+  register('10.0.0.3');
+  await clock.advanceAsync(3_000);
+  expect(ids()).toContain('10.0.0.3:80');
+});

@@ -6,6 +6,7 @@ import type { Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import { isCopy, keyOf } from './codec.ts';
 import type { NacosAddress } from './options.ts';
+import type { Stalls } from './stalls.ts';
 import {
   locationKey,
   type NacosInstance,
@@ -30,19 +31,33 @@ interface Elsewhere {
   readonly instance: NacosInstance;
   readonly sinceMs: number;
   /** Set once its server has failed to answer. Until then, the application has time to register again. */
-  keptUntilMs?: number;
+  keptUntilMs?: number | undefined;
+}
+
+/** Lasts until a read has the server's answer again. */
+interface Absence {
+  /** The last answer before it. */
+  readonly sinceMs: number;
+  /** The longest time between two answers, including those that came too late for their read. */
+  silentMs: number;
+  /** The applications that are kept because of it. */
+  readonly kept: Elsewhere[];
 }
 
 interface Other {
+  readonly address: NacosAddress;
+  answeredMs: number;
+  absence?: Absence | undefined;
   /** By `keyOf`. */
   readonly lists: Map<string, Elsewhere>;
-  /** `away`: nobody waits for it. `asked`: the same, while a call finds out whether it is back. */
+  /** `away`: nobody waits for it. `asked`: the same, until its current call ends. */
   state: 'answers' | 'away' | 'asked';
 }
 
 export interface ClusterReaderOptions {
   readonly api: Pick<NacosApi, 'all' | 'counts' | 'services'>;
   readonly clock: Clock;
+  readonly stalls: Pick<Stalls, 'returned' | 'doubt'>;
   /** Returns the servers of the cluster that are not in use. */
   others(): Promise<readonly NacosAddress[]>;
   /** Called if a service has to be read again within this time. */
@@ -60,6 +75,8 @@ export class ClusterReader {
   readonly #others = new Map<NacosAddress, Other>();
   /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
   readonly #onlyHere = new Map<string, NacosInstance>();
+  /** When the server in use answered the last read. */
+  #answeredMs = -Infinity;
 
   constructor(options: ClusterReaderOptions) {
     this.#options = options;
@@ -74,7 +91,7 @@ export class ClusterReader {
 
   /** Whether every other server has answered its last call. */
   get isComplete(): boolean {
-    return [...this.#others.values()].every(({ state }) => state === 'answers');
+    return [...this.#others.values()].every(({ absence }) => absence === undefined);
   }
 
   all(project: string): Promise<Result<readonly NacosInstance[]>> {
@@ -167,10 +184,14 @@ export class ClusterReader {
     const known = this.#others.get(address);
     if (known !== undefined) return known;
     const sinceMs = this.#options.clock.monotonicMs();
-    const other: Other = { lists: new Map(), state: 'answers' };
-    for (const [key, instance] of this.#onlyHere) {
-      other.lists.set(key, { instance, sinceMs, keptUntilMs: sinceMs + instance.leaseMs });
-    }
+    const other: Other = {
+      address,
+      lists: new Map(),
+      state: 'answers',
+      answeredMs: this.#answeredMs,
+    };
+    for (const [key, instance] of this.#onlyHere) other.lists.set(key, { instance, sinceMs });
+    this.#keepApplications(other);
     this.#onlyHere.clear();
     this.#others.set(address, other);
     return other;
@@ -182,16 +203,22 @@ export class ClusterReader {
     const beganMs = clock.monotonicMs();
     const own = await read();
     if (!own.ok) return { own, others: [] };
-    const limitMs = otherTimeoutMs + 3 * (clock.monotonicMs() - beganMs);
+    const answeredMs = clock.monotonicMs();
+    const limitMs = otherTimeoutMs + 3 * (answeredMs - beganMs);
     const addresses = await this.#options.others();
-    for (const address of this.#others.keys()) {
-      if (!addresses.includes(address)) this.#others.delete(address);
+    for (const [address, { lists }] of this.#others) {
+      if (addresses.includes(address)) continue;
+      this.#others.delete(address);
+      // It is in use now, so only the informer's wait after the failover keeps what it may have lost.
+      if ([...lists.values()].some(({ keptUntilMs }) => keptUntilMs !== undefined))
+        this.#options.stalls.doubt();
     }
     const others = addresses.map(async (address) => {
       const other = this.#otherAt(address);
       const list = await this.#askOther(other, () => read({ address }), limitMs);
       return { lists: other.lists, list };
     });
+    this.#answeredMs = answeredMs;
     return { own, others: await Promise.all(others) };
   }
 
@@ -200,21 +227,44 @@ export class ClusterReader {
     read: Read<T>,
     limitMs: number,
   ): Promise<readonly T[] | undefined> {
-    const { clock } = this.#options;
-    if (other.state === 'away') {
-      other.state = 'asked';
-      void read().then(({ ok }) => (other.state = ok ? 'answers' : 'away'));
-    }
+    const { clock, stalls } = this.#options;
+    if (other.state === 'away') void this.#call(other, read);
     if (other.state !== 'answers') return undefined;
     const late = Promise.withResolvers<undefined>();
     const timer = clock.after(limitMs, () => late.resolve(undefined));
-    const answer = await Promise.race([read(), late.promise]).finally(() => timer.cancel());
-    if (answer?.ok === true) return answer.value;
-    other.state = 'away';
-    for (const each of other.lists.values()) {
-      each.keptUntilMs ??= clock.monotonicMs() + each.instance.leaseMs;
+    const list = await Promise.race([this.#call(other, read), late.promise]).finally(() =>
+      timer.cancel(),
+    );
+    if (list === undefined) this.#keepApplications(other);
+    else if (other.absence !== undefined) {
+      const { sinceMs, silentMs, kept } = other.absence;
+      other.absence = undefined;
+      if (stalls.returned(other.address, sinceMs, silentMs)) {
+        for (const each of kept) each.keptUntilMs = undefined;
+      }
     }
-    return undefined;
+    return list;
+  }
+
+  async #call<T>(other: Other, read: Read<T>): Promise<readonly T[] | undefined> {
+    other.state = 'asked';
+    const answer = await read().finally(() => (other.state = 'away'));
+    if (!answer.ok) return undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    const { absence, answeredMs } = other;
+    if (absence !== undefined) absence.silentMs = Math.max(absence.silentMs, nowMs - answeredMs);
+    other.answeredMs = nowMs;
+    other.state = 'answers';
+    return answer.value;
+  }
+
+  #keepApplications(other: Other): void {
+    other.absence ??= { sinceMs: other.answeredMs, silentMs: 0, kept: [] };
+    for (const each of other.lists.values()) {
+      if (each.keptUntilMs !== undefined) continue;
+      each.keptUntilMs = this.#options.clock.monotonicMs() + each.instance.leaseMs;
+      other.absence.kept.push(each);
+    }
   }
 
   async #reportStray(copy: NacosInstance): Promise<void> {

@@ -61,11 +61,12 @@ export function createDriver(
     environment,
     { ...settings, kind: nacos.kind, placeOf },
     (context) => {
-      const { informer, writer, tools, consumerViewChanged } = context;
+      const { informer, writer, tools, consumerViewChanged, withdrawInterruptions } = context;
       const closing = new AbortController();
       const servers = connectTo(settings, environment, {
         answered: () => informer.answered(),
-        interrupted(detail) {
+        interrupted(detail, isSilence = false) {
+          source.stalls.interrupted(isSilence);
           informer.interrupted(detail);
           // The next poll may be seconds away.
           if (informer.answering) informer.hint();
@@ -91,6 +92,7 @@ export function createDriver(
           persistenceWarnings(settings, () => observations.nativeServices(), converter.unconverted),
         address,
         subscribe,
+        withdrawInterruptions,
         onStray: (copy) => writer.foundElsewhere(refOf(copy), { instance: copy, siblings: [] }),
         // The next renewal tries again.
         onFreed: (copy) =>

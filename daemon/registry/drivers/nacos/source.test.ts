@@ -74,6 +74,7 @@ async function setUp() {
         observations: { listed: () => undefined, afterRead: () => undefined },
         history: { isRemoved: () => false },
         lists: { listed: () => undefined },
+        withdrawInterruptions: () => undefined,
         warnings: () => [],
         onStray: () => Promise.resolve(true),
         subscribe(events) {
@@ -82,6 +83,7 @@ async function setUp() {
           return {
             covers: true,
             excess: 0,
+            followFailover: () => undefined,
             state: '',
             start: idle,
             want: idle,

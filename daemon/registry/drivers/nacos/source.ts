@@ -21,6 +21,7 @@ import type {
 } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
+import { ClusterState } from './cluster-state.ts';
 import { keyOf } from './codec.ts';
 import { DeferredHints } from './deferred-hints.ts';
 import { sameAddress } from './endpoints.ts';
@@ -31,6 +32,7 @@ import type { NacosAddress, NacosSettings } from './options.ts';
 import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
 import type { NacosIds } from './service-id.ts';
 import type { ServiceLists } from './service-lists.ts';
+import { Stalls } from './stalls.ts';
 import { freedCopies, toolEntryOf, toolIn, withoutToolCopies } from './tool-copies.ts';
 import {
   locationKey,
@@ -48,6 +50,8 @@ const polled = { minIntervalMs: 0, fullReadMs: 0 };
 const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
 /** If more services have changed, a full read costs less than reading each. */
 const maxChangedGroups = 32;
+/** A service up to this size costs little more than the request for it. */
+const smallService = 200;
 /** Services without applications are read at most this often, because their changes are our own as a rule. */
 const copiesIntervalMs = 500;
 /** After a push, the other servers of a cluster list the change within this time. */
@@ -66,6 +70,7 @@ export interface SourceOptions {
   warnings(): readonly Reason[];
   /** Returns the server in use. */
   address(): NacosAddress;
+  withdrawInterruptions(sinceMs: number): void;
   subscribe(events: PushEvents): Subscriptions;
   /** Gets a copy that only another server lists. Resolves with false if its service should be read again. */
   onStray(copy: NacosInstance): Promise<boolean>;
@@ -74,12 +79,15 @@ export interface SourceOptions {
 }
 
 export class NacosSource implements Source<Listing> {
+  readonly stalls: Stalls;
   readonly #options: SourceOptions;
   readonly #servers: ClusterReader;
   readonly #subscriptions: Subscriptions;
   /** The cursor: the last counts, and the groups that are known to have changed but were not read yet. */
   #counts: ReadonlyMap<Group, string> | undefined;
   readonly #changed = new Set<Group>();
+  /** Hinted groups that no read has taken yet, and whether a poll may take them. */
+  readonly #hinted = new Map<Group, boolean>();
   readonly #deferred: DeferredHints;
   /** When a service without applications may next be read at once. */
   #copiesDueMs = -Infinity;
@@ -87,21 +95,20 @@ export class NacosSource implements Source<Listing> {
   readonly #nativeAddresses = new Map<Group, ReadonlySet<string>>();
   /** How long the requests of the last read took, and how much of that can have been the server's work. */
   #cost = { costMs: 0, maxCostMs: 0 };
-  #version: string | undefined;
-  #isClustered = false;
-  /** The cluster names each of our addresses as one of its servers, so none is a load balancer. */
-  #isDirect = false;
-  #isStateDue = true;
+  readonly #state: ClusterState;
   /** A service has got its first copy of another tool, or lost its last. */
   #haveToolGroupsChanged = false;
 
   constructor(options: SourceOptions) {
     const { api, informer, clock } = options;
     this.#options = options;
-    this.#deferred = new DeferredHints(clock, (group) => informer.hint(group));
+    this.#state = new ClusterState(api, options.settings.addresses);
+    this.stalls = new Stalls({ ...options, isDirect: () => this.#state.isDirect });
+    this.#deferred = new DeferredHints(clock, (group) => this.#readSoon(group));
     this.#servers = new ClusterReader({
       api,
       clock,
+      stalls: this.stalls,
       others: () => this.#peers(),
       readAgain: (location, withinMs) => this.#deferred.add(locationKey(location), withinMs),
       onStray: (copy) => options.onStray(copy),
@@ -143,8 +150,10 @@ export class NacosSource implements Source<Listing> {
   }
 
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
-  afterRead(_read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
+  afterRead(read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
     this.#options.observations.afterRead();
+    this.#subscriptions.followFailover();
+    if (read.scope === 'all' && this.#servers.isComplete) this.stalls.afterCompleteRead();
     if (!servicesChanged && !this.#haveToolGroupsChanged) return;
     this.#haveToolGroupsChanged = false;
     const natives: Group[] = [];
@@ -172,12 +181,12 @@ export class NacosSource implements Source<Listing> {
   }
 
   status(): SourceStatus {
-    const isSingle = !this.#isClustered && this.#options.settings.addresses.length === 1;
+    const isSingle = !this.#state.isClustered && this.#options.settings.addresses.length === 1;
     return {
       address: this.#options.address().shown,
       lagMs: isSingle ? 0 : replicationLagMs,
       // A server that does not answer may be the one that has listed a new instance.
-      asksEachServer: this.#isDirect && this.#servers.isComplete,
+      asksEachServer: this.#state.isDirect && this.#servers.isComplete,
     };
   }
 
@@ -186,7 +195,7 @@ export class NacosSource implements Source<Listing> {
     let hidden = 0;
     for (const { data } of informer.cache.entries()) if (data.hidden) hidden += 1;
     return {
-      version: this.#version ?? 'unknown',
+      version: this.#state.version ?? 'unknown',
       warnings: this.#options.warnings(),
       findings: {
         namespaces: String(settings.projects.length),
@@ -220,10 +229,9 @@ export class NacosSource implements Source<Listing> {
 
   async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
     const { informer, settings, tools, clock } = this.#options;
-    // The server may have returned with another version.
-    if (informer.afterGap) this.#version = undefined;
-    this.#isStateDue = true;
+    this.#state.beginFullRead(informer.afterGap);
     this.#changed.clear();
+    this.#hinted.clear();
     this.#deferred.take();
     // Counting first makes the next poll find what changes during this read.
     this.#counts = this.#subscriptions.covers ? await this.#count() : undefined;
@@ -251,7 +259,11 @@ export class NacosSource implements Source<Listing> {
     const beganMs = clock.monotonicMs();
     const isPoll = typeof read.scope === 'string';
     this.#cost = { costMs: 0, maxCostMs: 0 };
-    if (!isPoll) for (const group of read.scope) this.#changed.add(group);
+    for (const [group, goesWithPoll] of this.#hinted) {
+      if (isPoll && !goesWithPoll) continue;
+      this.#changed.add(group);
+      this.#hinted.delete(group);
+    }
     const isComplete =
       (!isPoll || (await this.#compareCounts())) && (await this.#readChanged(output));
     this.#cost.costMs = clock.monotonicMs() - beganMs;
@@ -339,14 +351,22 @@ export class NacosSource implements Source<Listing> {
     this.#hint(group);
   }
 
+  /** After slow answers, hinted reads pause for seconds, and no count shows that an application was replaced. */
+  #readSoon(group: Group): void {
+    const { informer } = this.#options;
+    const isSmall = informer.cache.sizeOf(group) <= smallService;
+    this.#hinted.set(group, isSmall && this.#nativeAddressesIn(group).size > 0);
+    informer.hint(group);
+  }
+
   #hint(group: Group): void {
-    const { informer, clock } = this.#options;
+    const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#nativeAddressesIn(group).size > 0) informer.hint(group);
+    if (this.#nativeAddressesIn(group).size > 0) this.#readSoon(group);
     else if (nowMs < this.#copiesDueMs) this.#deferred.add(group, this.#copiesDueMs - nowMs);
     else {
       this.#copiesDueMs = nowMs + copiesIntervalMs;
-      informer.hint(group);
+      this.#readSoon(group);
     }
     // The read may reach a server that does not know the change yet.
     if (this.#isBalanced())
@@ -355,24 +375,8 @@ export class NacosSource implements Source<Listing> {
 
   /** Returns the other servers of the cluster. Those beside a standalone server are other registries. */
   async #peers(): Promise<readonly NacosAddress[]> {
-    // A server that does not report its state is asked once in each full read.
-    if (this.#isStateDue && this.#version === undefined) {
-      this.#isStateDue = false;
-      const state = await this.#options.api.state();
-      this.#version = state?.version;
-      this.#isClustered = state?.isClustered ?? this.#isClustered;
-      this.#isDirect = this.#isClustered && (await this.#areMembers());
-    }
-    return this.#isClustered ? this.#others() : [];
-  }
-
-  async #areMembers(): Promise<boolean> {
-    const { api, settings } = this.#options;
-    const members = await api.members();
-    return (
-      members.ok &&
-      settings.addresses.every(({ origin }) => members.value.includes(new URL(origin).host))
-    );
+    await this.#state.update();
+    return this.#state.isClustered ? this.#others() : [];
   }
 
   #others(): readonly NacosAddress[] {
@@ -382,7 +386,11 @@ export class NacosSource implements Source<Listing> {
 
   /** Whether several servers may answer at the only address. */
   #isBalanced(): boolean {
-    return this.#isClustered && !this.#isDirect && this.#options.settings.addresses.length === 1;
+    return (
+      this.#state.isClustered &&
+      !this.#state.isDirect &&
+      this.#options.settings.addresses.length === 1
+    );
   }
 }
 

@@ -19,6 +19,9 @@ import { locationKey, type Address, type NacosInstance, type ServiceLocation } f
 
 const listDelayMs = 500;
 const callMs = 2;
+/** The HTTP client gives up on a silent host after this time. */
+const silenceMs = 1_500;
+const unavailable = { ok: false, error: { kind: 'refused', status: 503 } } as const;
 
 type Target = ServiceLocation & Address;
 type At = { readonly address?: NacosAddress | undefined } | undefined;
@@ -42,14 +45,23 @@ export function timedCluster(count: number, isDirect = true) {
   let subscribed = new Set<string>();
   let others: 'answer' | 'fail' | 'hang' = 'answer';
   let inUse = 0;
+  let pushing = 0;
+  let listMs = 0;
+  let frozen = { server: 0, untilMs: 0, isNoticed: false };
+  const frozenMs = (server: number): number =>
+    server === frozen.server ? Math.max(0, frozen.untilMs - clock.monotonicMs()) : 0;
 
-  /** Registers an instance, or removes what is at its address. */
-  const write = (target: Target, instance?: NacosInstance): void => {
+  /** Registers an instance, or removes what is at its address. With `only`, no other server learns of that. */
+  const write = (target: Target, instance?: NacosInstance, only?: number): void => {
     const apply = (to: Map<string, NacosInstance>): unknown =>
       instance === undefined ? to.delete(keyOf(target)) : to.set(keyOf(target), instance);
     apply(registered);
-    lists.forEach((list, at) => clock.after(listDelayMs * (at + 1), () => void apply(list)));
-    clock.after(listDelayMs, () => {
+    for (const [at, list] of lists.entries()) {
+      if (at === (only ?? at))
+        clock.after(frozenMs(at) + listDelayMs * (at + 1), () => void apply(list));
+    }
+    if (pushing !== (only ?? pushing)) return;
+    clock.after(frozenMs(pushing) + listDelayMs * (pushing + 1), () => {
       if (subscribed.has(locationKey(target))) push?.changed(target);
     });
   };
@@ -60,20 +72,33 @@ export function timedCluster(count: number, isDirect = true) {
     return { ok: true, value: answer() } as const;
   };
   const read = async <T>(name: string, at: At, answer: () => T) => {
+    const server = serverOf(at);
+    if (name === 'lists' && listMs > 0) await sleep(clock, listMs);
+    if (frozenMs(server) > 0 && !frozen.isNoticed)
+      await sleep(clock, Math.min(silenceMs, frozenMs(server)));
+    if (frozenMs(server) > 0) {
+      frozen.isNoticed = true;
+      if (at?.address !== undefined) return unavailable;
+      inUse = (server + 1) % count;
+      failover?.interrupted('another address answers', true);
+    }
     if (others === 'answer' || at?.address === undefined) return call(name, answer);
     if (others === 'hang') await sleep(clock, requestTimeoutMs.default);
-    return { ok: false, error: { kind: 'refused', status: 503 } } as const;
+    return unavailable;
   };
-  const listAt = (at: At): NacosInstance[] => [
-    ...(lists[at?.address === undefined ? inUse : addresses.indexOf(at.address.origin)]?.values() ??
-      []),
-  ];
+  const serverOf = (at: At): number =>
+    at?.address === undefined ? inUse : addresses.indexOf(at.address.origin);
+  const listAt = (at: At): NacosInstance[] => [...(lists[serverOf(at)]?.values() ?? [])];
   const services = (locations: readonly ServiceLocation[], at?: At) => {
     const keys = new Set(locations.map(locationKey));
     return read('lists', at, () => listAt(at).filter((each) => keys.has(locationKey(each))));
   };
   const api = {
-    state: () => Promise.resolve({ version: '3.1.0', isClustered: count > 1 }),
+    async state() {
+      const waitMs = Math.min(frozenMs(frozen.server), requestTimeoutMs.default);
+      if (waitMs > 0) await sleep(clock, waitMs);
+      return { version: '3.1.0', isClustered: count > 1 };
+    },
     members: () =>
       call('members', () =>
         (isDirect ? addresses : ['http://10.9.9.9:8848']).map((url) => new URL(url).host),
@@ -119,6 +144,7 @@ export function timedCluster(count: number, isDirect = true) {
             excess: 0,
             state: '',
             start: () => undefined,
+            followFailover: () => void (pushing = inUse),
             want: (locations) => void (subscribed = new Set(locations.map(locationKey))),
             stop: () => Promise.resolve(),
           };
@@ -147,6 +173,11 @@ export function timedCluster(count: number, isDirect = true) {
     stopOthers: () => void (others = 'fail'),
     /** The same, but the calls to the others only end with their time limit. */
     freezeOthers: () => void (others = 'hang'),
+    /** Freezes one server. After that, it lists its old content for a moment. */
+    freeze: (server: number, forMs: number) =>
+      void (frozen = { server, untilMs: clock.monotonicMs() + forMs, isNoticed: false }),
+    cutConnections: () => failover?.interrupted('other side closed'),
+    slowLists: (ms: number) => void (listMs = ms),
     /** Stops the first of two servers, so that the driver changes to the second. */
     failOver: () => {
       [inUse, others] = [1, 'fail'];

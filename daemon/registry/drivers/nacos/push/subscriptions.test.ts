@@ -39,6 +39,8 @@ function servingFirst(
 interface Watched {
   readonly subscriptions: Subscriptions;
   readonly reported: string[];
+  /** Lets HTTP calls use this server. */
+  readonly use: (server: FakeNacos) => void;
 }
 
 function subscribeAt(ports: readonly number[], more: object = {}, token?: string): Watched {
@@ -50,13 +52,13 @@ function subscribeAt(ports: readonly number[], more: object = {}, token?: string
     ...more,
   });
   const reported: string[] = [];
-  const [first] = settings.addresses;
+  let [inUse] = settings.addresses;
   const subscriptions = createSubscriptions({
     settings,
     clock: systemClock,
     random: seededRandom(1),
     logger: silentLogger,
-    address: () => first!,
+    address: () => inUse!,
     token: () => Promise.resolve(token),
     events: {
       changed: ({ project, name }) => reported.push(`${project}/${name}`),
@@ -67,7 +69,11 @@ function subscribeAt(ports: readonly number[], more: object = {}, token?: string
   ending.push(() => subscriptions.stop());
   subscriptions.want([orders]);
   subscriptions.start();
-  return { subscriptions, reported };
+  const use = ({ port }: FakeNacos): void => {
+    inUse = settings.addresses[ports.indexOf(port)];
+    subscriptions.followFailover();
+  };
+  return { subscriptions, reported, use };
 }
 
 const typesOf = (messages: readonly Message[]): readonly string[] =>
@@ -135,6 +141,14 @@ describe('a registry that pushes', () => {
     await expect.poll(() => reported).toEqual(['covering', 'lost', 'covering']);
     expect(typesOf(second.requests)).toContain('SubscribeServiceRequest');
     expect(subscriptions.state).toContain(String(second.port - 1));
+  });
+
+  it('is left when HTTP calls leave it, because a frozen server does not end the connection', async () => {
+    const servers = [await server(), await server()] as const;
+    const { subscriptions, reported, use } = subscribeAt(servers.map(({ port }) => port));
+    await expect.poll(() => subscriptions.covers).toBe(true);
+    for (const each of servingFirst(subscriptions, servers)) use(each);
+    await expect.poll(() => reported).toEqual(['covering', 'lost', 'covering']);
   });
 
   it('is used again after an outage, during which the other one was used', async () => {

@@ -40,6 +40,8 @@ export interface Subscriptions {
   start(): void;
   /** Subscribes to these services. If there are too many, the first ones are preferred. */
   want(locations: readonly ServiceLocation[]): void;
+  /** Connects again if HTTP calls have left the connected server. If that is frozen, its silence looks like no change. */
+  followFailover(): void;
   stop(): Promise<void>;
 }
 
@@ -73,6 +75,8 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
   let running: Promise<void> | undefined;
   /** The address of the connected server, for people. */
   let served = '';
+  /** The connected server, once HTTP calls have used it too. */
+  let shared: NacosAddress | undefined;
   let state = 'not connected yet';
 
   /** Logs why there is no push, once for each reason. */
@@ -182,13 +186,15 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
     let next: string | undefined;
     while (!stopped()) {
       const named = settings.addresses.find(({ origin }) => new URL(origin).host === next);
-      const found = await connectToAny(named ?? options.address());
+      const inUse = options.address();
+      const found = await connectToAny(named ?? inUse);
       next = undefined;
       if (found !== undefined) {
         const [opened, address] = found;
         const sinceMs = clock.monotonicMs();
         connection = opened;
         served = address.shown;
+        shared = address === inUse ? address : undefined;
         subscribed.clear();
         void pump();
         const end = await opened.ended;
@@ -223,6 +229,11 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
       excess = locations.length - first.length;
       wanted = new Map(first.map((location) => [locationKey(location), location]));
       void pump();
+    },
+    followFailover() {
+      const inUse = options.address();
+      if (inUse.shown === served) shared = inUse;
+      else if (shared !== undefined) connection?.close('another server is in use');
     },
     async stop() {
       stopping.abort();

@@ -1,0 +1,46 @@
+// What the server in use says about itself and its cluster.
+
+import type { NacosApi } from './api.ts';
+import type { NacosAddress } from './options.ts';
+
+export class ClusterState {
+  version: string | undefined;
+  isClustered = false;
+  /** The cluster names each of our addresses as one of its servers, so none is a load balancer. */
+  isDirect = false;
+  readonly #api: Pick<NacosApi, 'state' | 'members'>;
+  readonly #addresses: readonly NacosAddress[];
+  #isDue = true;
+  #asking: Promise<void> | undefined;
+
+  constructor(api: Pick<NacosApi, 'state' | 'members'>, addresses: readonly NacosAddress[]) {
+    this.#api = api;
+    this.#addresses = addresses;
+  }
+
+  /** A server that does not report its state is asked once in each full read. After a gap, it may have another version. */
+  beginFullRead(isAfterGap: boolean): void {
+    if (isAfterGap) this.version = undefined;
+    this.#isDue = true;
+  }
+
+  /** Asks if that is due. A known cluster is not waited for: it answers late while one of its servers is frozen. */
+  async update(): Promise<void> {
+    if (!this.#isDue || this.version !== undefined) return;
+    this.#isDue = false;
+    this.#asking ??= this.#ask().finally(() => (this.#asking = undefined));
+    if (!this.isClustered) await this.#asking;
+  }
+
+  async #ask(): Promise<void> {
+    const state = await this.#api.state();
+    this.version = state?.version;
+    this.isClustered = state?.isClustered ?? this.isClustered;
+    const members = this.isClustered ? await this.#api.members() : undefined;
+    // No answer, as during a failover, does not turn the addresses into load balancers.
+    if (members?.ok === false && members.error.kind === 'failed') return;
+    this.isDirect =
+      members?.ok === true &&
+      this.#addresses.every(({ origin }) => members.value.includes(new URL(origin).host));
+  }
+}
