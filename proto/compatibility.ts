@@ -124,6 +124,14 @@ export const changes = {
       'zh-CN': '丢失的实例以新 ID 在原地址重新注册后，其旧的同步实例会被移除，无需等待或确认。',
     },
   },
+  'nacos-stalls': {
+    since: '0.3.0',
+    about: {
+      en: 'If a server of a Nacos cluster is silent for less than five seconds, instances that have left meanwhile are removed without waiting for their lease.',
+      'zh-CN':
+        'Nacos 集群中的某台服务器无响应不足五秒时，其间下线的实例会被移除，无需等待其租约到期。',
+    },
+  },
   'desktop-uses-service': {
     since: '0.2.0',
     about: {

@@ -98,6 +98,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'further-addresses': (site) => servicesWhere(site, hasFurtherAddresses),
   // It only matters after a registry has lost data.
   'return-at-address': () => [],
+  'nacos-stalls': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { seededRandom } from '../../../daemon/support/random.ts';
+import { newestLevel } from '../../../proto/compatibility.ts';
 import {
   createConsumersLog,
   tableOf,
@@ -57,7 +58,8 @@ export function startSyncers(
 ): Promise<Mirror> {
   // Ctrl-C does not reach another session.
   const apart = process.platform === 'linux' ? ['setsid', 'setpriv', '--pdeathsig=KILL'] : [];
-  return startPool(run, sites, { program, wrap: (command) => [...apart, ...command] });
+  const env = { SYNCER_COMPATIBILITY: newestLevel };
+  return startPool(run, sites, { program, env, wrap: (command) => [...apart, ...command] });
 }
 
 /** The run has passed if there are no `problems`. `report.log` gets them, all that was said, and the worst ages. */

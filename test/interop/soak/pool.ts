@@ -28,7 +28,7 @@ export interface Pool {
   keepResults(episodes: readonly Episode[]): Promise<void>;
 }
 
-interface Programs extends Pick<DaemonOptions, 'program' | 'wrap'> {
+interface Programs extends Pick<DaemonOptions, 'program' | 'wrap' | 'env'> {
   /** Returns the version with which a site begins, if that is another one. */
   readonly firstProgram?: (site: SoakSite) => string;
 }
@@ -70,7 +70,7 @@ export async function startPool(
       cluster: site.kind,
       registries: site.addresses,
       dataDir: dataDirs.get(site)!,
-      env: site.env,
+      env: { ...how.env, ...site.env },
       flags: site.flags,
       join: others,
       program,

@@ -85,6 +85,7 @@ export function createDriver(
         tools,
         settings,
         clock,
+        compatibility: environment.compatibility,
         observations,
         history,
         lists,

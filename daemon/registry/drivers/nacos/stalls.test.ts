@@ -1,12 +1,13 @@
 // Removals at a cluster whose servers are slow, silent for a moment, or frozen.
 
 import { describe, expect, it } from 'vitest';
+import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { sleep } from '../../../support/clock.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { application, timedCluster } from './timed-cluster.fixture.ts';
 
-async function setUp({ servers = 2, isDirect = true, leaseMs = 20_000 } = {}) {
-  const cluster = timedCluster(servers, isDirect);
+async function setUp({ servers = 2, isDirect = true, leaseMs = 20_000, level = newestLevel } = {}) {
+  const cluster = timedCluster(servers, isDirect, level);
   const { clock, changes, write } = cluster;
   let last = 0;
   const start = (only?: number) => {
@@ -39,6 +40,7 @@ it.each([0, 1])('does not wait for owners after server %i has stalled', async (s
 describe('waits for owners', () => {
   it.each([
     ['if the server had time to restart', { frozenMs: 5_000 }],
+    ['below level 0.3.0', { level: defaultLevel }],
     ['if a lease may have ended', { leaseMs: 8_000 }],
     ['at what may be load balancers', { isDirect: false }],
     ['if connections were cut before the failover', { cutMs: 1_000 }],

@@ -2,6 +2,7 @@
 // half a second, and the second lists it after one. Every call is counted.
 
 import assert from 'node:assert';
+import { newestLevel } from '../../../../proto/compatibility.ts';
 import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
@@ -33,7 +34,7 @@ export function application(name: string, ip: string): NacosInstance {
 }
 
 /** Without `isDirect`, the servers name other addresses than the driver has, as behind load balancers. */
-export function timedCluster(count: number, isDirect = true) {
+export function timedCluster(count: number, isDirect = true, compatibility = newestLevel) {
   const clock = new VirtualClock();
   const addresses = Array.from({ length: count }, (_, at) => `http://127.0.0.1:${8_848 + at}`);
   const registered = new Map<string, NacosInstance>();
@@ -129,6 +130,7 @@ export function timedCluster(count: number, isDirect = true) {
     {},
     {
       ...environment,
+      compatibility,
       errorText: (code) => code,
       registry: { addresses, cluster: 'here', pollMinMs: 40 },
     },
