@@ -5,7 +5,7 @@
 import { serviceKeyText, type Service, type ServiceKey } from '../../model/service.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import { contentIn, contentTextOf, type ServiceContent } from '../codec/service-content.ts';
-import type { WriteResult } from '../driver.ts';
+import type { EnsuredService, WriteResult } from '../driver.ts';
 import { eachLimited } from '../each-limited.ts';
 import { conflict, done, notOurs, serviceGone } from '../write-failure.ts';
 import { stampIn, toFailure } from './attempts.ts';
@@ -81,9 +81,10 @@ export function createImpliedServiceWriter<Raw>(
     serviceId: string,
     signal: AbortSignal,
     work: (members: readonly Raw[]) => WriteResult<T> | Promise<WriteResult<T>>,
+    list = () => services.list(serviceId, signal),
   ): Promise<WriteResult<T>> =>
     lock.run(serviceKeyText(key), async () => {
-      const members = await services.list(serviceId, signal);
+      const members = await list();
       signal.throwIfAborted();
       if (!members.ok) return toFailure(sink, members, `look for service ${serviceId}`);
       return work(members.value);
@@ -116,11 +117,16 @@ export function createImpliedServiceWriter<Raw>(
       const invalid = services.validate?.(service);
       if (invalid !== undefined) return invalid;
       const serviceId = idOf(service);
-      return withMembers(service, serviceId, signal, (members) => {
+      const ensure = (members: readonly Raw[]): WriteResult<EnsuredService> => {
         const created = members.length === 0 && !catalog.has(serviceId);
         if (created) catalog.set(serviceId, { from: originCluster, service });
         return { ok: true, value: { serviceId, created, ours: areCopies(members) } };
-      });
+      };
+      return withMembers(service, serviceId, signal, ensure, async () =>
+        (await services.lacks?.(serviceId, signal)) === true
+          ? { ok: true, value: [] }
+          : services.list(serviceId, signal),
+      );
     },
 
     async updateService(service, originCluster, signal) {

@@ -102,6 +102,8 @@ export interface ImpliedServices<Raw> {
   keyOf(serviceId: string): ServiceKey | undefined;
   /** Returns the registrations of a service, past all caches. One without a stamp makes the service native. */
   list(serviceId: string, signal: AbortSignal): Promise<SinkResult<readonly Raw[]>>;
+  /** A cheaper check that there is no such service yet. It only spares the list before the service is created. */
+  lacks?(serviceId: string, signal: AbortSignal): Promise<boolean>;
   /** Returns true if the copy already carries this content, and need not be rewritten. */
   carries?(raw: Raw, service: CarriedService): boolean;
   /** Resolves when consumers see the rewritten copies. */

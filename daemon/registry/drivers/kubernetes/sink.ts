@@ -164,14 +164,15 @@ function createServices({
     keyOf: (serviceId) => parseServiceId(serviceId)?.key,
     carries: ({ slice }, { text }) => slice !== undefined && decodeSlice(slice)?.content === text,
 
-    async list(serviceId, signal) {
+    // To list the slices of one Service, the server looks at all of them. An import would ask for that all the time.
+    async lacks(serviceId, signal) {
       const { place } = locate(serviceId);
-      // To list the slices of one Service, the server looks at all of them. An import would ask for that all the time.
-      if (informer.current && watches.view.group(objectKey(place)) === undefined) {
-        const found = await client.call('GET', objectPath('services', place), undefined, signal);
-        if (isNotFound(found)) return { ok: true, value: [] };
-      }
-      const group = await getGroup(client, place, signal);
+      if (!informer.current || watches.view.group(objectKey(place)) !== undefined) return false;
+      return isNotFound(await client.call('GET', objectPath('services', place), undefined, signal));
+    },
+
+    async list(serviceId, signal) {
+      const group = await getGroup(client, locate(serviceId).place, signal);
       if (!group.ok) return group;
       const { service, slices } = group.value;
       const members = [...slices.values()]
