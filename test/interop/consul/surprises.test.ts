@@ -389,6 +389,30 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     expect(observed.removed).toEqual([]);
   });
 
+  it('a transaction that changes a watched service and another one is read whole', async () => {
+    const consul = await server();
+    const register = (Service: string, ID: string) =>
+      call(consul.url, 'PUT', '/catalog/register', {
+        Node: 'host',
+        Address: '10.0.0.1',
+        Service: { ID, Service, Port: 80 },
+      });
+    for (const id of ['a1', 'b1', 'b2']) await register(id[0]!, id);
+    const observed = driverAt(consul.url);
+    await observed.untilCondition('answering', limitMs);
+    await register('a', 'a2');
+    await observed.until(() => observed.changes[1], limitMs);
+    const removals = ['a2', 'b2'].map((ID) => ({
+      Service: { Verb: 'delete', Node: 'host', Service: { ID, Service: ID[0] } },
+    }));
+    expect((await call(consul.url, 'PUT', '/txn', removals)).status).toBe(200);
+    await observed.until(() => observed.removed[1], limitMs);
+    expect(observed.removed.map(({ instanceId }) => instanceId).sort()).toEqual([
+      'a2@host',
+      'b2@host',
+    ]);
+  });
+
   it('a removal between our own transactions is found, although no list shows it', async () => {
     const consul = await server();
     const node = { Node: 'host', Address: '10.0.0.1' };

@@ -1,32 +1,32 @@
-// Tells whether anybody else may have changed the catalog. Each write in Consul takes the next index. If our own
-// transactions account for every index since the last search, another search would find only our copies.
-
-/** `undecided`: ours so far, and the answer to the next transaction may be on its way. */
-export type Writers = 'nobody-else' | 'undecided' | 'others';
+// Tells whether the catalog has changes that we do not know. Each write in Consul takes the next index. If our own
+// transactions and the watched services explain every index since the last search, another one would find nothing new.
 
 export class IndexCursor {
-  /** Every change up to this index is ours, or was searched for. */
+  /** Every change up to this index is explained, or was searched for. */
   #index = 0;
-  readonly #own = new Set<number>();
+  readonly #explained = new Set<number>();
 
-  wrote(index: number): void {
-    if (index > this.#index) this.#own.add(index);
+  explain(index: number): void {
+    if (index > this.#index) this.#explained.add(index);
   }
 
   /** Everything is read again, perhaps from a Consul that counts anew. */
   reset(index: number): void {
     this.#index = index;
-    this.#own.clear();
+    this.#explained.clear();
   }
 
-  /** Returns who has written up to this index. After `others`, the caller has to search. */
-  advanceTo(index: number): Writers {
+  /**
+   * Judges the changes up to this index. After `unknown`, the caller has to search. `undecided`: the first ones are
+   * explained, and the answer to our next transaction may be on its way.
+   */
+  advanceTo(index: number): 'explained' | 'undecided' | 'unknown' {
     const from = this.#index;
-    while (this.#own.delete(this.#index + 1)) this.#index += 1;
-    if (this.#index >= index) return 'nobody-else';
+    while (this.#explained.delete(this.#index + 1)) this.#index += 1;
+    if (this.#index >= index) return 'explained';
     if (this.#index > from) return 'undecided';
     this.#index = index;
-    for (const own of this.#own) if (own <= index) this.#own.delete(own);
-    return 'others';
+    for (const each of this.#explained) if (each <= index) this.#explained.delete(each);
+    return 'unknown';
   }
 }

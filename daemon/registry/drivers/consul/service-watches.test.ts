@@ -28,6 +28,7 @@ function setUp() {
     listings: { get: () => ({ index: 7, summary: '', hasNatives: true }) },
     clock,
     random: seededRandom(1),
+    reported: () => undefined,
     sizeOf: () => 2,
   });
   onTestFinished(() => watches.stop());

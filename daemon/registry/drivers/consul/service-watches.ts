@@ -22,6 +22,8 @@ export interface ServiceWatchesOptions {
   readonly clock: Clock;
   readonly random: Random;
   sizeOf(name: string): number;
+  /** A watched service has changed at this index. */
+  reported(index: number): void;
 }
 
 export class ServiceWatches {
@@ -97,6 +99,7 @@ export class ServiceWatches {
         else if (this.#isUnread(name, watch)) {
           informer.notified(blindMs);
           informer.hint(name);
+          this.#options.reported(watch.last?.index ?? 0);
         }
       },
       // The query for all names reports that.

@@ -39,6 +39,8 @@ import { isPlain, type ConsulInstance } from './wire.ts';
 const livenessIntervalMs = 250;
 /** During an import, every write is a hint. Reading the written services must not slow the import down. */
 const maxHintPauseMs = 5_000;
+/** A write to a watched service rarely changes another one too, so the search for that can wait. */
+const lateSearchMs = 1_000;
 
 const serversHidden = permissionError(
   'it no longer lists its own servers, so it hides others, too: set registry.credentials.token',
@@ -77,6 +79,7 @@ export class ConsulSource implements Source<EntryData> {
   /** If the last poll searched: its time without that. A search has its own share, and must not delay the next poll. */
   #maxCostMs: number | undefined;
   #isSearchDeferred = false;
+  #searchAtMs = Infinity;
   #indexResets = 0;
   #interruptions = 0;
   /** In Enterprise, other namespaces never list Consul's own servers. */
@@ -106,6 +109,10 @@ export class ConsulSource implements Source<EntryData> {
           ...options,
           listings: this.#listings,
           sizeOf: (name) => cache.sizeOf(name),
+          reported: (index) => {
+            this.#cursor.explain(index);
+            this.#searchAtMs = Math.min(this.#searchAtMs, clock.monotonicMs() + lateSearchMs);
+          },
         });
     const shared = {
       clock,
@@ -150,7 +157,7 @@ export class ConsulSource implements Source<EntryData> {
 
   /** One of our transactions has taken this index. */
   wrote(index: number): void {
-    this.#cursor.wrote(index);
+    this.#cursor.explain(index);
   }
 
   /** Another Consul may answer from now on. */
@@ -262,14 +269,15 @@ export class ConsulSource implements Source<EntryData> {
     this.#continuity.saw(names.value.index);
     // Instances without an address of their own change with their node.
     const nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
-    const writers = this.#cursor.advanceTo(names.value.index);
-    if (writers === 'others' || nodesIndex !== this.#nodesIndex) {
+    const changes = this.#cursor.advanceTo(names.value.index);
+    if (changes === 'unknown' || nodesIndex !== this.#nodesIndex || beganMs >= this.#searchAtMs) {
+      this.#searchAtMs = Infinity;
       this.#detector.suspect(Math.max(names.value.index, nodesIndex));
     }
     this.#nodesIndex = nodesIndex;
-    if (writers === 'undecided') read.requestPoll();
+    if (changes === 'undecided') read.requestPoll();
 
-    let isExhaustive = writers !== 'undecided';
+    let isExhaustive = changes !== 'undecided' && this.#searchAtMs === Infinity;
     // Our copies are read back as hints, whose share of the time keeps an import fast.
     const readChanged = (found: Iterable<string>) => {
       const { later = [], now = [] } = Object.groupBy(found, (name) =>
