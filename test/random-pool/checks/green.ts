@@ -99,10 +99,13 @@ function againstWhy({ sites }: Model, { found }: View): readonly Contradiction[]
     .map((name) => ({ command: `why ${name}`, detail: 'consumers find no instance that is up' }));
 }
 
-function againstImpact(model: Model, { site, found }: View): readonly Contradiction[] {
+function againstImpact(model: Model, { site, found, conditions }: View): readonly Contradiction[] {
   const up = model.instances.filter((instance) =>
     found.some(({ endpoint, status }) => endpoint === instance.endpoint && status === 'UP'),
   );
+  // An announced absence keeps the copies of a site, with or without the hub.
+  const isAway = (registry: string): boolean =>
+    conditions.some(({ code, subject }) => code === 'peer-away' && subject === registry);
   const hubs = model.sites.filter((one) => isMember(one) && !isEdge(one));
   return model.sites.flatMap((other) => {
     if (other === site || other.movingTo !== undefined) return [];
@@ -113,8 +116,10 @@ function againstImpact(model: Model, { site, found }: View): readonly Contradict
       isMember(site) &&
       hubs.length === 1 &&
       hubs[0] === other;
-    const left = up.filter((one) =>
-      losesAll ? siteOf(model, one.site) === site : one.registry !== other.name,
+    const left = up.filter(
+      (one) =>
+        one.registry !== other.name &&
+        (!losesAll || siteOf(model, one.site) === site || isAway(one.registry)),
     );
     const lost = up.find(({ service }) => !left.some((one) => one.service === service));
     if (lost === undefined) return [];
