@@ -56,7 +56,7 @@ export async function startPicturedPool(
   let registered = 0;
   const register = (site: string, name: string): Promise<string> => {
     const host = `10.${Object.keys(sites).indexOf(site) + 1}.0.${10 + (registered++ % 240)}`;
-    const wish = { name, host, port: 8_080, properties: {} };
+    const wish = { name, host, port: 8_080, isPlainOnly: true, properties: {} };
     return registries.get(site)?.register(wish) ?? Promise.reject(new Error(`no site ${site}`));
   };
   for (const [site, [start, services]] of Object.entries(sites)) {
@@ -82,6 +82,9 @@ rules:
     # Test doubles stay here.
     - { match: { service: lab-* }, action: exclude }
     - { match: { service: payments }, action: include, to: [shanghai, guangzhou] }
+  import:
+    # The applications here find only services of their own app.
+    - { match: {}, action: include, rename: { app: shop } }
 `;
   await writeFile(path.join(home, 'syncer.yaml'), config, { mode: 0o600 });
   const app = closing(
