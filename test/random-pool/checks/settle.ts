@@ -163,6 +163,9 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
       site.isReleased &&
       text.includes('has paused the export') &&
       other?.decisions.some(({ pausedBoth = [] }) => pausedBoth.length > 0) === true;
+    // The last release takes the check for an RPC port, which follows a failed join, for a wrong key.
+    const isAboutProbe =
+      site.isReleased && code === 'pool-key-mismatch' && text.includes('is not encrypted');
     const isAboutCalls =
       code.startsWith('calls-') &&
       other !== undefined &&
@@ -170,7 +173,7 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     // It repeats a condition of the second daemon, which is judged there.
     const isRepeated =
       code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
-    if (!isAboutOutsider && !isAboutPause && !isAboutCalls && !isRepeated)
+    if (!isAboutOutsider && !isAboutPause && !isAboutProbe && !isAboutCalls && !isRepeated)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;
