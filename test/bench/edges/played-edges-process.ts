@@ -11,6 +11,7 @@ import {
 import { subscribeProtocol } from '../../../daemon/mesh/replication/framed/subscribe.ts';
 import { canaryQuietMs, defaultLimits } from '../../../daemon/mesh/replication/limits.ts';
 import { transportOf } from '../../../daemon/mesh/trust/transport.fixture.ts';
+import { eachLimited } from '../../../daemon/registry/each-limited.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { signMember } from '../../../daemon/mesh/links/member-record.ts';
 import { Network, type MemberRoute } from '../../../daemon/mesh/links/network.ts';
@@ -45,11 +46,9 @@ process.on('message', (message: PlayedOrder | 'counts') => void answer(message))
 
 async function answer(message: PlayedOrder | 'counts'): Promise<void> {
   if (message !== 'counts') {
-    const waiting = message.memberships.entries();
-    const playNext = async (): Promise<void> => {
-      for (const [index, one] of waiting) await play(one, index, message);
-    };
-    await Promise.all(Array.from({ length: joiningAtOnce }, playNext));
+    await eachLimited([...message.memberships.entries()], joiningAtOnce, ([index, one]) =>
+      play(one, index, message),
+    );
   }
   const streams = replications
     .flatMap((replication) => replication.streams())
