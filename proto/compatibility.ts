@@ -132,6 +132,14 @@ export const changes = {
         'Nacos 集群中的某台服务器无响应不足五秒时，其间下线的实例会被移除，无需等待其租约到期。',
     },
   },
+  'eureka-list-polls': {
+    since: '0.3.0',
+    about: {
+      en: 'Under heavy churn, changes at a Eureka are read sooner. An instance that expires just after many have left may keep its copies for one more lease.',
+      'zh-CN':
+        '变更非常频繁时，更快读取 Eureka 的变更。紧随大量实例下线之后过期的实例，其同步实例可能多保留一个租约期。',
+    },
+  },
   'desktop-uses-service': {
     since: '0.2.0',
     about: {

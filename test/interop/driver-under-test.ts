@@ -8,6 +8,7 @@ import { runInProcess } from '../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
+import type { Level } from '../../proto/compatibility.ts';
 import { sampleInstance } from '../contract/native-application.ts';
 import { observe, type ObservedDriver } from '../contract/observed-driver.ts';
 
@@ -18,8 +19,14 @@ export function runDriver(
   driver: Parameters<typeof runInProcess>[0],
   options: object,
   memory: RegistryMemory = { known: 0 },
+  compatibility?: Level,
 ): ObservedDriver {
-  const surroundings = { clock: systemClock, random: systemRandom, logger: silentLogger };
+  const surroundings = {
+    clock: systemClock,
+    random: systemRandom,
+    logger: silentLogger,
+    compatibility,
+  };
   const observed = observe(runInProcess(driver)(options, surroundings), memory);
   onTestFinished(() => observed.stop());
   return observed;

@@ -99,6 +99,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   // It only matters after a registry has lost data.
   'return-at-address': () => [],
   'nacos-stalls': () => [],
+  'eureka-list-polls': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { driver as eureka } from '../../../daemon/registry/drivers/eureka/index.ts';
 import { PollChoice } from '../../../daemon/registry/drivers/eureka/poll-choice.ts';
 import { eachLimited } from '../../../daemon/registry/each-limited.ts';
+import { newestLevel, type Level } from '../../../proto/compatibility.ts';
 import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
@@ -27,9 +28,9 @@ async function server(...args: Parameters<typeof startEureka>): Promise<EurekaSe
   return started;
 }
 
-function driverAt(addresses: readonly string[]): ObservedDriver {
+function driverAt(addresses: readonly string[], level?: Level): ObservedDriver {
   const times = { requestTimeoutMs: 5_000, ownersWaitMs: 1_000, auditMs: 500 };
-  return runDriver(eureka, { addresses: [...addresses], ...times });
+  return runDriver(eureka, { addresses: [...addresses], ...times }, undefined, level);
 }
 
 /** Registers an instance like any client, in JSON. */
@@ -317,7 +318,10 @@ describe.skipIf(skipped !== '')(`a driver with several Eurekas${skipped}`, () =>
     await add(peer, '1');
     const takesList = vi.spyOn(PollChoice.prototype, 'takesList');
     onTestFinished(() => takesList.mockRestore());
-    const observed = driverAt(servers.map(({ url }) => url));
+    const observed = driverAt(
+      servers.map(({ url }) => url),
+      newestLevel,
+    );
     await expect.poll(() => takesList, { timeout: cacheLimitMs }).toHaveLastReturnedWith(true);
 
     for (const instanceId of ['0', '1', '2']) {

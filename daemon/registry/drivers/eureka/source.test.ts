@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -32,7 +33,7 @@ function listing(actionType: string, endedMs: number, registeredMs = renewedMs):
 }
 
 /** Reads a server whose lists the test sets, and which finds no single instance. */
-async function started(peers: readonly string[] = []) {
+async function started(peers: readonly string[] = [], compatibility = defaultLevel) {
   const clock = new VirtualClock();
   const logger = silentLogger;
   const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
@@ -64,6 +65,7 @@ async function started(peers: readonly string[] = []) {
         informer: context,
         tools: new ToolFilter({}),
         monitor,
+        compatibility,
         clock,
         logger,
       }),
@@ -137,8 +139,8 @@ describe('with a delta that is much longer than the list', () => {
       })),
     );
 
-  async function churning(peers?: readonly string[]) {
-    const site = await started(peers);
+  async function churning(peers?: readonly string[], level = newestLevel) {
+    const site = await started(peers, level);
     const { server, clock, changes, states } = site;
     /** Of 3,000 instances, all but `count` have deregistered. */
     const keep = (count: number, registeredMs?: number): void => {
@@ -229,6 +231,10 @@ describe('with a delta that is much longer than the list', () => {
     server.all = { ...server.all, entries: server.all.entries.slice(1) };
     await clock.advanceAsync(2_000);
     expect([removed(), states]).toEqual([[], []]);
+  });
+
+  it('keeps to deltas below level 0.3.0', async () => {
+    expect((await churning([], defaultLevel)).server.fullReads).toBe(1);
   });
 
   it('keeps to deltas behind a load balancer', async () => {

@@ -1,6 +1,7 @@
 // Reads a Eureka: `/apps/delta` for changes, and `/apps` for everything. The cursor is the status of each listed
 // instance, because the hash that comes with a delta is made of their counts.
 
+import { hasChange } from '../../../../proto/compatibility.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import type {
@@ -122,6 +123,7 @@ export function createSource(options: SourceOptions): Source<App> {
   };
 
   const readChanges = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
+    if (!hasChange(options.compatibility, 'eureka-list-polls')) return readDelta(read, output);
     const beganMs = clock.monotonicMs();
     // Behind a load balancer, each removal without a proof takes 30 lookups.
     if (!informer.settled || isLoadBalanced()) choice.doubt(beganMs);
