@@ -79,6 +79,25 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
     return [...others, { permissions: 31, scheme: 'auth', id: '' }];
   };
 
+  const withPermissions = async (
+    writes: readonly Write[],
+    folders: Iterable<string>,
+  ): Promise<readonly Write[]> => {
+    const permissions = new Map<string, readonly Acl[]>();
+    for (const folder of folders) {
+      // The name is all that consumers read of a node without data.
+      const isRead = writes.some(
+        (each) => each.kind === 'create' && parentOf(each.path) === folder && each.data.length > 0,
+      );
+      permissions.set(folder, await aclFor(folder, isRead && !isRecord(folder) ? read : 0));
+    }
+    return writes.map((each) =>
+      each.kind === 'create'
+        ? { acl: permissions.get(parentOf(each.path)) ?? openAcl, ...each }
+        : each,
+    );
+  };
+
   const folderAt = async (path: string): Promise<Write> => {
     // Containers disappear when they are empty. Dubbo's folders must stay, because its consumers
     // never notice providers in a folder that was created anew. Old servers have no containers.
@@ -136,21 +155,7 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
       );
       const attempt = async (missing: readonly string[]): Promise<void> => {
         await ensureFolders(missing);
-        const permissions = new Map<string, readonly Acl[]>();
-        for (const folder of folders) {
-          // The name is all that consumers read of a node without data.
-          const isRead = writes.some(
-            (each) =>
-              each.kind === 'create' && parentOf(each.path) === folder && each.data.length > 0,
-          );
-          permissions.set(folder, await aclFor(folder, isRead && !isRecord(folder) ? read : 0));
-        }
-        const permitted = writes.map((each) =>
-          each.kind === 'create'
-            ? { acl: permissions.get(parentOf(each.path)) ?? openAcl, ...each }
-            : each,
-        );
-        await write(permitted);
+        await write(user === undefined ? writes : await withPermissions(writes, folders));
       };
       try {
         const missing = new Set<string>();

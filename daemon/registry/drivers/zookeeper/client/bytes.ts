@@ -3,46 +3,57 @@
 
 /** Writes one message. */
 export class ByteWriter {
-  readonly #parts: Buffer[] = [];
+  #bytes = Buffer.allocUnsafe(128);
   #length = 0;
 
   int(value: number): this {
-    const part = Buffer.allocUnsafe(4);
-    part.writeInt32BE(value);
-    return this.#add(part);
+    this.#length = this.#reserve(4).writeInt32BE(value, this.#length);
+    return this;
   }
+
   long(value: bigint): this {
-    const part = Buffer.allocUnsafe(8);
-    part.writeBigInt64BE(value);
-    return this.#add(part);
+    this.#length = this.#reserve(8).writeBigInt64BE(value, this.#length);
+    return this;
   }
+
   boolean(value: boolean): this {
-    return this.#add(Buffer.from([value ? 1 : 0]));
+    this.#length = this.#reserve(1).writeUInt8(value ? 1 : 0, this.#length);
+    return this;
   }
+
   buffer(value: Uint8Array): this {
-    return this.int(value.length).#add(Buffer.from(value));
+    this.int(value.length).#reserve(value.length).set(value, this.#length);
+    this.#length += value.length;
+    return this;
   }
+
   text(value: string): this {
-    return this.buffer(Buffer.from(value));
+    const length = Buffer.byteLength(value);
+    this.int(length).#reserve(length).write(value, this.#length);
+    this.#length += length;
+    return this;
   }
+
   list<T>(items: readonly T[], write: (item: T) => void): this {
     this.int(items.length);
     for (const item of items) write(item);
     return this;
   }
+
   /** Returns the message to send: its length, the numbers of `head`, and the content. */
   frame(...head: readonly number[]): Buffer {
-    const numbers = Buffer.allocUnsafe(4 + 4 * head.length);
-    [4 * head.length + this.#length, ...head].forEach((value, at) => {
-      numbers.writeInt32BE(value, 4 * at);
-    });
-    return Buffer.concat([numbers, ...this.#parts]);
+    const message = Buffer.allocUnsafe(4 + 4 * head.length + this.#length);
+    let at = message.writeInt32BE(message.length - 4);
+    for (const value of head) at = message.writeInt32BE(value, at);
+    this.#bytes.copy(message, at, 0, this.#length);
+    return message;
   }
 
-  #add(part: Buffer): this {
-    this.#parts.push(part);
-    this.#length += part.length;
-    return this;
+  /** Returns the buffer, with room for `count` more bytes. */
+  #reserve(count: number): Buffer {
+    const needed = this.#length + count;
+    if (needed > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], 2 * needed);
+    return this.#bytes;
   }
 }
 
@@ -59,16 +70,17 @@ export class ByteReader {
     return this.#bytes.length - this.#at;
   }
   int(): number {
-    return this.#take(4).readInt32BE();
+    return this.#bytes.readInt32BE(this.#skip(4));
   }
   long(): bigint {
-    return this.#take(8).readBigInt64BE();
+    return this.#bytes.readBigInt64BE(this.#skip(8));
   }
   boolean(): boolean {
-    return this.#take(1)[0] === 1;
+    return this.#bytes[this.#skip(1)] === 1;
   }
   buffer(): Buffer {
-    return this.#take(Math.max(0, this.int()));
+    const start = this.#skip(Math.max(0, this.int()));
+    return this.#bytes.subarray(start, this.#at);
   }
   text(): string {
     return this.buffer().toString();
@@ -80,11 +92,11 @@ export class ByteReader {
     return Array.from({ length: count }, read);
   }
 
-  #take(length: number): Buffer {
+  /** Returns where the skipped bytes begin. */
+  #skip(length: number): number {
     if (length > this.left) throw new RangeError(`${length} bytes wanted, ${this.left} are left`);
-    const part = this.#bytes.subarray(this.#at, this.#at + length);
     this.#at += length;
-    return part;
+    return this.#at - length;
   }
 }
 

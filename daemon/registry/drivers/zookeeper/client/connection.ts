@@ -15,6 +15,9 @@ import {
   type Session,
 } from './protocol.ts';
 
+/** Reading a tree takes thousands of these, so those of one turn share a packet. A write must not wait: its term may end. */
+const treeReads: ReadonlySet<number> = new Set([operations.getData, operations.getChildren]);
+
 export interface ConnectionConfig {
   readonly server: Server;
   readonly tls: ConnectionOptions | undefined;
@@ -130,7 +133,7 @@ export class Connection {
     const answer = new Promise<Answer>((resolve, reject) => {
       this.#waiting.set(number, { resolve, reject });
     });
-    this.#write(body.frame(number, operation));
+    this.#write(body.frame(number, operation), treeReads.has(operation));
     return answer;
   }
 
@@ -146,9 +149,15 @@ export class Connection {
     this.#options.ended(error);
   }
 
-  #write(bytes: Buffer): void {
+  #write(bytes: Buffer, mayWait = false): void {
+    const socket = this.#socket;
     this.#lastSentMs = performance.now();
-    this.#socket.write(bytes);
+    if (!mayWait) socket.uncork();
+    else if (socket.writableCorked === 0) {
+      socket.cork();
+      setImmediate(() => socket.uncork());
+    }
+    socket.write(bytes);
   }
 
   /** Ends the connection if the server does not answer, and keeps the session alive. */
