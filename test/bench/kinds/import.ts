@@ -1,9 +1,11 @@
 // Benchmark: the first import of a new daemon, from when it is ready. The limit is a bare loader that writes the same copies to another server.
 
+import { setTimeout as wait } from 'node:timers/promises';
 import { eachLimited } from '../../../daemon/registry/each-limited.ts';
 import { poll } from '../../support/poll.ts';
 import { chosenParts, type Bench, type BenchContext, type Figure } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
+import type { MeasuredDaemon } from '../measured-daemon.ts';
 import { perInstance, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
 import { kinds, startTwo } from './kinds.ts';
@@ -19,8 +21,8 @@ import { startSite } from './site.ts';
 
 const instancesPerService = 20;
 const limitMs = 600_000;
-/** A status costs the daemon as much as ten copies. */
-const lookMs = 150;
+/** The pauses between two requests for the status. */
+const lookMs = { min: 50, max: 500 };
 const sizes = ['3000', '30000'];
 /** Registered at both servers before, which warms a JVM. */
 const nativeServices = 500;
@@ -84,8 +86,26 @@ async function importByDaemon(context: BenchContext, registry: Registry, copies:
   await using peer = await startGeneratedPeer({ cluster: 'far', services, instancesPerService });
   await using site = await startSite(context, importingSite, registry, peer.gossip);
   const stop = stopwatch(copies, site.daemon.pid, registry);
-  await site.until(({ peers }) => peers?.peers[0]?.copies === copies, limitMs, lookMs);
+  await untilWritten(site, copies, context.signal);
   return stop();
+}
+
+/** A status costs the daemon as much as ten copies, so each pause is half of the time that seems to be left. */
+async function untilWritten(
+  site: MeasuredDaemon,
+  copies: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const endMs = performance.now() + limitMs;
+  let [written, pauseMs] = [0, lookMs.max];
+  while (written !== copies) {
+    if (performance.now() > endMs) throw new Error(`only ${written} copies after ${limitMs} ms`);
+    await wait(pauseMs, undefined, { signal });
+    const before = written;
+    written = (await site.state()).peers?.peers[0]?.copies ?? 0;
+    const leftMs = (pauseMs * (copies - written)) / Math.max(1, written - before);
+    pauseMs = Math.min(lookMs.max, 2 * pauseMs, Math.max(lookMs.min, leftMs / 2));
+  }
 }
 
 async function loadBare(registry: Registry, { stages, instances }: Load<unknown>) {

@@ -32,9 +32,9 @@ export async function runStormBench(context: BenchContext): Promise<object> {
   const parts = chosenParts(context, ['syncers', 'bare', 'checking']);
   const restarts = context.quick ? eachKind : [...eachKind, 'rolling' as const];
   const syncers = parts.includes('syncers') ? await withSyncers(context, restarts) : undefined;
-  const bare = parts.includes('bare') ? await withBareMirror(context, eachKind) : undefined;
+  const bare = parts.includes('bare') ? await withBareMirror(context, restarts) : undefined;
   const checking = parts.includes('checking')
-    ? await withBareMirror(context, eachKind, true)
+    ? await withBareMirror(context, restarts, true)
     : undefined;
   const limits = { 'bare mirror': bare, 'bare mirror that checks removals': checking };
   const figures = Object.entries(limits).map(([of, limit]) => ({
