@@ -20,7 +20,7 @@ jobs:
     outputs:
       suites: ${{ steps.list.outputs.suites }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/set-up
       - id: list
         run: |
@@ -40,7 +40,7 @@ jobs:
       image: node:24-bookworm
       options: --privileged
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # Some tests run earlier versions from the history.
           fetch-depth: 0
@@ -48,7 +48,7 @@ jobs:
       - uses: ./.github/actions/set-up
         with:
           go: true
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # No package registry has these programs. Without them, their tests are skipped and named.
       - if: vars.PEER_BINARIES_URL != ''
         run: |

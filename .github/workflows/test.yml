@@ -21,11 +21,11 @@ jobs:
       # Tests that need these programs are skipped by name here. .ci/run installs them.
       TEST_MAY_LACK: etcd,openssl,chromium,faketime,servicecenter
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # Some tests run earlier versions from the history.
           fetch-depth: 0
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
       # The README's command, in each system's own shell.
@@ -41,7 +41,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/set-up
         with:
           go: true
