@@ -11,6 +11,7 @@ import { systemLibraries } from '../system-libraries.ts';
 import type { PackageTarget } from '../target.ts';
 import type { HeadlessInput } from './input.ts';
 import { controlFiles, unpackDebianPackages } from './debian-packages.ts';
+import { linkLoader } from './loader.ts';
 
 /** The user id. Kubernetes needs a number to check that it is not root. */
 const user = 10001;
@@ -73,6 +74,7 @@ async function writeArchitecture(
   const architecture = debianName(target);
   const system = path.join(stage, 'system');
   await unpackDebianPackages(systemLibraries, architecture, system);
+  await linkLoader(system, target.processor);
   await writeSystemFiles(system);
 
   const program = path.join(stage, 'program');

@@ -50,7 +50,7 @@ exec chroot --userspec="$user" "$root" "$@"`;
 /** Why no image can be started here, `undefined` where one can. */
 export function whyNoContainer(): string | undefined {
   if (process.platform !== 'linux') return 'a container is started on Linux alone';
-  return process.getuid?.() === 0 ? undefined : 'a container is started here by root alone';
+  return process.getuid?.() === 0 ? undefined : 'it was not started, because that needs root';
 }
 
 /**
