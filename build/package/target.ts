@@ -50,3 +50,9 @@ export function programName(name: string, { platform }: PackageTarget): string {
 export function targetName({ platform, processor }: PackageTarget): string {
   return `${platform}-${processor}`;
 }
+
+/** Returns why programs for `target` cannot be started here, or `undefined`. */
+export function whyNotHere(target: PackageTarget): string | undefined {
+  const name = targetName(target);
+  return name === targetName(thisMachine()) ? undefined : `${name} does not run on this machine`;
+}

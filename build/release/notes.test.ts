@@ -29,6 +29,12 @@ it('takes the section of the version, whatever the line endings', () => {
   expect(releaseNotes('v1.2.1', '1.2.1', changelog.replaceAll('\n', '\r\n'))).toBe(notes);
 });
 
+it('gives a prerelease its own notes, or else those of the version to come', () => {
+  const both = `${changelog}\n## 1.3.0-rc.1\n\nFirst try.\n`;
+  expect(releaseNotes('v1.3.0-rc.1', '1.3.0-rc.1', both)).toBe('First try.\n');
+  expect(releaseNotes('v1.3.0-rc.2', '1.3.0-rc.2', both)).toBe('Next.\n');
+});
+
 it.each([
   ['v1.2.10', '1.2.1', 'the tag is v1.2.10, but package.json has version 1.2.1'],
   ['1.2.1', '1.2.1', 'Tag v1.2.1'],
@@ -49,8 +55,8 @@ it('finds the three parts for this version and every earlier one in our changelo
   const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
   const ours = read('CHANGELOG.md').replace(' (unreleased)', '');
   const versions = ours.match(/(?<=^## )\S+/gm) ?? [];
-  expect(versions).toContain((JSON.parse(read('package.json')) as { version: string }).version);
-  for (const version of versions) {
+  const current = (JSON.parse(read('package.json')) as { version: string }).version;
+  for (const version of [current, ...versions]) {
     const parts = releaseNotes(`v${version}`, version, ours).match(/(?<=^### ).*/gm);
     expect(parts, version).toEqual(['Added', 'Changed', 'Action required']);
   }

@@ -8,11 +8,15 @@ export function releaseNotes(tag: string, version: string, changelog: string): s
     );
   }
   const sections = changelog.replaceAll('\r\n', '\n').split(/^## /m).slice(1);
-  const section = sections.find((text) => text.split(/\s/, 1)[0] === version) ?? '';
+  const sectionOf = (name: string): string | undefined =>
+    sections.find((text) => text.split(/\s/, 1)[0] === name);
+  // A prerelease without notes of its own has those of the version to come, which is still unreleased.
+  const final = version.replace(/-.*/, '');
+  const section = sectionOf(version) ?? sectionOf(final) ?? '';
   const [heading = '', ...lines] = section.split('\n');
   const notes = lines.join('\n').trim();
   if (notes === '') throw new Error(`CHANGELOG.md has no notes below "## ${version}". Write them`);
-  if (/unreleased/i.test(heading)) {
+  if (version === final && /unreleased/i.test(heading)) {
     throw new Error(`CHANGELOG.md says "## ${heading}". Replace "unreleased" with the date`);
   }
   return `${notes}\n`;

@@ -152,6 +152,17 @@ describeShell('updates', () => {
     expect(feed.requests.filter((name) => !name.startsWith('/syncer/mirror/latest'))).toEqual([]);
   });
 
+  it('offers a prerelease its final version, and no earlier one', async () => {
+    feed.publish('1.0.0', Buffer.from('package'));
+    shell = await startShell(stage.screen, { ...idle, main: await build('1.1.0-rc.1', feed.url) });
+    const page = await openUpdates(shell);
+    await page.getByText('Version 1.1.0-rc.1 is up to date').waitFor();
+    feed.publish('1.1.0', Buffer.from('package'));
+    await shell.call('desktop', 'update', { step: 'check' });
+    await page.getByText('Version 1.1.0 is available').waitFor();
+    expect(feed.requests.filter((name) => !name.startsWith('/syncer/latest'))).toEqual([]);
+  });
+
   it('installs nothing that is damaged, cut off, or changed after the download', async () => {
     const running = await startAppImage({
       settings: usedSettings,

@@ -1,13 +1,14 @@
 // What a Debian package does on a machine: its scripts run here with an invented systemctl, below a folder that stands
 // for `/`. The rights of packed files.
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packFolder } from '../../build/package/headless/image.ts';
+import { debianVersion } from '../../build/package/linux/configuration.ts';
 import { writeDebScripts } from '../../build/package/linux/deb-scripts.ts';
 import { servicePaths } from '../../proto/service/paths.ts';
 import { root } from './bundles.ts';
@@ -128,6 +129,17 @@ esac
     await write('bin/rm', '#!/bin/sh\nexit 1\n', 0o755);
     await run('after-remove', 'purge');
   });
+});
+
+it.for([
+  ['0.2.0', '0.3.0-rc.1'],
+  ['0.3.0-rc.2', '0.3.0-rc.10'],
+  ['0.3.0-rc.1', '0.3.0'],
+  ['0.3.0-rc-1', '0.3.0'],
+] as const)('lets dpkg upgrade from %s to %s', ([from, to], context) => {
+  context.skip(!existsSync('/usr/bin/dpkg'), 'dpkg is not installed');
+  const question = ['--compare-versions', debianVersion(from), 'lt', debianVersion(to)];
+  expect(spawnSync('dpkg', question).status).toBe(0);
 });
 
 describe('the unit', async () => {

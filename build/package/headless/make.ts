@@ -4,7 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createTranslator } from '../../../proto/text/translate.ts';
-import { desktopPackage, headlessPackage, insteadOf } from '../linux/configuration.ts';
+import {
+  debianVersion,
+  desktopPackage,
+  headlessPackage,
+  insteadOf,
+} from '../linux/configuration.ts';
 import { writeDebScripts } from '../linux/deb-scripts.ts';
 import { writeLinuxRoot } from '../linux/root.ts';
 import { publisherFrom } from '../publisher.ts';
@@ -51,7 +56,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
   const t = createTranslator('en');
   const fields: Readonly<Record<string, string>> = {
     name: headlessPackage,
-    version,
+    version: debianVersion(version),
     architecture,
     maintainer: `${publisher.name} <${publisher.email}>`,
     url: publisher.homepage,

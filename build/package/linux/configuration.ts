@@ -9,6 +9,11 @@ import { libraryDepends } from '../system-libraries.ts';
 export const desktopPackage = 'servicecenter-syncer';
 export const headlessPackage = 'servicecenter-syncer-headless';
 
+/** dpkg sorts 1.0.0~rc.1 before 1.0.0, but 1.0.0-rc.1 after it. electron-builder converts in the same way. */
+export function debianVersion(version: string): string {
+  return version.replaceAll('-', '~');
+}
+
 /** Returns arguments for fpm that make a package replace `other`. */
 export function insteadOf(other: string): readonly string[] {
   return ['--conflicts', other, '--replaces', other];

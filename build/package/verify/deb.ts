@@ -7,7 +7,8 @@ import { lstat, mkdir, mkdtemp, readFile, readlink, rm, stat, writeFile } from '
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { targetName, thisMachine, type PackageTarget } from '../target.ts';
+import { debianVersion } from '../linux/configuration.ts';
+import { whyNotHere, type PackageTarget } from '../target.ts';
 import { checkCluster } from './cluster.ts';
 import { checkCommandLine, checkDemo } from './command-line.ts';
 
@@ -47,13 +48,13 @@ export async function unpackDeb(file: string, root: string): Promise<void> {
   await run('dpkg-deb', ['-R', file, root], { timeout: commandTimeoutMs });
 }
 
-/** Unpacks `file` into a temporary folder and checks it. Throws with all problems. */
-export async function checkDebFile(file: string, version: string): Promise<void> {
+/** Unpacks `file` into a temporary folder and checks it with `checkDeb`. */
+export async function checkDebFile(file: string, version: string): Promise<readonly string[]> {
   const folder = await mkdtemp(path.join(tmpdir(), 'syncer-deb-'));
   try {
     const root = path.join(folder, 'root');
     await unpackDeb(file, root);
-    await checkDeb(root, version);
+    return await checkDeb(root, version);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -62,12 +63,12 @@ export async function checkDebFile(file: string, version: string): Promise<void>
 /** The whole of a package without a desktop, in bytes; people fetch it to many machines. */
 const largestHeadless = 80e6;
 
-/** Looks at a package without a desktop, and starts it where it runs on this machine. Throws what is wrong. */
+/** Checks and starts a package without a desktop. Throws what is wrong; returns why it was not started. */
 export async function checkHeadlessDeb(
   file: string,
   target: PackageTarget,
   version: string,
-): Promise<void> {
+): Promise<readonly string[]> {
   const { size } = await stat(file);
   if (size > largestHeadless) throw new Error(`it has ${Math.ceil(size / 1e6)} MB`);
   const folder = await mkdtemp(path.join(tmpdir(), 'syncer-deb-'));
@@ -77,12 +78,18 @@ export async function checkHeadlessDeb(
     const missing = [...headless, 'usr/lib/servicecenter-syncer/etcd/etcd'].filter(
       (name) => !existsSync(path.join(root, name)),
     );
-    if (missing.length > 0) throw new Error(`${missing.join(', ')} is missing`);
-    if (targetName(target) !== targetName(thisMachine())) return;
+    const problems = [
+      ...missing.map((name) => `${name} is missing`),
+      ...(await versionProblems(root, version)),
+    ];
+    if (problems.length > 0) throw new Error(problems.join('; '));
+    const foreign = whyNotHere(target);
+    if (foreign !== undefined) return [foreign];
     const resources = path.join(root, 'usr/lib/servicecenter-syncer');
     await checkCommandLine(resources, target, version);
     await checkDemo(resources, target);
     await checkCluster(resources, target);
+    return [];
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -101,8 +108,7 @@ export async function checkDeb(root: string, version: string): Promise<readonly 
     if (target !== `/${debApplication}/${place}`) problems.push(`${link} leads to '${target}'`);
     if (!existsSync(path.join(root, debApplication, place))) problems.push(`${place} is missing`);
   }
-  const control = await readFile(path.join(root, 'DEBIAN/control'), 'utf8');
-  if (!control.includes(`\nVersion: ${version}\n`)) problems.push('control has another version');
+  problems.push(...(await versionProblems(root, version)));
   const settings = await readFile(path.join(root, 'DEBIAN/conffiles'), 'utf8');
   if (settings.trim() !== '/etc/syncer/syncer.yaml') problems.push(`conffiles: ${settings.trim()}`);
   for (const script of ['postinst', 'prerm', 'postrm']) {
@@ -113,6 +119,13 @@ export async function checkDeb(root: string, version: string): Promise<readonly 
   }
   if (problems.length > 0) throw new Error(problems.join('; '));
   return checkWithTools(root);
+}
+
+async function versionProblems(root: string, version: string): Promise<readonly string[]> {
+  const control = await readFile(path.join(root, 'DEBIAN/control'), 'utf8');
+  const found = /^Version: (.*)$/m.exec(control)?.[1] ?? '';
+  const expected = debianVersion(version);
+  return found === expected ? [] : [`control has version '${found}', not ${expected}`];
 }
 
 async function checkWithTools(root: string): Promise<readonly string[]> {

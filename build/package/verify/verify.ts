@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Environment } from '../environment.ts';
 import { headlessPackage } from '../linux/configuration.ts';
-import { targetName, thisMachine, type PackageTarget } from '../target.ts';
+import { whyNotHere, type PackageTarget } from '../target.ts';
 import { placesIn } from '../unpacked.ts';
 import { checkAppImage, checkAppImageWindow } from './appimage.ts';
 import { checkCluster } from './cluster.ts';
@@ -69,12 +69,16 @@ export async function verifyForms(
     const check = async (run: () => unknown, skipped?: string, title = name): Promise<void> => {
       findings.push(await findingOf(title, run, skipped));
     };
+    const addSkipped = (reasons: readonly string[]): void => {
+      findings.push(...reasons.map((skipped) => ({ name: `part of ${name}`, skipped })));
+    };
     if (name.endsWith('.exe')) await check(() => checkInstaller(file, folder));
     else if (name.endsWith('-oci.tar')) await check(() => checkImage(file), whyNoContainer());
     else if (name.startsWith(headlessPackage)) {
-      await check(() => checkHeadlessDeb(file, target, version));
-    } else if (name.endsWith('.deb')) await check(() => checkDebFile(file, version));
-    else if (name.endsWith('.AppImage')) {
+      await check(() => checkHeadlessDeb(file, target, version).then(addSkipped));
+    } else if (name.endsWith('.deb')) {
+      await check(() => checkDebFile(file, version).then(addSkipped));
+    } else if (name.endsWith('.AppImage')) {
       await check(() => checkAppImage(file, target), whyNotHere(target));
       await check(
         () => checkAppImageWindow(file, version, environment),
@@ -84,9 +88,4 @@ export async function verifyForms(
     }
   }
   return findings;
-}
-
-function whyNotHere(target: PackageTarget): string | undefined {
-  const name = targetName(target);
-  return name === targetName(thisMachine()) ? undefined : `${name} does not run on this machine`;
 }
