@@ -6,7 +6,7 @@ import path from 'node:path';
 import { cachedFile } from './cache.ts';
 import { checksum } from './checksum.ts';
 import { variable, type Environment } from './environment.ts';
-import { nodePins, nodeVersion, type NodePin } from './node-pins.ts';
+import { nodePins, type NodePin } from './node-pins.ts';
 import { isBuiltFor } from './program-file.ts';
 import { npm, runProgram } from './programs.ts';
 import { programName, targetName, type PackageTarget } from './target.ts';
@@ -26,7 +26,7 @@ export async function copyNodeRuntime(
   const found = await checksum(source);
   if (found !== pin.sha256) {
     throw new Error(
-      `${source} is not Node ${nodeVersion} for ${targetName(target)}: its SHA-256 is ${found}, but ` +
+      `${source} is not Node ${pin.version} for ${targetName(target)}: its SHA-256 is ${found}, but ` +
         `build/package/node-pins.ts expects ${pin.sha256}. Set SYNCER_NODE_RUNTIME to the binary from Node's ` +
         'official download. If this file is in the cache, delete it',
     );
@@ -45,15 +45,15 @@ async function findNode(
   const named = variable(environment, 'SYNCER_NODE_RUNTIME');
   if (named !== undefined && (await isBuiltFor(named, target))) return named;
   if ((await checksum(process.execPath)) === pin.sha256) return process.execPath;
-  return nodeFromNpm(pin.npmPackage, target);
+  return nodeFromNpm(pin, target);
 }
 
-function nodeFromNpm(npmPackage: string, target: PackageTarget): Promise<string> {
-  return cachedFile(`node-${nodeVersion}-${targetName(target)}`, async (cwd) => {
+function nodeFromNpm({ npmPackage, version }: NodePin, target: PackageTarget): Promise<string> {
+  return cachedFile(`node-${version}-${targetName(target)}`, async (cwd) => {
     const binary = `package/bin/${programName('node', target)}`;
-    await runProgram(npm, ['pack', '--loglevel=error', `${npmPackage}@${nodeVersion}`], { cwd });
+    await runProgram(npm, ['pack', '--loglevel=error', `${npmPackage}@${version}`], { cwd });
     // Relative paths, because GNU tar takes the drive letter of a Windows path for a host name.
-    await runProgram('tar', ['-xzf', `${npmPackage}-${nodeVersion}.tgz`, binary], { cwd });
+    await runProgram('tar', ['-xzf', `${npmPackage}-${version}.tgz`, binary], { cwd });
     return path.join(cwd, binary);
   });
 }

@@ -76,7 +76,7 @@ const chinese: Readonly<Record<string, string>> = {
   syncer_calls_free_ports: '可分配给新同步实例的端口数。',
 };
 
-/** prom-client's default metrics, which differ between operating systems. */
+/** The library's default metrics, which differ between operating systems. */
 const runtimeMetric = /^syncer_(?:process|nodejs)_/;
 
 interface MetricDescription {
@@ -96,7 +96,7 @@ export function listMetrics(): readonly MetricDescription[] {
     conditions: () => [],
   });
   addCallMetrics(registry, () => undefined);
-  // prom-client's types omit the labels.
+  // The library's types omit the labels.
   const metrics = registry.getMetricsAsArray() as unknown as readonly MetricDescription[];
   return metrics.filter(({ name }) => !runtimeMetric.test(name));
 }

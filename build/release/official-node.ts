@@ -5,16 +5,28 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { checksum } from '../package/checksum.ts';
-import { nodeVersion, type NodePin } from '../package/node-pins.ts';
+import type { NodePin } from '../package/node-pins.ts';
 import { runProgram } from '../package/programs.ts';
 import { findingOf, type Finding } from '../package/verify/findings.ts';
 
-/** `site` is https://nodejs.org/dist or a mirror of it. Rejects if it has no SHASUMS256.txt. */
+/** `site` is https://nodejs.org/dist or a mirror of it. */
 export async function compareWithOfficialNode(
   pins: Readonly<Record<string, NodePin>>,
   site: string,
 ): Promise<readonly Finding[]> {
-  const release = `${site}/v${nodeVersion}`;
+  const findings: Finding[] = [];
+  for (const [target, { version, sha256 }] of Object.entries(pins)) {
+    const finding = await findingOf(`Node ${version} for ${target}`, async () => {
+      const found = await officialChecksum(site, version, target);
+      if (found !== sha256) throw new Error(`the pin is ${sha256}, the official binary ${found}`);
+    });
+    findings.push(finding);
+  }
+  return findings;
+}
+
+async function officialChecksum(site: string, version: string, target: string): Promise<string> {
+  const release = `${site}/v${version}`;
   const sums = (await download(`${release}/SHASUMS256.txt`)).toString();
   const listed = (file: string): string => {
     const lines = sums.split('\n').map((line) => line.trim().split(/\s+/));
@@ -23,25 +35,13 @@ export async function compareWithOfficialNode(
     return sum;
   };
   // The list has the bare binary only for Windows. The others are inside the archives that it lists.
-  const official = async (target: string): Promise<string> => {
-    if (target.startsWith('win32')) return listed(`${target.replace('win32', 'win')}/node.exe`);
-    const name = `node-v${nodeVersion}-${target}`;
-    const archive = await download(`${release}/${name}.tar.gz`);
-    if (hash('sha256', archive) !== listed(`${name}.tar.gz`)) {
-      throw new Error(`${name}.tar.gz does not match SHASUMS256.txt`);
-    }
-    return checksumInside(archive, `${name}/bin/node`);
-  };
-
-  const findings: Finding[] = [];
-  for (const [target, { sha256 }] of Object.entries(pins)) {
-    const finding = await findingOf(`Node ${nodeVersion} for ${target}`, async () => {
-      const found = await official(target);
-      if (found !== sha256) throw new Error(`the pin is ${sha256}, the official binary ${found}`);
-    });
-    findings.push(finding);
+  if (target.startsWith('win32')) return listed(`${target.replace('win32', 'win')}/node.exe`);
+  const name = `node-v${version}-${target}`;
+  const archive = await download(`${release}/${name}.tar.gz`);
+  if (hash('sha256', archive) !== listed(`${name}.tar.gz`)) {
+    throw new Error(`${name}.tar.gz does not match SHASUMS256.txt`);
   }
-  return findings;
+  return checksumInside(archive, `${name}/bin/node`);
 }
 
 async function download(url: string): Promise<Buffer> {

@@ -6,7 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { etcdModules } from '../etcd/build.ts';
 import { readManifest } from '../package/manifest.ts';
-import { nodePins, nodeVersion } from '../package/node-pins.ts';
+import { nodePins } from '../package/node-pins.ts';
 import { productionPackages } from '../package/production-tree.ts';
 
 export interface SbomInput {
@@ -50,7 +50,7 @@ export async function createSbom({ root, bundles, imagePackages }: SbomInput): P
   const components: readonly Component[] = [
     ...(await Promise.all(folders.map(npmComponent))),
     { ...(await npmComponent(path.join(root, 'node_modules/electron'))), type: 'framework' },
-    nodeComponent(),
+    ...Object.values(nodePins).map(({ version }) => nodeComponent(version)),
     await sqliteComponent(root),
     ...[...(await etcdModules())].map(([name, version]) => goComponent(name, version)),
     ...(imagePackages === undefined ? [] : await debianComponents(imagePackages)),
@@ -92,17 +92,19 @@ async function npmComponent(folder: string): Promise<Component> {
   };
 }
 
-function nodeComponent(): Component {
+function nodeComponent(version: string): Component {
   return {
     type: 'application',
     name: 'node',
-    version: nodeVersion,
-    purl: `pkg:generic/node@${nodeVersion}`,
-    cpe: `cpe:2.3:a:nodejs:node.js:${nodeVersion}:*:*:*:*:*:*:*`,
-    properties: Object.entries(nodePins).map(([target, { sha256 }]) => ({
-      name: `sha256 before signing, ${target}`,
-      value: sha256,
-    })),
+    version,
+    purl: `pkg:generic/node@${version}`,
+    cpe: `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`,
+    properties: Object.entries(nodePins)
+      .filter(([, pin]) => pin.version === version)
+      .map(([target, { sha256 }]) => ({
+        name: `sha256 before signing, ${target}`,
+        value: sha256,
+      })),
   };
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { checksum } from '../../build/package/checksum.ts';
-import { nodePins, nodeVersion } from '../../build/package/node-pins.ts';
+import { nodePins } from '../../build/package/node-pins.ts';
 import { copyNodeRuntime } from '../../build/package/node-runtime.ts';
 import { batchLine } from '../../build/package/programs.ts';
 import { programName, targetName, targets, thisMachine } from '../../build/package/target.ts';
@@ -28,7 +28,7 @@ it('pins a Node for every target, and it is the one that a checkout installs', a
   const installed = Object.entries(optionalDependencies).map(([name, version]) =>
     version.startsWith('npm:') ? version.slice('npm:'.length) : `${name}@${version}`,
   );
-  const pinned = Object.values(nodePins).map(({ npmPackage }) => `${npmPackage}@${nodeVersion}`);
+  const pinned = Object.values(nodePins).map((pin) => `${pin.npmPackage}@${pin.version}`);
   expect(installed.sort()).toEqual(pinned.sort());
 });
 
@@ -57,7 +57,8 @@ it('refuses a damaged download in its cache', async () => {
   const platform = process.platform === 'linux' ? 'darwin' : 'linux';
   const cache = path.join(folder, 'servicecenter-syncer');
   await mkdir(cache);
-  await writeFile(path.join(cache, `node-${nodeVersion}-${platform}-x64`), 'damaged');
+  const target = `${platform}-x64`;
+  await writeFile(path.join(cache, `node-${nodePins[target]!.version}-${target}`), 'damaged');
   await expect(copyNodeRuntime(folder, { platform, processor: 'x64' }, {})).rejects.toThrow(
     'node-pins.ts expects',
   );

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { nodeVersion } from '../../build/package/node-pins.ts';
+import { nodePins } from '../../build/package/node-pins.ts';
 import { createSbom } from '../../build/release/sbom.ts';
 import { buildBundles, root } from './bundles.ts';
 
@@ -29,7 +29,7 @@ it('lists what the packages ship, and no build tools', async () => {
   expect(tools.filter((name) => names.includes(name))).toEqual([]);
   expect(components.map(({ purl }) => purl)).toEqual(
     expect.arrayContaining([
-      `pkg:generic/node@${nodeVersion}`,
+      ...Object.values(nodePins).map(({ version }) => `pkg:generic/node@${version}`),
       'pkg:deb/debian/libc6@2.36-9%2Bdeb12u1',
       expect.stringMatching(/^pkg:npm\/%40grpc\/grpc-js@\d/),
     ]),

@@ -14,6 +14,9 @@ export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
 /** Version 0.2.0. */
 export const second = 'bf47725027a835835675a31a7346593eaa8569cd';
 
+/** Packages of the releases that this checkout lacks, or has in another major version. */
+const ownPackages = ['better-sqlite3', 'prom-client'];
+
 /** Returns why the released version is not available here, or `undefined`. */
 export function releasedMissing(commit = first): string | undefined {
   try {
@@ -35,7 +38,7 @@ export function releasedFolder(path: string, commit = first): string {
 
 /** Returns the path of the released program. The first call builds it, which takes some seconds. */
 export function releasedProgram(commit = first): string {
-  // Inside this checkout, so that it finds the packages here. Only better-sqlite3 is not among them.
+  // Inside this checkout, so that it finds the packages here. Only `ownPackages` are not among them.
   const folder = join(root, 'dist', `released-${commit.slice(0, 12)}`);
   const program = join(folder, 'dist/daemon/index.js');
   if (existsSync(program)) return program;
@@ -47,13 +50,15 @@ export function releasedProgram(commit = first): string {
   };
   run('git', 'clone', '-q', '--no-checkout', root, '.');
   run('git', 'checkout', '-q', commit);
-  const { dependencies } = JSON.parse(
+  const { dependencies, devDependencies } = JSON.parse(
     execFileSync('git', ['show', `${commit}:package.json`], { cwd: root, encoding: 'utf8' }),
-  ) as { dependencies: Readonly<Record<string, string>> };
-  const store = dependencies['better-sqlite3'];
-  if (store !== undefined) {
-    run('npm', 'install', '--prefix', 'dist', '--no-audit', '--no-fund', `better-sqlite3@${store}`);
-  }
+  ) as Record<'dependencies' | 'devDependencies', Readonly<Record<string, string>>>;
+  const packages = Object.entries({ ...dependencies, ...devDependencies })
+    .filter(([name]) => ownPackages.includes(name))
+    .map(([name, version]) => `${name}@${version}`);
+  // Beside the release's package.json, npm would install everything that it lists.
+  run('npm', 'install', '--prefix', 'dist', '--no-audit', '--no-fund', ...packages);
+  renameSync(join(fresh, 'dist/node_modules'), join(fresh, 'node_modules'));
   run(process.execPath, 'build/daemon.ts');
   rmSync(folder, { recursive: true, force: true });
   renameSync(fresh, folder);

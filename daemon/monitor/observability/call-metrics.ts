@@ -1,6 +1,6 @@
 // The metrics of calls through the pool, by site and never by instance. Each replica reports its own connections.
 
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, Gauge, type Registry } from '@prometheus-io/client';
 import type { CallTraffic } from '../../model/calls.ts';
 import type { CallFacts } from '../health/call-facts.ts';
 

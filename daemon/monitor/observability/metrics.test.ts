@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SyncerError } from '../../../proto/errors.ts';
 import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { SyncStatus } from '../../sync/types.ts';
@@ -86,6 +86,16 @@ const metrics = createMetrics({
 });
 
 describe('metrics', () => {
+  it('include those of the process, but none that needs a timer to sample it', async () => {
+    const timers = vi.spyOn(globalThis, 'setInterval');
+    onTestFinished(() => timers.mockRestore());
+    const source = { version: '', status: () => status, members: () => [], conditions: () => [] };
+    const text = await createMetrics(source).metrics();
+    expect(text).toContain('\nsyncer_process_cpu_seconds_total ');
+    expect(text).not.toContain('eventloop_utilization');
+    expect(timers.mock.calls.filter(([, ms = 0]) => ms < 86_400_000)).toEqual([]);
+  });
+
   it('show the figures of the status, by peer and by member', async () => {
     const lines = (await metrics.metrics()).split('\n');
     for (const line of [

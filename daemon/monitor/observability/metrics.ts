@@ -1,7 +1,7 @@
 // Prometheus metrics, `syncer_*`. They are read from the status when they are scraped, so they are up to date and
 // cost nothing in between. A figure that was not measured is missing, never 0.
 
-import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { collectDefaultMetrics, Gauge, Registry } from '@prometheus-io/client';
 import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { Condition } from '../health/condition.ts';
 import { noRoutes } from '../../mesh/directory/routes.ts';
@@ -21,10 +21,21 @@ export interface MetricsSource {
 
 type Labels = Readonly<Record<string, string>>;
 
+/**
+ * Adds the library's metrics of the process, without the utilization of the event loop. That one wakes an idle daemon
+ * ten times a second and cannot be switched off, so it gets the longest interval that a timer takes.
+ */
+function addRuntimeMetrics(register: Registry): void {
+  collectDefaultMetrics({ register, prefix: 'syncer_', eventLoopUtilizationTimeout: 2 ** 31 - 1 });
+  for (const type of ['summary', 'histogram']) {
+    register.removeSingleMetric(`syncer_nodejs_eventloop_utilization_${type}`);
+  }
+}
+
 /** Returns a registry whose `metrics()` is the text of `/metrics`. */
 export function createMetrics(source: MetricsSource): Registry {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry, prefix: 'syncer_' });
+  addRuntimeMetrics(registry);
 
   const gauge = (
     name: string,
