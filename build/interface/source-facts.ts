@@ -38,7 +38,7 @@ export function* variableFacts(source: Source): Generator<string> {
 }
 
 /** The formats that programs read. The others are texts for people. */
-const webhookMakers = { json: 'plainOf', alertmanager: 'alertsOf' };
+const webhookMakers = { json: 'formatAsJson', alertmanager: 'formatAsAlerts' };
 
 export function* webhookFacts(source: Source): Generator<string> {
   const { checker } = source;

@@ -6,7 +6,7 @@ import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews } from '../api/control/site-views.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { pinnedRelays } from '../mesh/security-mode.ts';
-import { checkContextOf } from '../monitor/diagnostics/context.ts';
+import { createCheckContext } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
@@ -75,7 +75,7 @@ export function controlBackend(
     joinState: () => onePerAddress(membership.join),
     poolView: () => ({ ...membership.view, goSites: parts.goSites.sites() }),
     lastKindOf: followKinds(replication, parts.coordinator.store),
-    troubles: () => membership.problems(),
+    problems: () => membership.problems(),
     certificates: certificateValidities(config, clock),
 
     exportStatuses: () => exportStatuses(cluster, replication.streams(), engine.exportSource),
@@ -87,7 +87,7 @@ export function controlBackend(
         ? parts.moveFacts(request, 'here')
         : replication.moveFacts(name, request, timeoutMs),
     checkContext: () => ({
-      ...checkContextOf(config, clock, {
+      ...createCheckContext(config, clock, {
         node,
         securityMode: parts.poolAdmin.view().standing,
         hadAdvertised,

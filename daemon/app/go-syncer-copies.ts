@@ -23,13 +23,13 @@ const writtenKey = 'go-syncer-written';
  */
 const eurekaProofMs = 5 * 60_000;
 
-type Parts = Pick<DriverEnvironment, 'clock' | 'logger'> & { readonly dataDir: string };
+type GoCopiesOptions = Pick<DriverEnvironment, 'clock' | 'logger'> & { readonly dataDir: string };
 
 /** Returns a driver that adopts the Go syncer's copies, or `driver` itself if there is nothing to adopt. */
 export function adoptGoSyncerCopies(
   driver: RegistryDriver,
   data: Pick<GoSyncerData, 'mappings' | 'writtenAtMs'> | undefined,
-  { dataDir, clock, logger }: Parts,
+  { dataDir, clock, logger }: GoCopiesOptions,
 ): RegistryDriver {
   if (data === undefined || data.mappings.length === 0) return driver;
   const { mappings, writtenAtMs } = data;

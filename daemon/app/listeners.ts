@@ -4,7 +4,7 @@ import type { ControlAddress } from '../../proto/control/address.ts';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { callFacts } from '../api/control/calls/state.ts';
-import { conditionsOf } from '../api/control/state-view.ts';
+import { gatherConditions } from '../api/control/state-view.ts';
 import { because } from '../model/reason.ts';
 import { serveMetrics } from '../monitor/observability/metrics-server.ts';
 import type { Logger } from '../support/logger.ts';
@@ -59,7 +59,7 @@ export async function servePrometheus(
       members: () => pool?.members() ?? [],
       routes: () => backend.sites.routes(),
       calls: () => callFacts(backend),
-      conditions: () => conditionsOf(backend),
+      conditions: () => gatherConditions(backend),
     }),
     readiness() {
       // Peers get a whole export only once the registry has been read completely.

@@ -2,7 +2,7 @@
 
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
-import { conditionsOf } from '../api/control/state-view.ts';
+import { gatherConditions } from '../api/control/state-view.ts';
 import { incidentOf } from '../monitor/health/incident-of.ts';
 import { startNotifier, type Notifier } from '../monitor/notify/notifier.ts';
 import { gossipReceipts } from '../monitor/notify/receipts.ts';
@@ -36,7 +36,7 @@ export function startNotifications(
     clock,
     ...parts,
     dataDir,
-    conditions: () => conditionsOf(backend),
+    conditions: () => gatherConditions(backend),
     incident: (matter) => {
       const incident = incidentOf(matter, engine.incidents);
       return incident === undefined ? [] : incidentText(incident);

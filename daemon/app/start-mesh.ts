@@ -185,7 +185,7 @@ function startLinks(
     transport,
     mayRelay: config.peers.relay,
     through: pinnedRelays(config),
-    onRoute: (name) => replication.hurry(name),
+    onRoute: (name) => replication.retryNow(name),
     clock,
     random,
     logger: loggerOf('links'),
@@ -264,8 +264,8 @@ export function startCoordinator({ rules, onStop }: StartContext, parts: MeshPar
 export function startPoolAdmin(context: StartContext, parts: MeshParts) {
   const { config, clock, random, loggerOf, onStop } = context;
   const { site, engine, transport, gossip, calls } = parts;
-  const closeSite = (cluster: string | undefined, isOpen: boolean, by?: Person): void =>
-    isOpen ? engine.reopen(cluster, by) : engine.close(cluster, by);
+  const closeSite = (siteName: string | undefined, isOpen: boolean, by?: Person): void =>
+    isOpen ? engine.reopen(siteName, by) : engine.close(siteName, by);
   const poolAdmin = createPoolAdmin({
     config,
     place: site.security,

@@ -9,7 +9,7 @@ import { etcdAccess, registryAccess } from '../config/registry-access.ts';
 import { rulesOf } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
-import { createStandalone } from '../ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../ha/coordinator-single.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { ModeSwitch } from '../ha/guide/switch.ts';
 import { storedSuccessions } from '../mesh/directory/address-book.ts';
@@ -43,7 +43,7 @@ export type Sync = ReturnType<typeof createSync>;
 /** Locks the data directory, and reads from it the names of this syncer and its security mode. */
 export async function openSite(context: StartContext) {
   const { config, configAccess, clock, loggerOf, onStop } = context;
-  const { dataDir, clusterName: cluster } = config;
+  const { dataDir, clusterName: site } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
   const restoredMs = handleRestore(dataDir, clock.nowMs());
@@ -60,18 +60,18 @@ export async function openSite(context: StartContext) {
       ? undefined
       : reportRestore(restoredMs, auth.tokens, loggerOf('store'));
   const claimStore = openClaimFile(dataDir, {
-    cluster,
+    cluster: site,
     node: security.pool?.nodeName(config.node) ?? config.node,
     hostname: hostname(),
   });
-  rememberName(dataDir, cluster);
+  rememberName(dataDir, site);
   const { addresses } = config.registry;
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const { succeeds = [] } = config.move;
-  const isMirror = [cluster, ...succeeds].some((name) => config.peers.through.includes(name));
+  const isMirror = [site, ...succeeds].some((name) => config.peers.through.includes(name));
   const node = claimStore.nodeName;
   const directory = new Directory({
-    site: cluster,
+    site,
     node,
     closedPool: security.pool,
     named: config.peers.static,
@@ -79,12 +79,12 @@ export async function openSite(context: StartContext) {
     clock,
     logger: loggerOf('membership'),
   });
-  directory.successors.report(cluster, succeeds);
+  directory.successors.report(site, succeeds);
   context.rules?.onChange(() =>
-    directory.successors.report(cluster, context.rules?.config.move.succeeds ?? []),
+    directory.successors.report(site, context.rules?.config.move.succeeds ?? []),
   );
   return {
-    cluster,
+    cluster: site,
     node,
     registry,
     directory,
@@ -140,7 +140,10 @@ async function createCoordinator(
 ): Promise<Coordinator> {
   if (config.mode === 'single') {
     await endWithdrawalAfterGoSyncer(sqlite, goSyncer);
-    return awaitingReplicas(createStandalone(sqlite), { clock, logger: loggerOf('cluster') });
+    return awaitingReplicas(createSingleCoordinator(sqlite), {
+      clock,
+      logger: loggerOf('cluster'),
+    });
   }
   // Loaded only for a cluster: the client for etcd is large.
   const { createReplica } = await import('../ha/replica.ts');

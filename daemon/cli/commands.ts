@@ -31,7 +31,7 @@ export const commands: readonly CommandEntry[] = [
     entry(
       'sites',
       '[options]',
-      async () => (await import('./commands/clusters.ts')).clustersCommand,
+      async () => (await import('./commands/sites.ts')).sitesCommand,
       'clusters',
     ),
     entry(
@@ -113,7 +113,7 @@ export const commands: readonly CommandEntry[] = [
     entry(
       'replicas',
       '',
-      async () => (await import('./commands/cluster.ts')).clusterCommand,
+      async () => (await import('./commands/replicas.ts')).replicasCommand,
       'cluster',
     ),
     entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),

@@ -18,7 +18,7 @@ export function durationFrom(option: string, text: string): number {
 }
 
 /** Returns when a time that begins now is over, by the daemon's clock: that of another machine may differ. */
-export async function endOf(
+export async function fetchEndTime(
   client: ControlClient,
   forMs: number | undefined,
 ): Promise<number | undefined> {

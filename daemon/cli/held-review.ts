@@ -22,7 +22,7 @@ import type { Session } from './session.ts';
 export const maxServices = 10_000;
 
 /** Returns `undefined` if the daemon is too old for the request. */
-export async function reviewOf(
+export async function fetchReview(
   session: Session,
   request: Pick<ReviewHeldRequest, 'cluster' | 'limit'>,
 ): Promise<ReviewHeldResponse | undefined> {
@@ -85,12 +85,16 @@ export function printMissing(session: Session, { missing }: ReviewHeldResponse):
 /** After a decision here: prints where it still waits. `cluster` may be empty. */
 export async function printElsewhere(session: Session, cluster: string): Promise<void> {
   // The decision is made, so a failure of this request must not look like one of the command.
-  const review = await reviewOf(session, { cluster, limit: 1 }).catch(() => undefined);
+  const review = await fetchReview(session, { cluster, limit: 1 }).catch(() => undefined);
   if (review !== undefined) printOnlyElsewhere(session, { ...review, sites: [] });
 }
 
 /** Returns the held removals of a service in all versions. Rejects with `request.not-found`. */
-export async function groupOf(session: Session, cluster: string, name: string): Promise<HeldGroup> {
+export async function fetchGroup(
+  session: Session,
+  cluster: string,
+  name: string,
+): Promise<HeldGroup> {
   const client = await session.connect();
   const request = { cluster, text: name, offset: 0, limit: maxServices };
   const { sites, services } = await client.call('reviewHeld', request);

@@ -4,7 +4,7 @@ import { errorMessage } from '../../proto/error-message.ts';
 import type { Caller } from '../../proto/control/caller.ts';
 import { defaultTimeoutMs, type Transport } from '../../proto/control/transport.ts';
 import { fromServiceError } from '../../proto/control/error-transport.ts';
-import { messageFrame, messagesOf, webContentType } from '../../proto/control/web-frames.ts';
+import { messageFrame, readMessages, webContentType } from '../../proto/control/web-frames.ts';
 import { isErrorCode, SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type { RemoteFailure } from '../../proto/ipc/verbs.ts';
 import { trustSystemCas } from '../support/system-ca.ts';
@@ -36,9 +36,9 @@ export function httpTransport(page: string): Transport {
         signal,
       });
       if (answer.headers.get('content-type') !== webContentType || answer.body === null) {
-        throw await refusalOf(answer, base);
+        throw await readRefusal(answer, base);
       }
-      yield* messagesOf(answer.body, largestAnswerBytes);
+      yield* readMessages(answer.body, largestAnswerBytes);
     } catch (error) {
       if (error instanceof SyncerError) throw error;
       if (error instanceof Error && 'metadata' in error) {
@@ -81,7 +81,7 @@ export function httpTransport(page: string): Transport {
  * Returns the error of a refusal. If something other than the page answered, only the HTTP status is
  * known.
  */
-async function refusalOf(answer: Response, address: string): Promise<SyncerError> {
+async function readRefusal(answer: Response, address: string): Promise<SyncerError> {
   const message = (await answer.json().catch(() => ({}))) as Partial<RemoteFailure>;
   if (message.code !== undefined && isErrorCode(message.code)) {
     return new SyncerError(message.code, message.parameters ?? {});

@@ -78,7 +78,7 @@ async function replicaForSite(
   const daemons = await Promise.all(
     directories.map(async (directory) => ({
       directory,
-      state: await clusterStateOf(directory, version),
+      state: await fetchClusterState(directory, version),
     })),
   );
   const sites = new Set(daemons.map(({ directory, state }) => state?.cluster ?? siteOf(directory)));
@@ -89,7 +89,7 @@ async function replicaForSite(
   return (answering.find(({ state }) => state?.role === 'leader') ?? answering[0])?.directory;
 }
 
-async function clusterStateOf(
+async function fetchClusterState(
   directory: string,
   version: string,
 ): Promise<ClusterState | undefined> {

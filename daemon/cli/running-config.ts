@@ -78,7 +78,7 @@ export async function runningConfig(
 }
 
 /** Returns what the daemon says of a change of its file. */
-export async function verdictOf(
+export async function fetchChangeVerdict(
   session: Session,
   client: ControlClient,
   edits: readonly ConfigEdit[],

@@ -58,7 +58,7 @@ function summaryLines(session: Session, state: State, room: number): readonly st
   return [...lines, style.paint(note, 'quiet')];
 }
 
-/** One row for each site, with both of its links. */
+/** One row for each site, with both of its streams. */
 function printSites(session: Session, sites: readonly SiteState[]): void {
   const { t, words } = session;
   const count = (value: number | undefined): string =>

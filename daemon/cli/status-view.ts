@@ -36,7 +36,7 @@ export function printState(session: Session, state: State): void {
   printSentence(session, state);
   printFacts(session, state);
   printPeers(session, state);
-  printLinks(session, state);
+  printStreams(session, state);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
   const calls = state.peers?.calls;
   if (calls !== undefined && calls.sites.length > 0) {
@@ -189,75 +189,79 @@ export function routeColumn(session: Session, sites: readonly Routed[]): Column<
   return [{ title: session.t('cli.column.route'), cell }];
 }
 
-function printLinks(session: Session, state: State): void {
+function printStreams(session: Session, state: State): void {
   const { nowMs, summary } = state;
-  const links = state.links?.links ?? [];
-  if (links.length === 0) return;
+  const streams = state.links?.links ?? [];
+  if (streams.length === 0) return;
   const isOfGoSyncer = ({ from }: Link): boolean =>
     summary?.conditions.some(({ code, subject }) => code === 'go-syncer' && subject === from) ===
     true;
   const { t, words } = session;
   session.line();
-  session.table(links, [
-    { title: t('cli.column.link'), cell: (link) => `${link.from} → ${link.to}` },
-    { title: t('cli.column.state'), cell: (link) => stateCell(session, link.state) },
-    { title: t('cli.column.delay'), align: 'right', cell: (link) => delay(session, link, nowMs) },
+  session.table(streams, [
+    { title: t('cli.column.link'), cell: (stream) => `${stream.from} → ${stream.to}` },
+    { title: t('cli.column.state'), cell: (stream) => stateCell(session, stream.state) },
+    {
+      title: t('cli.column.delay'),
+      align: 'right',
+      cell: (stream) => delay(session, stream, nowMs),
+    },
     {
       title: t('cli.column.p99'),
       align: 'right',
       wide: true,
-      cell: (link) => figure(session, link, 'p99'),
+      cell: (stream) => figure(session, stream, 'p99'),
     },
     {
       title: t('cli.column.worst'),
       spare: true,
       align: 'right',
-      cell: (link) => figure(session, link, 'worst'),
+      cell: (stream) => figure(session, stream, 'worst'),
     },
     {
       title: t('cli.column.equal'),
-      cell: (link) => equalCell(session, link, nowMs, isOfGoSyncer(link)),
+      cell: (stream) => equalCell(session, stream, nowMs, isOfGoSyncer(stream)),
     },
     {
       title: t('cli.column.acknowledged'),
       align: 'right',
       wide: true,
-      cell: (link) =>
-        link.acknowledgedRevision === undefined ? '–' : words.count(link.acknowledgedRevision),
+      cell: (stream) =>
+        stream.acknowledgedRevision === undefined ? '–' : words.count(stream.acknowledgedRevision),
     },
-    { title: t('cli.column.reason'), wide: true, cell: (link) => plainReason(link.reason, t) },
+    { title: t('cli.column.reason'), wide: true, cell: (stream) => plainReason(stream.reason, t) },
   ]);
 }
 
 /**
- * Returns the median delay. It is `–` for a link that only the other side measures, and "unknown
- * since" for a broken link, whose figures are outdated.
+ * Returns the median delay. It is `–` for a stream that only the other side measures, and "unknown
+ * since" for a broken stream, whose figures are outdated.
  */
-function delay(session: Session, link: Link, nowMs: number): Cell | string {
+function delay(session: Session, stream: Link, nowMs: number): Cell | string {
   const { t } = session;
-  if (link.lag === undefined) return '–';
-  if (link.state === 'connected' && link.lag.p50Ms !== undefined) {
-    return figure(session, link, 'p50');
+  if (stream.lag === undefined) return '–';
+  if (stream.state === 'connected' && stream.lag.p50Ms !== undefined) {
+    return figure(session, stream, 'p50');
   }
-  if (link.state === 'connected' || link.state === 'refused') {
+  if (stream.state === 'connected' || stream.state === 'refused') {
     return { text: t('cli.say.unknown'), tone: 'quiet' };
   }
-  const time = timeOfDay(link.sinceMs, t, nowMs, '-second');
+  const time = timeOfDay(stream.sinceMs, t, nowMs, '-second');
   return { text: t('cli.say.unknown-since', { time }), tone: 'warning' };
 }
 
 /** "Equal" only if consumers find the same at both sites. `syncer diff` lists the differences. */
 function equalCell(
   session: Session,
-  link: Link,
+  stream: Link,
   nowMs: number,
   isOfGoSyncer: boolean,
 ): Cell | string {
   const { t, words } = session;
-  const { differences = 0, unreachable = 0, leftOut = 0, provenEqualMs } = link;
+  const { differences = 0, unreachable = 0, leftOut = 0, provenEqualMs } = stream;
   if (differences > 0)
     return { text: t('cli.say.differ', { count: differences }), tone: 'warning' };
-  const { unexported = 0, renamed = 0 } = link;
+  const { unexported = 0, renamed = 0 } = stream;
   if (unexported > 0) {
     return { text: t('cli.say.unexported', { count: unexported }), tone: 'warning' };
   }
@@ -265,19 +269,19 @@ function equalCell(
     return { text: t('cli.say.unreachable', { count: unreachable }), tone: 'warning' };
   }
   if (isOfGoSyncer) return { text: t('cli.say.unknown'), tone: 'quiet' };
-  if (link.lag === undefined && provenEqualMs === undefined) return '–';
+  if (stream.lag === undefined && provenEqualMs === undefined) return '–';
   const ago = words.ago(provenEqualMs, nowMs);
   if (leftOut === 0 && renamed > 0) return t('cli.say.but-renamed', { ago, count: renamed });
   return leftOut === 0 ? ago : t('cli.say.but-left-out', { ago, count: leftOut });
 }
 
-function figure(session: Session, link: Link, name: 'p50' | 'p99' | 'worst'): string {
-  const ms = link.state === 'connected' ? link.lag?.[`${name}Ms`] : undefined;
+function figure(session: Session, stream: Link, name: 'p50' | 'p99' | 'worst'): string {
+  const ms = stream.state === 'connected' ? stream.lag?.[`${name}Ms`] : undefined;
   if (ms === undefined) return '–';
-  return formatMeasured(ms, link.lag?.[`${name}ErrorMs`], session.words.duration);
+  return formatMeasured(ms, stream.lag?.[`${name}ErrorMs`], session.words.duration);
 }
 
-/** The objectives for links to this site, and how well they are met. */
+/** The objectives for streams to this site, and how well they are met. */
 function printObjectives(session: Session, own: string, peers: readonly Peer[]): void {
   const { t, words } = session;
   for (const { cluster, objective } of peers) {
@@ -336,7 +340,7 @@ const markedAs: Readonly<Record<SiteTone, string>> = {
   off: 'left',
 };
 
-/** The worst of a site's link, registry and removals, in the words of the page. */
+/** The worst of a site's stream, registry and removals, in the words of the page. */
 export function siteCell(session: Session, site: SiteState): Cell {
   const { mark, tone } = markOf(markedAs[site.tone]);
   return { text: `${mark} ${session.renderText(site.word)}`, tone };

@@ -13,7 +13,7 @@ import {
   wordsOf,
 } from '../../proto/text/typed-text.ts';
 import { bareSchema } from './keys.ts';
-import { quantityOf } from './quantity.ts';
+import { parseQuantity } from './quantity.ts';
 import { callers } from './rule-schema.ts';
 import { textForms, type TextForm } from './values.ts';
 
@@ -71,7 +71,7 @@ function listOf(typed: string, element: z.ZodType, reader: Reader): unknown {
 }
 
 function numberOf(typed: string, name: string, { changed }: Reader): unknown {
-  const number = quantityOf(typed, name);
+  const number = parseQuantity(typed, name);
   if (number === undefined) return typed;
   // Some write a thousand as 1.000.
   if (Number(typed) !== number || typed.endsWith('.000')) changed(typed, String(number));

@@ -32,7 +32,7 @@ export interface ConfigKey {
 }
 
 /** Every key, in the schema's order. */
-export const configKeys: readonly ConfigKey[] = [...keysOf(configSchema, [])];
+export const configKeys: readonly ConfigKey[] = [...walkKeys(configSchema, [])];
 
 /** The groups (`registry`, `registry.tls`), which contain keys instead of a value. */
 export const configGroups: ReadonlySet<string> = new Set(
@@ -54,13 +54,13 @@ export function aboutKey(path: string): MessageKey {
   return `config.about.${path}` as MessageKey;
 }
 
-function* keysOf(group: z.ZodObject, names: readonly string[]): Generator<ConfigKey> {
+function* walkKeys(group: z.ZodObject, names: readonly string[]): Generator<ConfigKey> {
   for (const [name, schema] of Object.entries(group.shape) as [string, z.ZodType][]) {
     const path = [...names, name];
     const facts = keyFacts.get(schema);
     if (facts === undefined) {
       if (!(schema instanceof z.ZodObject)) throw new Error(`${path.join('.')} has no facts`);
-      yield* keysOf(schema, path);
+      yield* walkKeys(schema, path);
       continue;
     }
     const { inner, defaultValue } = unwrap(schema);

@@ -31,7 +31,7 @@ import {
   fillDefaultAddress,
   noticePorts,
   holdsSecrets,
-  valueOf,
+  correctValue,
   withoutOverrides,
 } from './typed-value.ts';
 import type { Config } from './schema.ts';
@@ -127,7 +127,7 @@ function checkLayers(layers: readonly Layer[], input: ConfigInput) {
       if (given === undefined) continue;
       const raw = {
         ...given,
-        value: valueOf(key, given, { variables, notices, sealing: input.sealing }),
+        value: correctValue(key, given, { variables, notices, sealing: input.sealing }),
       };
       const isClosed = holdsSecrets(key) && isSealed(raw.value);
       const found = isClosed ? [] : checkValue(key.path, key.schema, raw, key.secret);

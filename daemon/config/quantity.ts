@@ -10,7 +10,7 @@ const megabytes: Readonly<Record<string, number>> = { k: 1 / 1_024, m: 1, g: 1_0
  * Returns the number that `typed` means as the value of the key `name`, or `undefined` if it is not
  * a number.
  */
-export function quantityOf(typed: string, name: string): number | undefined {
+export function parseQuantity(typed: string, name: string): number | undefined {
   const plain = withoutQuotes(withPlainSigns(typed));
   if (plain === '') return undefined;
   const number = Number(plain);

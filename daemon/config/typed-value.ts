@@ -30,7 +30,7 @@ export function holdsSecrets({ path, secret }: ConfigKey): boolean {
 }
 
 /** Returns the corrected value of a key. */
-export function valueOf(key: ConfigKey, raw: RawValue, reading: Reading): unknown {
+export function correctValue(key: ConfigKey, raw: RawValue, reading: Reading): unknown {
   const { variables, notices, sealing } = reading;
   const source = sourceName(raw.source);
   if (key.path === optionsKey) return opened(raw.value, sealing);

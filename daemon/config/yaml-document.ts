@@ -82,12 +82,12 @@ export function readYamlText(text: string, file: string): YamlReading {
       }
       return lineOf(document.getIn([...start], true));
     },
-    toPlain: (node) => plainOf(node as YamlNode | null, document, lines, file),
+    toPlain: (node) => toPlainData(node as YamlNode | null, document, lines, file),
   };
 }
 
 /** Returns a node as plain data. Throws `config.too-many-aliases`. */
-export function plainOf(
+export function toPlainData(
   node: YamlNode | null,
   document: Document,
   lines: LineCounter,

@@ -1,4 +1,4 @@
-// The interface over what differs between a single syncer (coordinator-standalone.ts) and one of several replicas
+// The interface over what differs between a single syncer (coordinator-single.ts) and one of several replicas
 // (replica.ts).
 
 import type { ActiveRules } from '../config/live/active-rules.ts';

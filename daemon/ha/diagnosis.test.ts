@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diagnoseCluster, faultToleranceOf, type ClusterFacts } from './diagnosis.ts';
+import { diagnoseCluster, assessFaultTolerance, type ClusterFacts } from './diagnosis.ts';
 
 const well: ClusterFacts = {
   leader: 'two',
@@ -61,12 +61,12 @@ describe('the diagnosis of a cluster', () => {
 
 describe('one more machine', () => {
   const of = (answering: number, members: number, replicas = 3) =>
-    faultToleranceOf({ problem: undefined, replicas, etcd: { answering, members } }).type;
+    assessFaultTolerance({ problem: undefined, replicas, etcd: { answering, members } }).type;
 
   it('is unknown if all replicas run and the check of their members has timed out', () => {
     const busy = { problem: undefined, etcd: { answering: 0, members: 3 }, hasTimedOut: true };
-    expect(faultToleranceOf({ ...busy, replicas: 3 })).toEqual({ type: 'unknown' });
-    expect(faultToleranceOf({ ...busy, replicas: 2 })).toEqual({
+    expect(assessFaultTolerance({ ...busy, replicas: 3 })).toEqual({ type: 'unknown' });
+    expect(assessFaultTolerance({ ...busy, replicas: 2 })).toEqual({
       type: 'members',
       answering: 2,
       members: 3,
@@ -80,9 +80,9 @@ describe('one more machine', () => {
     expect(of(3, 3, 1)).toBe('alone');
     const problem = reason({ etcd: quorum });
     expect(
-      faultToleranceOf({ problem, replicas: 3, etcd: { answering: 1, members: 3 } }).type,
+      assessFaultTolerance({ problem, replicas: 3, etcd: { answering: 1, members: 3 } }).type,
     ).toBe('already');
-    expect(faultToleranceOf({ problem: undefined, replicas: 2, etcd: undefined }).type).toBe(
+    expect(assessFaultTolerance({ problem: undefined, replicas: 2, etcd: undefined }).type).toBe(
       'foreign',
     );
   });

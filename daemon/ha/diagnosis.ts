@@ -59,7 +59,7 @@ export type FaultTolerance =
   | { readonly type: 'members'; readonly answering: number; readonly members: number };
 
 /** Returns whether the cluster would survive the loss of one more machine. */
-export function faultToleranceOf(facts: {
+export function assessFaultTolerance(facts: {
   readonly problem: ClusterProblem | undefined;
   /** Live replicas, including this one. */
   readonly replicas: number;

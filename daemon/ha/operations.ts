@@ -17,7 +17,7 @@ import { createHandOver } from './hand-over.ts';
 import { forgetSingleSyncer } from './single-syncer-watch.ts';
 import {
   diagnoseCluster,
-  faultToleranceOf,
+  assessFaultTolerance,
   type ClusterProblem,
   type EtcdProblem,
   type FaultTolerance,
@@ -53,7 +53,7 @@ export interface ClusterView {
   readonly encryption: EncryptionView;
   readonly mapping: MappingState;
   /** Why nobody leads, or why the leader may not write. */
-  readonly trouble: ClusterProblem | undefined;
+  readonly problem: ClusterProblem | undefined;
   /** Whether one more machine may fail now. */
   readonly spare: FaultTolerance;
   /** How long nobody has led. `undefined` if somebody leads, or etcd was not asked yet. */
@@ -129,7 +129,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       ...known.map(({ name }) => name),
       ...(options.ownsEtcd ? members.map(({ name }) => name).filter((name) => name !== '') : []),
     ]);
-    const trouble = diagnoseCluster({
+    const problem = diagnoseCluster({
       leader: leader?.node,
       single: options.single(),
       goSyncers: options.goSyncers?.(),
@@ -176,9 +176,9 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       },
       encryption: options.encryption(),
       mapping: options.mapping(),
-      trouble,
-      spare: faultToleranceOf({
-        problem: trouble,
+      problem,
+      spare: assessFaultTolerance({
+        problem,
         hasTimedOut: etcd?.hasTimedOut,
         replicas: alive().length,
         etcd: options.ownsEtcd

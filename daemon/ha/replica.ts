@@ -292,8 +292,8 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       join(context, peers).catch(failed);
       const started = operations(context);
       const otherLeader = (): string | undefined => {
-        const { leader, trouble } = started.view();
-        return trouble === undefined && leader?.node !== node ? leader?.node : undefined;
+        const { leader, problem } = started.view();
+        return problem === undefined && leader?.node !== node ? leader?.node : undefined;
       };
       replicaCalls = createReplicaCalls(
         { site: cluster, transport, peers, otherLeader, secret: () => registration?.secret },

@@ -303,8 +303,8 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         invited.add(site);
         return [{ site, node, code: now.inviter.invite(reachable, defaultValidityMs).code }];
       });
-      const standing = now.roster.isClosed ? 'closed' : 'closing';
-      const pool = { ...view(), standing, waiting: left.map(({ name }) => name) };
+      const securityMode = now.roster.isClosed ? 'closed' : 'closing';
+      const pool = { ...view(), standing: securityMode, waiting: left.map(({ name }) => name) };
       return { pool, invitations, restarts: known === undefined };
     },
     stop() {

@@ -91,21 +91,21 @@ export async function choosePoolSetup(
     config,
     set.map(({ key }) => key),
   );
-  const standing = isLocal
+  const securityMode = isLocal
     ? 'local'
     : tls.ca === undefined || tls.verify !== 'both'
       ? 'open'
       : 'own';
-  if (standing === 'open') {
+  if (securityMode === 'open') {
     const text = 'the pool is open: whoever reaches its ports can read and offer instances';
     parts.logger.warn({}, `${text}; “syncer secure” closes it`);
   }
-  if (standing === 'local') {
+  if (securityMode === 'local') {
     const text = `${english('health.text.pool-local')} ${english('health.remedy.pool-local')}`;
     parts.logger.info({}, text);
   }
   return {
-    mode: standing,
+    mode: securityMode,
     pool: undefined,
     tls: tlsFiles(tls),
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),

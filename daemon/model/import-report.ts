@@ -1,4 +1,4 @@
-// What a cluster reports to the origin of its copies: how many there are, and how fast changes arrive. Only the
+// What a site reports to the origin of its copies: how many there are, and how fast changes arrive. Only the
 // importing side can measure that.
 
 import type { HeldCopies } from '../../proto/gen/syncer/replication/v1/replication.ts';
@@ -61,15 +61,15 @@ export function serviceDigest(serviceId: string): number {
 
 /** An older syncer does not report these figures. */
 export interface ImportReport extends Partial<DifferenceFigures> {
-  /** Copies of the origin's instances in the registry of the reporting cluster. */
+  /** Copies of the origin's instances in the registry of the reporting site. */
   readonly copies: number;
   /** A person there has paused the import from the origin. */
   readonly paused: boolean;
   /** Since when, milliseconds since 1970. */
   readonly pausedSinceMs?: number | undefined;
-  /** The reporting cluster has too little memory for the export. */
+  /** The reporting site has too little memory for the export. */
   readonly refused?: boolean | undefined;
-  /** Set while the reporting cluster's registry cannot keep up: the writes that wait, and the age of the oldest. */
+  /** Set while the reporting site's registry cannot keep up: the writes that wait, and the age of the oldest. */
   readonly backlogWrites?: number | undefined;
   readonly backlogMs?: number | undefined;
   /** From a change in the registry of the origin until consumers here can read it. */

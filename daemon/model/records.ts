@@ -1,4 +1,4 @@
-// What travels between clusters: revisioned records of one cluster's native set, and the two interfaces between
+// What travels between sites: revisioned records of one site's native set, and the two interfaces between
 // replication (which moves them) and sync (which makes and uses them).
 
 import type { CallAnswer } from './call-consent.ts';
@@ -16,7 +16,7 @@ export type RemovalProof =
   /** Missing from a complete and healthy view, but nobody saw it leave. */
   | 'absence';
 
-/** One service or instance of a cluster's export, encoded once. */
+/** One service or instance of a site's export, encoded once. */
 export interface ExportRecord {
   readonly kind: RecordKind;
   /** `serviceRecordKey` or `instanceRecordKey`. */
@@ -34,7 +34,7 @@ export interface ExportRecord {
   readonly spreadMs?: number | undefined;
   /** The `Service` or `Instance` by `encodeRecord`. */
   readonly payload: Uint8Array;
-  /** Patterns of the clusters that it is offered to, or everybody if missing. Other clusters never see it. */
+  /** Patterns of the sites that it is offered to, or everybody if missing. Other sites never see it. */
   readonly offeredTo?: readonly string[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface RemovalRecord {
   /** The instance has left the registry. Without this, a rule may have excluded it. Decides no removal, and is not stored. */
   readonly deregistered?: boolean | undefined;
   readonly originTimeMs: number;
-  /** Patterns of the clusters that it was offered to, or missing if that is not known. Other clusters never see it. */
+  /** Patterns of the sites that it was offered to, or missing if that is not known. Other sites never see it. */
   readonly offeredTo?: readonly string[] | undefined;
 }
 
@@ -65,7 +65,7 @@ export interface ExportHealth {
   readonly withheld?: number;
   /** Missing if there are none, or if the site does not report them. */
   readonly unexported?: UnexportedList | undefined;
-  /** The links of its syncer to other sites, if known. */
+  /** The streams of its syncer to other sites, if known. */
   readonly links?: readonly ReportedImport[] | undefined;
   /** Sites without recent changes, which are asked to change their canary. */
   readonly unmeasured?: readonly string[];
@@ -113,7 +113,7 @@ export const maxKeyLength = 1_024;
 
 export const bucketCount = 256;
 
-/** The export log of this cluster, as replication reads it. Implemented by `sync/export/export-log.ts`. */
+/** The export log of this site, as replication reads it. Implemented by `sync/export/export-log.ts`. */
 export interface ExportSource {
   readonly cluster: string;
   readonly epoch: string;
@@ -139,12 +139,12 @@ export interface ExportSource {
   bucket(index: number): Iterable<ExportRecord>;
   /** Calls `listener` after every change of revision or health; returns a function that ends this. */
   onChange(listener: () => void): () => void;
-  /** The part that is offered to `cluster`. If missing, everybody gets everything. */
-  offerFor?(cluster: string): ExportSource;
-  /** Whether a person has paused the export to `cluster`. `onChange` reports a change of that. */
-  isPausedFor?(cluster: string): boolean;
+  /** The part that is offered to `site`. If missing, everybody gets everything. */
+  offerFor?(site: string): ExportSource;
+  /** Whether a person has paused the export to `site`. `onChange` reports a change of that. */
+  isPausedFor?(site: string): boolean;
   /** Takes `ImportReport.calls` of a site. */
-  callsRequested?(cluster: string, services: readonly number[]): void;
+  callsRequested?(site: string, services: readonly number[]): void;
 }
 
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */
@@ -169,8 +169,8 @@ export interface ImportSink {
   advance(position: Position): void;
   /** Each heartbeat: the origin's health, and the estimated offset of its clock (origin − ours). */
   heartbeat(beat: PeerHeartbeat): void;
-  /** The link's state changed. `left` means that it was announced, `silent` that there is no heartbeat. */
-  link(state: StreamState, reason: string): void;
+  /** The stream's state changed. `left` means that it was announced, `silent` that there is no heartbeat. */
+  setStreamState(state: StreamState, reason: string): void;
   /** The peer is leaving for this long, as a person there has announced. */
   away?(forMs: number): void;
   digests(): readonly number[];

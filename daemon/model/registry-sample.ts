@@ -26,10 +26,10 @@ export function sampleOf(natives: Iterable<Instance>): string {
     : smallest.map((hash) => hash.toString(36)).join(separator);
 }
 
-export type Likeness = 'same' | 'other' | undefined;
+export type Similarity = 'same' | 'other' | undefined;
 
 /** Compares two samples; `undefined` if they are inconclusive. */
-export function likenessOf(one: string, other: string): Likeness {
+export function compareSamples(one: string, other: string): Similarity {
   if (one === '' || other === '' || (one === nothing && other === nothing)) return undefined;
   const [left, right] = [one, other].map((sample) => new Set(hashesIn(sample)));
   if (left === undefined || right === undefined) return undefined;

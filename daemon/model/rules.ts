@@ -18,7 +18,7 @@ export interface ServiceMatch {
   readonly project?: Pattern;
   /** Tags of the service, by name; a missing tag is empty. */
   readonly tag?: Readonly<Record<string, Pattern>>;
-  /** Import rules only: the cluster that the instance is native to. */
+  /** Import rules only: the site that the instance is native to. */
   readonly cluster?: Pattern;
   /** Properties of the instance, or else of its service, by name. Applies to single instances. */
   readonly property?: Readonly<Record<string, Pattern>>;

@@ -59,7 +59,7 @@ export function isAlias({ properties }: Pick<Instance, 'properties'>): boolean {
   return properties[stampKeys.alias] !== undefined;
 }
 
-/** Returns the cluster that a service was created from, or `undefined` for a native service. */
+/** Returns the site that a service was created from, or `undefined` for a native service. */
 export function readServiceStamp(properties: StringMap): string | undefined {
   return properties[stampKeys.originCluster];
 }

@@ -1,4 +1,4 @@
-// What a site inherits through a move: the standing of its predecessors, and the names of their services.
+// What a site inherits through a move: the status of its predecessors, and the names of their services.
 
 import type { Service, ServiceKey } from './service.ts';
 

@@ -122,7 +122,7 @@ export function assembleDriver<Raw, Data = undefined>(
   if (environment.background === undefined && (sink.leases ?? sink.replicas) !== undefined) {
     throw new TypeError('sink.leases and sink.replicas are available to built-in drivers only');
   }
-  const cache = writerCacheOf(informer.context, source);
+  const cache = createWriterCache(informer.context, source);
   const writer = createWriter({ sink, traits, cache, background, clock, logger });
   const { adoptInstance, ...calls } = writer.calls;
 
@@ -176,7 +176,10 @@ export function assembleDriver<Raw, Data = undefined>(
   };
 }
 
-function writerCacheOf<Data>(context: InformerContext<Data>, source: Source<Data>): WriterCache {
+function createWriterCache<Data>(
+  context: InformerContext<Data>,
+  source: Source<Data>,
+): WriterCache {
   return {
     get answering() {
       return context.answering;

@@ -310,7 +310,7 @@ export interface RegistryDriver {
   readonly renewEveryMs?: (() => number) | undefined;
   /** The registry treats `Orders` and `orders` as the same name. */
   readonly ignoresCase?: boolean | undefined;
-  readonly blindSpots?: (() => BlindSpots) | undefined;
+  readonly blindSpots?: (() => UnexportedPlaces) | undefined;
   /** Missing for an external driver. */
   readonly builtIn?: BuiltInFeatures | undefined;
 }
@@ -359,7 +359,7 @@ export interface OtherContent {
 }
 
 /** Places in the registry whose instances are not exported, as people name them. */
-export interface BlindSpots {
+export interface UnexportedPlaces {
   /** The driver lacks the permission to read these. */
   readonly unreadable?: readonly string[];
   /** The instances of these have no address that other sites can call. */

@@ -9,7 +9,7 @@ import type { RecordKind, RemovalProof } from '../model/records.ts';
 
 /** Maps the origin's ids of an instance to those of its copy. */
 export interface Mapping {
-  /** The peer cluster that the instance is native to. */
+  /** The peer site that the instance is native to. */
   readonly cluster: string;
   /** Domain and project of the copy in the local registry. */
   readonly domain: string;
@@ -113,7 +113,7 @@ export interface HeldList {
    */
   decide(decisions: readonly HeldRemoval[]): Promise<readonly HeldRemoval[]>;
   /** Calls `listener` with the peers whose removals changed, or when `isOpen` did. */
-  onChange(listener: (clusters: ReadonlySet<string>) => void): () => void;
+  onChange(listener: (sites: ReadonlySet<string>) => void): () => void;
 }
 
 /** Small values that survive a restart, such as paused links, the writer's epoch and last-seen times of peers. */

@@ -19,10 +19,10 @@ export async function defaultRoute(): Promise<string | undefined> {
         return parseLinuxRoutes(await readFile('/proc/self/net/route', 'utf8'));
       case 'win32': {
         const program = win32.join(process.env.SystemRoot ?? 'C:\\Windows', 'System32/route.exe');
-        return parseWindowsRoutes(await outputOf(program, ['print', '-4', '0.0.0.0']));
+        return parseWindowsRoutes(await runForOutput(program, ['print', '-4', '0.0.0.0']));
       }
       default:
-        return parseBsdRoute(await outputOf('/sbin/route', ['-n', 'get', 'default']));
+        return parseBsdRoute(await runForOutput('/sbin/route', ['-n', 'get', 'default']));
     }
   } catch {
     return undefined;
@@ -47,7 +47,7 @@ function lowestMetric(routes: Iterable<RegExpExecArray>): string | undefined {
   return [...routes].sort((a, b) => Number(a[2]) - Number(b[2]))[0]?.[1];
 }
 
-async function outputOf(program: string, args: readonly string[]): Promise<string> {
+async function runForOutput(program: string, args: readonly string[]): Promise<string> {
   const options = { timeout: timeoutMs, windowsHide: true };
   return (await promisify(execFile)(program, args, options)).stdout;
 }

@@ -45,7 +45,7 @@ export interface CommandHooks {
   /** Another replica has set an override or, without a `value`, ended it. */
   readonly overrideChanged: (key: string, value: string | undefined) => void;
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
-  readonly heldChanged: (clusters: ReadonlySet<string>) => void;
+  readonly heldChanged: (sites: ReadonlySet<string>) => void;
   readonly endDuePauses: () => void;
 }
 
@@ -71,19 +71,19 @@ export function createCommands(deps: CommandDependencies): {
       | 'reopened'
       | 'quarantined'
       | 'quarantine-ended',
-    cluster: string | undefined,
+    site: string | undefined,
     by: Person | undefined,
-    reason = cluster === undefined ? because('all-peers') : because('one-peer', { cluster }),
+    reason = site === undefined ? because('all-peers') : because('one-peer', { cluster: site }),
   ): void => {
     const person = by === undefined ? {} : { by };
-    const about = { cluster: cluster ?? '', service: '', instance: '' };
+    const about = { cluster: site ?? '', service: '', instance: '' };
     deps.decisions.add({ action, ...about, reason, ...person });
     changed();
   };
 
-  const heldChanged = (clusters: ReadonlySet<string>): void => {
+  const heldChanged = (sites: ReadonlySet<string>): void => {
     dirty.markMissing();
-    for (const cluster of clusters) dirty.markPeer(cluster);
+    for (const site of sites) dirty.markPeer(site);
     changed();
   };
 
@@ -110,24 +110,23 @@ export function createCommands(deps: CommandDependencies): {
       changed();
     },
 
-    pause(cluster, untilMs, by, direction) {
-      peers.pauses.pause(cluster, untilMs, direction);
+    pause(site, untilMs, by, direction) {
+      peers.pauses.pause(site, untilMs, direction);
       applyPauses();
-      const isBoth = (cluster === undefined ? peers.pauses.all : peers.pauses.of(cluster))
-        ?.stopsExport;
-      note('paused', cluster, by, isBoth && because('both-directions', { direction: 'both' }));
+      const isBoth = (site === undefined ? peers.pauses.all : peers.pauses.of(site))?.stopsExport;
+      note('paused', site, by, isBoth && because('both-directions', { direction: 'both' }));
     },
-    resume(cluster, by) {
-      peers.pauses.resume(cluster);
+    resume(site, by) {
+      peers.pauses.resume(site);
       applyPauses();
       dirty.markAll();
-      note('resumed', cluster, by);
+      note('resumed', site, by);
     },
 
-    quarantine(cluster, isOn, by) {
-      if (!peers.setQuarantined(cluster, isOn)) return;
-      dirty.markPeer(cluster);
-      note(isOn ? 'quarantined' : 'quarantine-ended', cluster, by);
+    quarantine(site, isOn, by) {
+      if (!peers.setQuarantined(site, isOn)) return;
+      dirty.markPeer(site);
+      note(isOn ? 'quarantined' : 'quarantine-ended', site, by);
     },
 
     async approve(selection, by) {
@@ -141,18 +140,18 @@ export function createCommands(deps: CommandDependencies): {
       return kept.length;
     },
 
-    close(cluster, by) {
-      peers.close(cluster);
+    close(site, by) {
+      peers.close(site);
       state.moves.refresh();
       deps.canary.tick();
       dirty.markAll();
-      note(closeAction(cluster), cluster, by);
+      note(closeAction(site), site, by);
     },
-    reopen(cluster, by) {
-      peers.reopen(cluster);
+    reopen(site, by) {
+      peers.reopen(site);
       state.moves.refresh();
       dirty.markAll();
-      note('reopened', cluster, by);
+      note('reopened', site, by);
     },
 
     dismissServices(names, by) {
@@ -186,7 +185,7 @@ export function createCommands(deps: CommandDependencies): {
       if (ended.length === 0) return;
       applyPauses();
       dirty.markAll();
-      for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
+      for (const site of ended) note('resumed', site, undefined, because('pause-over'));
     },
     overrideChanged(key, value) {
       // No plan depends on these.
@@ -212,6 +211,6 @@ export function createCommands(deps: CommandDependencies): {
   return { commands, hooks };
 }
 
-function closeAction(cluster: string | undefined): 'withdrawn' | 'retired' {
-  return cluster === undefined ? 'withdrawn' : 'retired';
+function closeAction(site: string | undefined): 'withdrawn' | 'retired' {
+  return site === undefined ? 'withdrawn' : 'retired';
 }

@@ -78,9 +78,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     ruleInventory: () => ruleInventory(state),
     stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),
     withheldRules: () => withheldRules(state, log),
-    peer(cluster) {
-      const peer = state.peers.get(cluster);
-      // The driver reads less often while there is no other cluster.
+    peer(site) {
+      const peer = state.peers.get(site);
+      // The driver reads less often while there is no other site.
       driver.awaited?.(true);
       return peer;
     },

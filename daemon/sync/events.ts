@@ -179,7 +179,7 @@ export class Events implements RegistryObserver {
     dirty.markCopiesOf(peer.cluster);
   }
 
-  /** A peer's link, its health, or the completeness of its export has changed. */
+  /** A peer's stream, its health, or the completeness of its export has changed. */
   peerChanged(peer: PeerState): void {
     const { state, dirty, decisions, log } = this.#deps;
     if (peer.streamState === 'connected') state.peers.setQuarantined(peer.cluster, false);
@@ -206,8 +206,8 @@ export class Events implements RegistryObserver {
     state.viewed = true;
     this.#deps.moveMemory.refresh();
     // There may be copies of peers that have not connected yet: their absence policies start counting.
-    for (const cluster of state.view.clusters()) {
-      if (cluster !== state.cluster) state.peers.get(cluster);
+    for (const site of state.view.clusters()) {
+      if (site !== state.cluster) state.peers.get(site);
     }
     driver.awaited?.(state.peers.all.size > 0);
     driver.builtIn?.toolCopies.onChange((places) => {

@@ -54,7 +54,7 @@ import { Router } from './routes/router.ts';
 import { importReport } from './views/queries.ts';
 
 export interface SyncEngineOptions extends ProbeOptions {
-  /** This cluster's name. */
+  /** This site's name. */
   readonly cluster: string;
   readonly driver: RegistryDriver;
   readonly coordinator: EngineCoordinator;
@@ -63,7 +63,7 @@ export interface SyncEngineOptions extends ProbeOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** How fast changes should arrive here, by cluster, with `*` for all others. */
+  /** How fast changes should arrive here, by site, with `*` for all others. */
   readonly objectives?: Readonly<Record<string, Objective>>;
   /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
   readonly canaryMs?: number;
@@ -102,7 +102,7 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     grants: gateway && new CallGrants({ ...exporting, gateway, dialScope }),
   };
   const events = new Events(parts);
-  const heldSources = heldSourcesOf(writing, parts.reconciler);
+  const heldSources = createHeldSources(writing, parts.reconciler);
   return { ...parts, events, heldSources, keepRecords: () => keepRecords(writing) };
 }
 
@@ -129,18 +129,17 @@ function keepRecords({
   decisions.save();
 }
 
-function heldSourcesOf(
+function createHeldSources(
   { state, held, log, decisions }: Writing,
   { refused }: Reconciler,
 ): HeldSources {
   const { view, peers } = state;
   return {
     removals: () => held.list(),
-    servicesOf: (cluster) =>
-      [...view.keysWithCopiesOf(cluster)].flatMap((key) => view.byKey(key) ?? []),
-    copiesOf: (cluster) => view.copiesOf(cluster),
-    listedAt(cluster) {
-      const peer = peers.all.get(cluster);
+    servicesOf: (site) => [...view.keysWithCopiesOf(site)].flatMap((key) => view.byKey(key) ?? []),
+    copiesOf: (site) => view.copiesOf(site),
+    listedAt(site) {
+      const peer = peers.all.get(site);
       return peer?.provesAbsence === true
         ? peer.instanceCount + (peer.health.withheld ?? 0)
         : undefined;
@@ -241,11 +240,11 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   log.pauses = state.peers.pauses;
   const exporter = new Exporter(log, state.view, state.rules);
   const followerLog = new FollowerLog(log, () => !state.leads, clock);
-  /** Drivers do not announce a change of their blind spots, so this also runs with the housekeeping. */
+  /** Drivers do not announce a change of their unexported places, so this also runs with the housekeeping. */
   const noteUnexported = (): void => {
-    const spots = parts.driver.blindSpots?.() ?? {};
-    const unexported = [...(spots.unexported ?? []), ...exporter.invalid];
-    if (!log.unexported.update({ ...spots, unexported }, state.rules)) return;
+    const places = parts.driver.blindSpots?.() ?? {};
+    const unexported = [...(places.unexported ?? []), ...exporter.invalid];
+    if (!log.unexported.update({ ...places, unexported }, state.rules)) return;
     log.updateHealth({ unexported: log.unexported.listFor(undefined) });
     parts.changed();
   };

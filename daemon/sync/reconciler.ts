@@ -10,9 +10,9 @@ import type { DownWatch } from './measure/down-watch.ts';
 import type { Prober } from './peers/prober.ts';
 import { isFromSnapshot } from './plan/desired.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
-import { removalCauseOf } from './plan/evidence.ts';
+import { findRemovalCause } from './plan/evidence.ts';
 import type { Merges } from './plan/merges.ts';
-import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
+import { computePlan, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/plans.ts';
 import { ReplicationWait } from './plan/replication-wait.ts';
 import type { SyncState } from './plan/state.ts';
@@ -90,7 +90,7 @@ export class Reconciler {
   #decide(keyText: string): void {
     const { state, plans, writer, queue, held } = this.#options;
     const before = plans.of(keyText)?.plan;
-    const plan = planOf(state, keyText);
+    const plan = computePlan(state, keyText);
     const local = state.view.byKey(keyText);
     const absent: Unwanted[] = [];
     const wantedJobs = new Set<string>();
@@ -165,15 +165,15 @@ export class Reconciler {
   #restoreReason({ copy, local }: LostCopy, { keyText, desired }: ServicePlan): Reason | undefined {
     const { state, held } = this.#options;
     const { stamp, instance } = copy;
-    const { originCluster: cluster } = stamp;
-    const source = state.peers.all.get(cluster)?.service(stamp.originService);
+    const { originCluster: site } = stamp;
+    const source = state.peers.all.get(site)?.service(stamp.originService);
     if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
     if (source?.instances.has(stamp.originInstance) === true) {
       // The present content has to wait for the end of a pause.
-      return state.peers.isPaused(cluster) ? because('import-paused', { cluster }) : undefined;
+      return state.peers.isPaused(site) ? because('import-paused', { cluster: site }) : undefined;
     }
     const context = { state, desired, desiredState: state.desired, leftOut: undefined };
-    const { kind, reason } = removalCauseOf(copy, local, context);
+    const { kind, reason } = findRemovalCause(copy, local, context);
     const stays = kind === 'unproven' || kind === 'absence' || held.isKept(instance.instanceId);
     return stays ? reason : undefined;
   }

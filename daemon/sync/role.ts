@@ -1,5 +1,5 @@
 // The engine's side of the difference between one syncer and several replicas: when it may write, under which epoch,
-// and how it comes to own the export log and the mapping. role-standalone.ts and role-elected.ts implement it.
+// and how it comes to own the export log and the mapping. role-single.ts and role-elected.ts implement it.
 
 import type { LeaderValues } from '../store/leader-values.ts';
 import type { OverrideStore } from '../store/overrides.ts';

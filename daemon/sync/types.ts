@@ -54,7 +54,7 @@ export interface Queries {
    */
   knownServices(): Iterable<KnownService>;
   /** What applications have registered at this site, or what another site exports to it. */
-  siteServices(cluster: string): Iterable<SiteService>;
+  siteServices(site: string): Iterable<SiteService>;
   copiedServices(): readonly CopiedService[];
   /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
   knowsMove(): boolean;
@@ -62,8 +62,8 @@ export interface Queries {
   toolCopies(): Iterable<ToolCopy>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
-  /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
-  differences(cluster: string | undefined): Iterable<Difference>;
+  /** Where consumers here see something different from consumers at the origin, for one site or for all. */
+  differences(site: string | undefined): Iterable<Difference>;
   /**
    * Does about 10 ms of the work that `differences` would do at once, which takes seconds after a large import. Returns
    * whether more is left.
@@ -78,29 +78,25 @@ export interface Queries {
   /** Connects to the addresses that these services have, at one site or at all. They are named as in `InstanceFilter`. */
   tryAddresses(
     services: readonly string[],
-    cluster: string | undefined,
+    site: string | undefined,
     signal: AbortSignal,
   ): Promise<{ readonly addresses: TriedAddress[]; readonly omitted: number }>;
   /** The rewritten endpoints that have this host, in lower case, at the other end. */
   rewrittenAt(host: string): Iterable<Rewritten>;
   /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
-  originalEndpoints(cluster: string): Iterable<string>;
+  originalEndpoints(site: string): Iterable<string>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   plan(rules?: Rules): PlanView;
   /** The same in steps of one service, between which other work may run. */
   planInSteps(rules?: Rules): Steps<PlanView>;
   held(): readonly HeldRow[];
-  quarantineEffect(cluster: string): QuarantineResponse;
+  quarantineEffect(site: string): QuarantineResponse;
   /** What `close` would remove. */
-  closing(cluster: string | undefined): readonly ClosingService[];
+  closing(site: string | undefined): readonly ClosingService[];
   /** Services of our export (by exact name, or `*` for all) with their instances. */
   lookup(service: string, instance: string | undefined): Iterable<LookupHit>;
-  /** The same of what a cluster offers to this one, or of our whole export, including services for some clusters only. */
-  lookupOffered(
-    cluster: string,
-    service: string,
-    instance: string | undefined,
-  ): Iterable<LookupHit>;
+  /** The same of what a site offers to this one, or of our whole export, including services for some sites only. */
+  lookupOffered(site: string, service: string, instance: string | undefined): Iterable<LookupHit>;
   /** One record of our export by its key, or `undefined`. */
   exported(key: string): ExportRecord | undefined;
 }
@@ -116,15 +112,10 @@ export interface Commands {
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
    * renewed. With `both`, our changes are not sent either.
    */
-  pause(
-    cluster: string | undefined,
-    untilMs?: number,
-    by?: Person,
-    direction?: PauseDirection,
-  ): void;
-  resume(cluster: string | undefined, by?: Person): void;
+  pause(site: string | undefined, untilMs?: number, by?: Person, direction?: PauseDirection): void;
+  resume(site: string | undefined, by?: Person): void;
   /** Marks the copies of a site as out of service until it connects again, or ends that. */
-  quarantine(cluster: string, isOn: boolean, by?: Person): void;
+  quarantine(site: string, isOn: boolean, by?: Person): void;
   /**
    * Allows held removals. Returns how many, once the decision is stored. Rejects with `store.unwritable` or
    * `cluster.undecided`.
@@ -136,8 +127,8 @@ export interface Commands {
    * Removes everything that came from a site, until it connects again (`syncer retire`), or all copies, until `reopen`
    * (`syncer withdraw`). It continues after a restart; `closing` shows what is left to do.
    */
-  close(cluster: string | undefined, by?: Person): void;
-  reopen(cluster: string | undefined, by?: Person): void;
+  close(site: string | undefined, by?: Person): void;
+  reopen(site: string | undefined, by?: Person): void;
   /** Stops reporting the outages of these services, or of all, and returns their titles. Throws for a wrong name. */
   dismissServices(names: readonly string[] | undefined, by?: Person): readonly string[];
   /**
@@ -170,7 +161,7 @@ export interface SyncEngine extends Queries, Commands {
   stop(drainMs: number): Promise<void>;
 
   /** Returns the sink for a peer's export; created on first use. */
-  peer(cluster: string): ImportSink;
+  peer(site: string): ImportSink;
   /** Somebody has asked this syncer something, and probably wants to see what changes next. */
   asked(): void;
   onChange(listener: () => void): () => void;

@@ -14,7 +14,7 @@ import { streamLogs } from '../../proto/log/log-stream.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { SystemService } from '../../proto/service/service.ts';
 import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
-import { createDaemonLink, probeDaemon, type DaemonLink } from './daemon-link.ts';
+import { createDaemonConnection, probeDaemon, type DaemonConnection } from './daemon-connection.ts';
 import type { Launcher } from './launcher.ts';
 import { openLogFile } from './log-file.ts';
 import type { DaemonPaths } from './paths.ts';
@@ -31,7 +31,7 @@ export interface LocalDaemonOptions {
 
 export interface LocalDaemon {
   readonly process: DaemonProcess;
-  readonly link: DaemonLink;
+  readonly link: DaemonConnection;
   readonly handlers: DaemonHandlers;
   /** Of our own daemon. It starts none while there is a service. */
   readonly supervisor: Supervisor;
@@ -59,7 +59,7 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
     | { readonly service: SystemService; readonly supervisor: ServiceSupervisor }
     | undefined;
 
-  const link = createDaemonLink({
+  const link = createDaemonConnection({
     own: places.address,
     candidates: () => places.candidates(),
     version,

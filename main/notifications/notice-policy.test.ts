@@ -4,7 +4,7 @@ import { settingsSchema } from '../../proto/ipc/settings.ts';
 import { textOf } from '../../proto/status/health.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/status/state.fixture.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
-import { routeOf, wordsOf } from './notice-text.ts';
+import { routeOf, chooseWords } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 const wanted = settingsSchema.parse({}).notifications;
@@ -132,7 +132,7 @@ describe('causes', () => {
     const others = [conditionOf('held-removals'), conditionOf('registry-suspicious-loss'), ...skew];
     const known = { process: failed, state: stateOf({ peers }) };
     const notified = [...causesOf(failed, others), outage(1), outage(6)].map((cause) => {
-      const { title, body } = wordsOf(cause, known, createTranslator('en'), nowMs);
+      const { title, body } = chooseWords(cause, known, createTranslator('en'), nowMs);
       return [routeOf(cause), title, body];
     });
     expect(notified).toEqual([
@@ -174,7 +174,7 @@ describe('causes', () => {
       peerOf('shanghai', { originHealth: 'unknown', originReason: 'unreachable: refused' }),
     ];
     const [cause] = causesOf(process, conditions);
-    const words = wordsOf(
+    const words = chooseWords(
       cause!,
       { process, state: stateOf({ peers, conditions }) },
       createTranslator('en'),

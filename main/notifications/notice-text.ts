@@ -7,7 +7,7 @@ import { siteStates } from '../../proto/status/site-state.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import {
-  actionOf,
+  chooseAction,
   faultHeadline,
   heldVerdict,
   invisibleHeadline,
@@ -33,7 +33,7 @@ const maxNamed = 4;
 /** They cut the title after one line. */
 const maxTitle = 60;
 
-export function wordsOf(
+export function chooseWords(
   { key, conditions }: Cause,
   known: Known,
   t: Translate,
@@ -130,7 +130,7 @@ export function routeOf({ category, conditions: [first, ...others] }: Cause): st
         : 'clusters';
     case 'registry': {
       if (first === undefined || first.code.startsWith('registry-')) return 'diagnostics';
-      const action = others.length === 0 ? actionOf(first) : undefined;
+      const action = others.length === 0 ? chooseAction(first) : undefined;
       return action === undefined ? 'overview' : routeOfAction(action);
     }
     case 'daemon':

@@ -5,7 +5,7 @@ import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { routeOf, wordsOf } from './notice-text.ts';
+import { routeOf, chooseWords } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 export interface NotifierPorts {
@@ -71,7 +71,7 @@ export function createNotifier(ports: NotifierPorts): Notifier {
 
   const show = (cause: Cause, nowMs: number): void => {
     const known = { process: ports.process(), state: ports.state() };
-    shown.set(cause.key, post(wordsOf(cause, known, ports.t(), nowMs), routeOf(cause)));
+    shown.set(cause.key, post(chooseWords(cause, known, ports.t(), nowMs), routeOf(cause)));
   };
 
   return {

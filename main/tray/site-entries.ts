@@ -1,4 +1,4 @@
-// The sites in the tray's menu: a few with one line each, or else trouble by name and the rest folded.
+// The sites in the tray's menu: a few with one line each, or else problems by name and the rest folded.
 
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatDuration, renderText, textArgument } from '../../proto/status/health.ts';

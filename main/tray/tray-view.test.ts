@@ -26,7 +26,7 @@ it('shows the verdict, and up to six sites with one line each', () => {
   ]);
 });
 
-it('names trouble among two hundred sites, puts the action first, and folds the rest', () => {
+it('names problems among two hundred sites, puts the action first, and folds the rest', () => {
   const peers = [
     ...Array.from({ length: 197 }, (_, at) => peerOf(`site-${at}`)),
     peerOf('lab-1', { paused: true, pausedUntilMs: nowMs + 68 * 60_000 }),

@@ -8,7 +8,7 @@ import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
-import { routeOfAction, verdictOf, type Action } from '../../proto/status/verdict.ts';
+import { routeOfAction, judgeStatus, type Action } from '../../proto/status/verdict.ts';
 import { midSentence, siteEntries } from './site-entries.ts';
 import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 
@@ -37,7 +37,7 @@ export interface Known {
 export const desktopPage = 'settings?section=desktop';
 
 export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
-  return { icon: iconOf(known), ...menuOf(known, t, nowMs) };
+  return { icon: iconOf(known), ...buildMenu(known, t, nowMs) };
 }
 
 /** Returns the daemon's own sentence if it answers, otherwise the state of its process. */
@@ -93,14 +93,14 @@ const iconsByTone = {
 function verdictIcon(state: State | undefined): TrayIcon {
   const overall = state?.summary?.overall ?? 'unknown';
   if (overall === 'starting' || overall === 'unknown') return overall;
-  return state === undefined ? 'unknown' : iconsByTone[verdictOf(state).tone];
+  return state === undefined ? 'unknown' : iconsByTone[judgeStatus(state).tone];
 }
 
-function menuOf(known: Known, t: Translate, nowMs: number) {
+function buildMenu(known: Known, t: Translate, nowMs: number) {
   const { process } = known;
   const state = answers(process) ? known.state : undefined;
   const sites = state === undefined ? [] : siteStates(state);
-  const verdict = state?.summary === undefined ? undefined : verdictOf(state, sites);
+  const verdict = state?.summary === undefined ? undefined : judgeStatus(state, sites);
   const title =
     state === undefined || verdict === undefined
       ? processLine(known, t, nowMs)

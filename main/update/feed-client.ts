@@ -15,7 +15,7 @@ import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { restartArguments } from '../command-line.ts';
 import { isSecureUrl, type Feed } from './feed.ts';
-import { appImageOf, manualReasonOf, type Installation } from './installation.ts';
+import { appImageOf, findManualReason, type Installation } from './installation.ts';
 import { updateProxy } from './proxy.ts';
 import type { FeedClient, Release } from './updater.ts';
 
@@ -69,7 +69,7 @@ export function createFeedClient(
     const { version } = info;
     return {
       version,
-      manual: await manualReasonOf(installation),
+      manual: await findManualReason(installation),
       url: downloadUrl(info, feed, installation),
       async download(onProgress) {
         const report = ({ percent }: { readonly percent: number }): void => onProgress(percent);
@@ -85,7 +85,7 @@ export function createFeedClient(
         }
       },
       async verify() {
-        const checksum = await sha512Of(file).catch(() => undefined);
+        const checksum = await computeSha512(file).catch(() => undefined);
         if (info.files.some(({ sha512 }) => sha512 === checksum)) return;
         // The library takes a file that it has downloaded before without looking at it again.
         rmSync(file, { force: true });
@@ -140,7 +140,7 @@ function downloadUrl({ files }: UpdateInfo, feed: Feed, installation: Installati
   return isSecureUrl(url) ? url : feed.url;
 }
 
-async function sha512Of(file: string): Promise<string> {
+async function computeSha512(file: string): Promise<string> {
   const hash = createHash('sha512');
   await pipeline(createReadStream(file), hash);
   return hash.digest('base64');

@@ -23,7 +23,7 @@ export function appImageOf({ executable, environment }: Installation): string | 
 }
 
 /** Returns why the user has to install updates by hand; `undefined` if the program can do it. */
-export async function manualReasonOf(
+export async function findManualReason(
   installation: Installation,
 ): Promise<ManualReason | undefined> {
   const { platform, executable } = installation;

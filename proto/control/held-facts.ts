@@ -53,18 +53,18 @@ export function answerText(of: { readonly counts?: HeldCounts | undefined }): Te
 
 /** Where else removals from a site wait, and where that is not known. */
 export function elsewhereTexts(
-  cluster: string,
+  siteName: string,
   { elsewhere, unknownAt }: Pick<ReviewHeldResponse, 'elsewhere' | 'unknownAt'>,
   translate: Translate,
 ): readonly Text[] {
-  const waits = elsewhere.filter((each) => each.cluster === cluster);
-  const unknown = unknownAt.filter((site) => site !== cluster);
+  const waits = elsewhere.filter((each) => each.cluster === siteName);
+  const unknown = unknownAt.filter((site) => site !== siteName);
   const places = (some: readonly HeldElsewhere[]): readonly string[] =>
     some.map(({ site, waiting }) => translate('held.place', { site, count: waiting }));
   const texts = [
     ...(waits.length === 0
       ? []
-      : [textOf('held.elsewhere', { cluster, sites: listOf(places(waits), translate) })]),
+      : [textOf('held.elsewhere', { cluster: siteName, sites: listOf(places(waits), translate) })]),
     ...(unknown.length === 0
       ? []
       : [textOf('held.elsewhere-unknown', { sites: listOf(unknown, translate) })]),

@@ -16,7 +16,7 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 
 /** Rejects with `control.not-running` or `control.refused`. */
 export async function socketTransport(target: ControlAddress): Promise<Transport> {
-  return grpcTransport(await endpointOf(target), target.path);
+  return grpcTransport(await probeEndpoint(target), target.path);
 }
 
 /** Connects with the first request. `address` is for the texts of failures. */
@@ -65,7 +65,7 @@ export function grpcTransport(endpoint: Endpoint, address: string): Transport {
 }
 
 /** Probes first, because the system's own error is clearer than that of a failed HTTP/2 session. */
-async function endpointOf(address: ControlAddress): Promise<Endpoint> {
+async function probeEndpoint(address: ControlAddress): Promise<Endpoint> {
   const forOperators = address.operators && (await operatorEndpoint(address.operators));
   if (forOperators !== undefined) return forOperators;
   const { outcome, path } = await probeControl(address);

@@ -31,7 +31,7 @@ export function firstMessage(body: Buffer): Buffer | undefined {
 }
 
 /** Returns the messages of an answer. Throws the `ServiceError` of its end, or an error where it breaks off. */
-export async function* messagesOf(
+export async function* readMessages(
   body: AsyncIterable<Uint8Array>,
   longest: number,
 ): AsyncIterable<Buffer> {

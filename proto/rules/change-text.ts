@@ -38,13 +38,13 @@ export function changeClauses({ values, effects }: RecordedChange): readonly Tex
 
 /** Returns what rules have done to copies, in the same form. */
 export function effectClauses({ changes, unknownSites }: RuleEffects): readonly Text[] {
-  const clauses = limited(changes.filter(({ sites }) => sites.length > 0).flatMap(clausesOf));
+  const clauses = limited(changes.filter(({ sites }) => sites.length > 0).flatMap(buildClauses));
   if (unknownSites.length > 0)
     return [...clauses, textOf('change.unknown', { sites: sitesOf(unknownSites) })];
   return clauses.length > 0 ? clauses : [textOf('change.nothing')];
 }
 
-function clausesOf(effect: SiteEffect): readonly Text[] {
+function buildClauses(effect: SiteEffect): readonly Text[] {
   const { sites, here, addressCount, marked, unmarked } = effect;
   const where = { sites: sitesOf(sites), here: String(here) };
   const services = (kind: 'losses' | 'gains'): readonly Text[] => {

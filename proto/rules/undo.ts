@@ -19,7 +19,7 @@ export interface Undo {
 const rulesPrefix = 'rules.';
 
 /** `otherNode` is the replica that recorded the change, unless `config` is its own. Throws `config.no-undo`. */
-export function undoOf(
+export function deriveUndo(
   { source, values, valueCount, version }: RecordedChange,
   config: Pick<ConfigState, 'entries' | 'version'>,
   otherNode?: string,

@@ -6,8 +6,8 @@ import type { MessageKey, Translate } from '../text/translate.ts';
 export const peersCheckId = 'peers';
 const peerPrefix = 'peer:';
 
-export function peerCheckId(cluster: string): string {
-  return peerPrefix + cluster;
+export function peerCheckId(site: string): string {
+  return peerPrefix + site;
 }
 
 /** Whether a check is about other sites. Those are shown first. */
@@ -21,8 +21,8 @@ export function siteOfCheck(id: string): string | undefined {
 
 /** A check of a newer daemon is shown by its id. */
 export function checkTitle(id: string, translate: Translate): string {
-  const cluster = siteOfCheck(id);
-  if (cluster !== undefined) return translate('doctor.title.peer', { cluster });
+  const site = siteOfCheck(id);
+  if (site !== undefined) return translate('doctor.title.peer', { cluster: site });
   const key = `doctor.title.${id}` as MessageKey;
   const title = translate(key);
   return title === `%${key}%` ? id : title;

@@ -29,12 +29,12 @@ it('counts a gap neither as connected nor as silent, and a pause as connected', 
   ];
   const summary = summarize(spans, period);
   expect(summary.recordedMs).toBe(400);
-  expect(summary.troubles.map(({ state }) => state)).toEqual(['silent', 'paused']);
+  expect(summary.problems.map(({ state }) => state)).toEqual(['silent', 'paused']);
   expect(connectedShare(summary, false)).toBe(0.75);
   expect(connectedShare(summarize([], period), false)).toBeUndefined();
 });
 
-it('holds a failed registry against this site, but not against the link with another', () => {
+it('holds a failed registry against this site, but not against the stream with another', () => {
   const summary = summarize([span('connected', 0, 900), span('registry', 900, 1_000)], period);
   expect([connectedShare(summary, true), connectedShare(summary, false)]).toEqual([0.9, 1]);
 });

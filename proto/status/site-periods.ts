@@ -31,7 +31,7 @@ export interface Total {
 export interface Summary extends Period {
   /** The worst first. */
   readonly totals: readonly Total[];
-  readonly troubles: readonly Total[];
+  readonly problems: readonly Total[];
   /** The time in which a syncer ran here. */
   readonly recordedMs: number;
 }
@@ -53,14 +53,14 @@ export function summarize(spans: readonly StateSpan[], period: Period): Summary 
   return {
     ...period,
     totals,
-    troubles: totals.filter(({ state }) => state !== 'connected'),
+    problems: totals.filter(({ state }) => state !== 'connected'),
     recordedMs: sum(totals.map(({ durationMs }) => durationMs)),
   };
 }
 
 /**
  * Returns the share of the recorded time in which the site was connected, or for this site itself, in which its
- * registry answered. A pause does not break a link.
+ * registry answered. A pause does not break a stream.
  */
 export function connectedShare(
   { totals, recordedMs }: Summary,
@@ -71,7 +71,7 @@ export function connectedShare(
   return recordedMs === 0 ? undefined : 1 - sum(lost.map((one) => one.durationMs)) / recordedMs;
 }
 
-/** Returns the times of trouble within a period, in order. */
+/** Returns the times with a problem within a period, in order. */
 export function marksOf(spans: readonly StateSpan[], period: Period): readonly Mark[] {
   return marksWithin(spans, period).filter(({ state }) => state !== 'connected');
 }

@@ -34,7 +34,7 @@ describe('the state of a site', () => {
     ['warn - Registry down', { peer: unknown('unreachable: refused') }],
     ['warn <-> Registry incomplete', { peer: unknown('waiting-for-owners: 3') }],
     ['warn <-> Registry state unknown', { peer: unknown('the peer does not say') }],
-    // The time is that of the condition, not of the link.
+    // The time is that of the condition, not of the stream.
     ['silent - Silent for 4 min 12 s', { peer: { link: 'silent', held: 3 }, code: 'peer-silent' }],
     [
       'silent - Unreachable for 4 min 12 s',
@@ -59,8 +59,8 @@ describe('the state of a site', () => {
     ['connected', 'in-sync', true],
     ['silent', 'one-way', false],
   ])('follows its own report (%s) where it reads from another replica', (state, kind, flows) => {
-    const links = { links: [{ from: 'beijing', to: 'x', state }] } as Peer['links'];
-    const single = stateOf({ peers: [peerOf('x', { links })], outward: { x: 'left' } });
+    const streams = { links: [{ from: 'beijing', to: 'x', state }] } as Peer['links'];
+    const single = stateOf({ peers: [peerOf('x', { links: streams })], outward: { x: 'left' } });
     const replica = { ...single, identity: { ...single.identity!, leader: 'beijing-2' } };
     expect(siteStates(replica)).toMatchObject([{ kind, outward: { flows } }]);
   });
@@ -94,8 +94,9 @@ describe('the state of a site', () => {
       name: `x${at}`,
       status,
     }));
-    const syncersOf = (link: string) =>
-      siteStates(stateOf({ peers: [peerOf('x', { link, leader: 'x0' })], members }))[0]?.syncers;
+    const syncersOf = (stream: string) =>
+      siteStates(stateOf({ peers: [peerOf('x', { link: stream, leader: 'x0' })], members }))[0]
+        ?.syncers;
     expect(syncersOf('connected')).toEqual([
       { name: 'x0', leads: true, answers: true },
       { name: 'x1', leads: false, answers: false },

@@ -1,4 +1,4 @@
-// The state of each other site: the worst of its link, its registry and its removals, in words. Every picture, table
+// The state of each other site: the worst of its stream, its registry and its removals, in words. Every picture, table
 // and menu takes it from here, so that they agree.
 
 import type {
@@ -47,14 +47,14 @@ export interface Syncer {
   readonly answers: boolean;
 }
 
-/** One direction of the link with a site. */
+/** One direction of the stream with a site. */
 export interface Direction {
   /** Whether changes arrive at its end. */
   readonly flows: boolean;
   readonly isPaused: boolean;
   /** The median delay of the last minutes. `undefined` if nothing flows, or nothing was measured. */
   readonly delayMs: number | undefined;
-  /** In its place on a quiet link: the delay of the last change, and when that was. */
+  /** In its place on a quiet stream: the delay of the last change, and when that was. */
   readonly lastDelay?: { readonly ms: number; readonly atMs: number };
 }
 
@@ -87,8 +87,8 @@ export interface SiteState {
 export function siteStates(state: State, isOutdated = false): readonly SiteState[] {
   const conditions = state.summary?.conditions ?? [];
   const about = Map.groupBy(conditions, ({ subject }) => subject);
-  const links = state.links?.links ?? [];
-  const outward = new Map(links.map((link) => [link.to, link]));
+  const streams = state.links?.links ?? [];
+  const outward = new Map(streams.map((stream) => [stream.to, stream]));
   const members = Map.groupBy(state.members?.members ?? [], ({ cluster }) => cluster);
   const peers = new Map(state.peers?.peers.map((peer) => [peer.cluster, peer]));
   const foreign = conditions.filter(({ code }) => code === 'peer-foreign-version');
@@ -113,7 +113,7 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       ? { kind: 'unknown' }
       : peer === undefined
         ? { kind: 'foreign' }
-        : worstOf(peer, facts, isWritten);
+        : findWorst(peer, facts, isWritten);
     const { kind, sinceMs, values } = found;
     const isConnected = !isOutdated && peer?.link === 'connected';
     const isPaused = isConnected && (peer.paused || isAllPaused || hasPausedExport(peer));
@@ -185,7 +185,7 @@ export function ownSyncers({ identity, members }: State): readonly Syncer[] {
 }
 
 /** Whether a person should look at the site. Catching up ends by itself, and a short or announced stop was intended. */
-export function isInTrouble({ tone }: Pick<SiteState, 'tone'>): boolean {
+export function hasProblem({ tone }: Pick<SiteState, 'tone'>): boolean {
   return tone !== 'good' && tone !== 'busy' && tone !== 'off';
 }
 
@@ -215,8 +215,8 @@ interface Finding {
 type Outward = Pick<Link, 'state'> & Partial<Pick<Link, 'sinceMs' | 'lag'>>;
 
 /**
- * Another site reads from only one of our replicas. The others know of that link from the site's own report, which
- * names at least its broken links.
+ * Another site reads from only one of our replicas. The others know of that stream from the site's own report, which
+ * names at least its broken streams.
  */
 function outwardLink(
   { identity }: State,
@@ -237,7 +237,7 @@ interface OwnSiteFacts {
   readonly hasUnexported: boolean;
 }
 
-function worstOf(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
+function findWorst(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
   const has = (code: string) => facts.conditions.find((one) => one.code === code);
   if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
   if (has('peer-foreign-version') !== undefined) return { kind: 'foreign' };

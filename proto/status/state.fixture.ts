@@ -7,9 +7,9 @@ import { healthTable, textOf, type HealthCode } from './health.ts';
 export const nowMs = new Date(2026, 0, 5, 16, 52).getTime();
 
 /** Returns a site that is in sync, unless `changes` say otherwise. */
-export function peerOf(cluster: string, changes: Partial<Peer> = {}): Peer {
+export function peerOf(site: string, changes: Partial<Peer> = {}): Peer {
   const lag = { windowSeconds: 300, samples: 9, p50Ms: 84, worstMs: 410, p50ErrorMs: 2 };
-  const well = { cluster, link: 'connected', originHealth: 'healthy', copies: 10, lag };
+  const well = { cluster: site, link: 'connected', originHealth: 'healthy', copies: 10, lag };
   return { ...Peer.fromPartial(well), ...changes };
 }
 

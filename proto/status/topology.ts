@@ -1,14 +1,14 @@
-// Derives the map of clusters, replicas and links from a state. The daemon uses it for `GetTopology`; a page that
+// Derives the map of sites, replicas and streams from a state. The daemon uses it for `GetTopology`; a page that
 // already gets the state needs no further request.
 
 import type { State, Topology, TopologyCluster } from '../gen/syncer/control/v1/control.ts';
 
-/** Returns the topology. Figures that only other clusters know are absent. */
-export function topologyOf(state: State): Topology {
+/** Returns the topology. Figures that only other sites know are absent. */
+export function deriveTopology(state: State): Topology {
   const own = state.identity?.cluster ?? '';
-  const clusters = new Map<string, TopologyCluster>();
-  const clusterOf = (name: string): TopologyCluster => {
-    const known = clusters.get(name);
+  const sites = new Map<string, TopologyCluster>();
+  const siteOf = (name: string): TopologyCluster => {
+    const known = sites.get(name);
     if (known !== undefined) return known;
     const made: TopologyCluster = {
       name,
@@ -18,27 +18,27 @@ export function topologyOf(state: State): Topology {
       services: undefined,
       instances: undefined,
     };
-    clusters.set(name, made);
+    sites.set(name, made);
     return made;
   };
 
   const refused = refusedSites(state);
-  const ours = clusterOf(own);
+  const ours = siteOf(own);
   ours.services = state.figures?.exportedServices;
   ours.instances = state.figures?.exportedInstances;
   for (const peer of state.peers?.peers ?? []) {
-    const cluster = clusterOf(peer.cluster);
+    const site = siteOf(peer.cluster);
     // Until a peer has been heard, its counts are 0 only because nothing is known.
     if (peer.lastHeardMs === undefined) continue;
-    if (peer.registryKind !== '') cluster.registryKind = peer.registryKind;
+    if (peer.registryKind !== '') site.registryKind = peer.registryKind;
     // Of a refused export, we have at most a part.
     if (refused.has(peer.cluster)) continue;
-    cluster.services = peer.services;
-    cluster.instances = peer.instances;
+    site.services = peer.services;
+    site.instances = peer.instances;
   }
   for (const member of state.members?.members ?? []) {
     if (member.cluster === '') continue;
-    clusterOf(member.cluster).replicas.push({
+    siteOf(member.cluster).replicas.push({
       node: member.name,
       status: member.status,
       leader: member.self ? state.identity?.role === 'leader' : undefined,
@@ -46,12 +46,12 @@ export function topologyOf(state: State): Topology {
   }
   return {
     nowMs: state.nowMs,
-    clusters: [...clusters.values()],
+    clusters: [...sites.values()],
     links: state.links?.links ?? [],
     between: {
       links: (state.peers?.peers ?? [])
         .flatMap((peer) => peer.links?.links ?? [])
-        .filter(({ from, to }) => from !== own && from !== to && clusters.has(from)),
+        .filter(({ from, to }) => from !== own && from !== to && sites.has(from)),
     },
   };
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { healthTable, renderText, type HealthCode } from './health.ts';
 import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fixture.ts';
 import { createTranslator, locales } from '../text/translate.ts';
-import { verdictOf } from './verdict.ts';
+import { judgeStatus } from './verdict.ts';
 
 const t = createTranslator('en');
 const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
@@ -10,7 +10,7 @@ const silent = (name: string) => peerOf(name, { link: 'silent' });
 const codes = Object.keys(healthTable) as HealthCode[];
 
 function said(situation: Situation): string {
-  const { tone, headline, action } = verdictOf(stateOf(situation));
+  const { tone, headline, action } = judgeStatus(stateOf(situation));
   return [tone, renderText(headline, t, nowMs), action?.do].filter(Boolean).join(' | ');
 }
 
@@ -93,7 +93,7 @@ describe('the verdict', () => {
 
   it('is never good beside a warning or an error, and has words in both languages', () => {
     for (const code of codes.filter((one) => healthTable[one] !== 'info')) {
-      const { tone, headline } = verdictOf(
+      const { tone, headline } = judgeStatus(
         stateOf({ peers: [a], conditions: [conditionOf(code, 'a')] }),
       );
       expect(tone, code).not.toBe('good');
@@ -105,9 +105,9 @@ describe('the verdict', () => {
 
   it('promises consumers everything only if nothing is left out', () => {
     const detailOf = (leftOut: number) =>
-      verdictOf(stateOf({ peers: [{ ...a, leftOut, provenEqualMs: nowMs - 12_000 }] })).detail.map(
-        (text) => renderText(text, t, nowMs),
-      );
+      judgeStatus(
+        stateOf({ peers: [{ ...a, leftOut, provenEqualMs: nowMs - 12_000 }] }),
+      ).detail.map((text) => renderText(text, t, nowMs));
     expect(detailOf(0)).toEqual([
       'Consumers here find everything that the other sites offer.',
       'Last compared 12 s ago.',

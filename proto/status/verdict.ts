@@ -4,13 +4,7 @@
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
 import { oneWayCodes, textArgument, textOf, uncallableCodes } from './health.ts';
 import { outageWords } from './outages.ts';
-import {
-  isInTrouble,
-  siteStates,
-  worstFirst,
-  type SiteState,
-  type SiteTone,
-} from './site-state.ts';
+import { hasProblem, siteStates, worstFirst, type SiteState, type SiteTone } from './site-state.ts';
 
 /** What a person can do about a condition or a verdict. */
 export interface Action {
@@ -50,7 +44,7 @@ export interface StatusVerdict {
 }
 
 /** Returns the verdict. A service with nothing up comes first, except for what may be its cause or waits for a decision. */
-export function verdictOf(state: State, sites = siteStates(state)): StatusVerdict {
+export function judgeStatus(state: State, sites = siteStates(state)): StatusVerdict {
   const verdict = syncVerdict(state, sites);
   const outages = outageWords(state.summary?.conditions ?? []);
   if (outages === undefined) return verdict;
@@ -58,8 +52,8 @@ export function verdictOf(state: State, sites = siteStates(state)): StatusVerdic
   if (['bad', 'held', 'silent'].includes(verdict.tone)) {
     return { ...verdict, detail: [...verdict.detail, ...named.slice(0, 1)] };
   }
-  const action = (only && actionOf(only)) ?? { do: 'services', site: '' };
-  const others = sites.some(isInTrouble)
+  const action = (only && chooseAction(only)) ?? { do: 'services', site: '' };
+  const others = sites.some(hasProblem)
     ? [textOf('health.sentence.whole', { clauses: verdict.headline })]
     : [];
   return { tone: 'bad', headline, detail: [...named, ...others], action };
@@ -99,7 +93,7 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
 }
 
 /** Returns what resolves or explains a condition, if the page or the tray has anything for it. */
-export function actionOf({ code, subject, severity, text }: Condition): Action | undefined {
+export function chooseAction({ code, subject, severity, text }: Condition): Action | undefined {
   switch (code) {
     case 'service-down': {
       const parts = ['app', 'name', 'environment', 'tenant', 'id'].map(
@@ -192,7 +186,7 @@ function directionOf(pause: Condition | undefined): { readonly direction: string
 }
 
 function about(condition: Condition, tone: SiteTone, headline: Text): StatusVerdict {
-  const action = actionOf(condition);
+  const action = chooseAction(condition);
   const detail = [
     ...(condition.text === undefined ? [] : [condition.text]),
     ...(action?.do === 'stop-waiting' ? [textOf('health.verdict.stop-waiting-detail')] : []),
@@ -251,9 +245,9 @@ function sitesVerdict(
   const expected = expectedSites(sites);
   const good = expected.filter(({ kind }) => kind === 'in-sync');
   const counts = { good: good.length, total: expected.length };
-  const troubled = worstFirst(expected.filter(isInTrouble));
-  const [worst] = troubled;
-  if (worst !== undefined) return troubleVerdict(worst, troubled, counts, conditions);
+  const unhealthy = worstFirst(expected.filter(hasProblem));
+  const [worst] = unhealthy;
+  if (worst !== undefined) return problemVerdict(worst, unhealthy, counts, conditions);
   const invisible = conditions.find(({ code }) => code === 'invisible-copies');
   if (invisible !== undefined) return about(invisible, 'warn', invisibleHeadline(invisible));
   const warning = conditions.find(({ severity }) => severity !== 'info');
@@ -320,9 +314,9 @@ export function stoppedHeadline(stops: readonly Condition[]): Text {
   return textOf('health.verdict.stopped', { site, second, more: stops.length - 1, time });
 }
 
-function troubleVerdict(
+function problemVerdict(
   worst: SiteState,
-  troubled: readonly SiteState[],
+  unhealthy: readonly SiteState[],
   counts: Readonly<Record<'good' | 'total', number>>,
   conditions: readonly Condition[],
 ): StatusVerdict {
@@ -342,7 +336,7 @@ function troubleVerdict(
     const texts = stops.slice(0, 2).flatMap(({ text }) => text ?? []);
     return { tone, headline: stoppedHeadline(stops), detail: texts, action };
   }
-  const silent = troubled.filter((one) => one.tone === 'silent');
+  const silent = unhealthy.filter((one) => one.tone === 'silent');
   if (tone === 'silent' && silent.length > 1) {
     const values = {
       count: silent.length,
@@ -354,7 +348,7 @@ function troubleVerdict(
     return { tone, headline, detail: [textOf('health.verdict.silent-detail', values)], action };
   }
   const headline =
-    troubled.length === 1
+    unhealthy.length === 1
       ? textOf('health.verdict.site', {
           site,
           kind: kind.replaceAll('-', '_'),

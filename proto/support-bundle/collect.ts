@@ -43,7 +43,7 @@ export function collectBundle(
     },
     ...own,
   };
-  return Promise.all(Object.entries(parts).map(([name, make]) => fileOf(name, make)));
+  return Promise.all(Object.entries(parts).map(([name, make]) => collectFile(name, make)));
 }
 
 export function aboutProgram(version: string): Readonly<Record<string, string>> {
@@ -58,7 +58,7 @@ export function aboutProgram(version: string): Readonly<Record<string, string>> 
   };
 }
 
-async function fileOf(name: string, make: () => unknown): Promise<BundleFile> {
+async function collectFile(name: string, make: () => unknown): Promise<BundleFile> {
   let text: string;
   try {
     const content = await make();

@@ -261,7 +261,7 @@ export function movedSummary({ counts, from }: MoveReport): MoveService {
 }
 
 /** Returns what the report cannot see of those who ask the old registry. */
-export function blindSpotText(report: MoveReport, t: Translate): string {
+export function unseenCallersText(report: MoveReport, t: Translate): string {
   const { callers = '', site } = report.from ?? {};
   const values = { ...namesOf(report, t), kind: site?.kind ?? '' };
   const known = ['told', 'partly', 'never'].includes(callers) ? callers : 'untold';

@@ -1,7 +1,7 @@
 // Puts errors of the system, of Node and of OpenSSL into the reader's language. They travel in their own words, which
 // logs and programs keep. The translator does this with everything that it fills into a text.
 
-import { hasLinkReason, plainLinkReason } from './link-reason.ts';
+import { hasStreamReason, plainStreamReason } from './stream-reason.ts';
 import { withoutOpenSslFrame } from './openssl-reason.ts';
 import { isLanHost } from '../system/private-address.ts';
 import type { MessageKey, MessageParameters, Translate } from './message-types.ts';
@@ -56,7 +56,7 @@ const any = new RegExp(sources.map(([, source]) => source).join('|'));
 /** Errors of the system are shorter. Searching a long text of somebody else could take seconds. */
 const longest = 1_000;
 const hasError = (text: string): boolean =>
-  text.length <= longest && (any.test(text) || hasLinkReason(text));
+  text.length <= longest && (any.test(text) || hasStreamReason(text));
 
 /** Works in Node and in a browser. */
 const isMac = (): boolean => navigator.platform.startsWith('Mac');
@@ -89,7 +89,7 @@ export function plainReason(text: string, translate: Translate, remainder = ''):
           );
         },
       ),
-    plainLinkReason(withoutOpenSslFrame(text), translate),
+    plainStreamReason(withoutOpenSslFrame(text), translate),
   );
 }
 

@@ -82,7 +82,7 @@
       value={view}
       options={[
         { value: '', text: t('ui.activity.summary') },
-        { value: 'incidents', text: t('ui.activity.troubles') },
+        { value: 'incidents', text: t('ui.activity.problems') },
         { value: 'log', text: t('ui.activity.decisions') },
       ]}
       onchange={(value: string) =>

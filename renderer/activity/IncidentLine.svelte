@@ -4,10 +4,12 @@
   import Sign from '../components/Sign.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { isOpen, wordsOf } from './incident-words.ts';
+  import { isOpen, describeIncident } from './incident-words.ts';
 
   const { incident }: { incident: Incident } = $props();
-  const { tone, title, detail, when } = $derived(wordsOf(incident, language.t, clock.todayMs));
+  const { tone, title, detail, when } = $derived(
+    describeIncident(incident, language.t, clock.todayMs),
+  );
 </script>
 
 <span class="line">

@@ -35,7 +35,7 @@
 
 {#if incidents.error !== undefined && daemonState.connection.state === 'connected'}
   <Failed
-    what={t('ui.activity.troubles')}
+    what={t('ui.activity.problems')}
     error={incidents.error}
     shownSinceMs={incidents.loadedMs}
     onretry={() => void incidents.refresh()}

@@ -4,7 +4,7 @@
   import { describeError, SyncerError } from '../../proto/errors.ts';
   import type { RecordedChange } from '../../proto/gen/syncer/control/v1/changes.ts';
   import { confirmationOf, warningText } from '../../proto/rules/plan-text.ts';
-  import { reversed, undoOf } from '../../proto/rules/undo.ts';
+  import { reversed, deriveUndo } from '../../proto/rules/undo.ts';
   import Counts from '../components/Counts.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
@@ -33,7 +33,7 @@
 
   const proposal = new Resource(async () => {
     const config = await daemon.config({});
-    const { changes, rules, rollsBack } = undoOf(
+    const { changes, rules, rollsBack } = deriveUndo(
       change,
       config,
       node === identity?.node ? undefined : node,

@@ -3,7 +3,7 @@
   import type { ValueChange } from '../../proto/gen/syncer/control/v1/changes.ts';
   import { isRecord, textOf } from '../../proto/rules/pairing.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { plainText, sentenceOf } from '../rules/sentence.ts';
+  import { plainText, buildSentence } from '../rules/sentence.ts';
   import { labelOf } from '../settings/layout.ts';
 
   const { values }: { values: readonly ValueChange[] } = $props();
@@ -15,7 +15,7 @@
     const words = (json = 'null'): string => {
       const value: unknown = JSON.parse(json);
       if (index !== undefined)
-        return isRecord(value) ? plainText(sentenceOf(value, direction, t)) : '';
+        return isRecord(value) ? plainText(buildSentence(value, direction, t)) : '';
       const text = [value].flat().map(textOf).join(t('ui.app.list-separator'));
       if (text === '') return t('ui.settings.not-set');
       return secret ? t('ui.settings.hidden') : text;

@@ -22,7 +22,7 @@ const partsOf: Readonly<Record<string, readonly string[]>> = {
   leader: ['lead-taken', 'lead-moved'],
   configured: ['configured'],
 };
-const ofTroubles: ReadonlySet<string> = new Set(Object.values(partsOf).flat());
+const ofProblems: ReadonlySet<string> = new Set(Object.values(partsOf).flat());
 
 /** Who asked for a hand-over is recorded once that has succeeded, within this time. */
 const handOverMs = 10_000;
@@ -39,7 +39,7 @@ export function belongsTo(
 ): boolean {
   if (timeMs < fromMs) return false;
   const part = action === 'removed' ? (reason?.key ?? '') : action;
-  return partsOf[kind]?.includes(part) ?? !ofTroubles.has(part);
+  return partsOf[kind]?.includes(part) ?? !ofProblems.has(part);
 }
 
 export function entryColumns(t: Translate): readonly ExportColumn<Activity>[] {

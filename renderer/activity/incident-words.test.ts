@@ -3,7 +3,7 @@ import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { belongsTo } from './entries.ts';
-import { countRecent, isOpen, wordsOf } from './incident-words.ts';
+import { countRecent, isOpen, describeIncident } from './incident-words.ts';
 
 const english = createTranslator('en');
 /** Local time, so that the texts are the same in every time zone. */
@@ -18,19 +18,19 @@ function silence(times: number): Incident {
 }
 
 it('does not add up several silences to one long one', () => {
-  expect(wordsOf(silence(1), english, toMs)).toEqual({
+  expect(describeIncident(silence(1), english, toMs)).toEqual({
     tone: 'silent',
     title: 'wuhan was silent for 3 min 40 s',
     detail: 'Its copies were kept.',
     when: 'Today 23:50',
   });
-  expect(wordsOf(silence(3), english, toMs + hourMs)).toMatchObject({
+  expect(describeIncident(silence(3), english, toMs + hourMs)).toMatchObject({
     title: 'wuhan was silent 3 times in 3 min 40 s',
     when: 'Yesterday 23:50',
   });
 });
 
-it('counts neither a retired site as open, nor a new site as trouble', () => {
+it('counts neither a retired site as open, nor a new site as a problem', () => {
   const open = { ...silence(1), toMs: undefined };
   expect([open, { ...open, kind: 'closed' }].map(isOpen)).toEqual([true, false]);
   const all = [open, silence(1), { ...silence(1), kind: 'joined' }];

@@ -44,14 +44,14 @@ export function isOpen({ toMs, kind, cluster }: Incident): boolean {
   return toMs === undefined && !(kind === 'closed' && cluster !== '');
 }
 
-/** Returns how many troubles have ended within a day. */
+/** Returns how many problems have ended within a day. */
 export function countRecent(incidents: readonly Incident[], nowMs: number): number {
   return incidents.filter(
     (one) => !isOpen(one) && nowMs - one.lastMs < dayMs && tones[one.kind as Kind] !== 'good',
   ).length;
 }
 
-export function wordsOf(incident: Incident, t: Translate, nowMs: number): IncidentWords {
+export function describeIncident(incident: Incident, t: Translate, nowMs: number): IncidentWords {
   const [head, ...rest] = incident.text;
   const when = whenOf(incident, t, nowMs);
   // A later daemon may know more kinds.

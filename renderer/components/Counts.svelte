@@ -11,14 +11,14 @@
   }
   const { rows }: { rows: readonly Row[] } = $props();
   const { t } = language;
-  const hasClusters = $derived(rows.some(({ cluster }) => cluster !== undefined));
+  const hasSites = $derived(rows.some(({ cluster }) => cluster !== undefined));
 </script>
 
 <table>
   <thead>
     <tr>
       <th scope="col">{t('ui.column.service')}</th>
-      {#if hasClusters}<th scope="col">{t('ui.column.cluster')}</th>{/if}
+      {#if hasSites}<th scope="col">{t('ui.column.cluster')}</th>{/if}
       <th scope="col" class="numeric">{t('ui.column.instances')}</th>
     </tr>
   </thead>
@@ -26,7 +26,7 @@
     {#each rows as { name, cluster = '', count }, index (index)}
       <tr>
         <td class="name">{name}</td>
-        {#if hasClusters}<td class="name">{cluster}</td>{/if}
+        {#if hasSites}<td class="name">{cluster}</td>{/if}
         <td class="numeric">{formatCount(count, language.locale)}</td>
       </tr>
     {/each}

@@ -6,7 +6,7 @@
   import DaemonNotice from '../shell/DaemonNotice.svelte';
   import NewVersion from '../shell/NewVersion.svelte';
   import OpenPool from '../shell/OpenPool.svelte';
-  import Standing from '../shell/Standing.svelte';
+  import PinnedConditions from '../shell/PinnedConditions.svelte';
 
   interface Props {
     /** The name of the page, in the top bar. */
@@ -27,7 +27,7 @@
     /** The content takes the window's height and scrolls inside (tables), rather than the page. */
     fill?: boolean;
     /** Leaves out pauses and pending restarts, for a page that lists them itself. */
-    withoutStanding?: boolean;
+    withoutPinned?: boolean;
   }
   const {
     title,
@@ -40,7 +40,7 @@
     actions,
     children,
     fill = false,
-    withoutStanding = false,
+    withoutPinned = false,
   }: Props = $props();
 
   $effect(() => breadcrumb.show(title, parent));
@@ -62,7 +62,7 @@
   </header>
   <DaemonNotice />
   <NewVersion />
-  <Standing isListed={withoutStanding} />
+  <PinnedConditions isListed={withoutPinned} />
   <OpenPool />
   {@render children()}
 </div>

@@ -9,7 +9,7 @@
   import { stateLabel, toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { isTrouble, settingOf, type Result } from './results.ts';
+  import { isProblem, settingOf, type Result } from './results.ts';
 
   interface Props {
     result: Result;
@@ -30,14 +30,14 @@
     <StateBadge
       tone={toneOf(result.status)}
       word={stateLabel(result.status)}
-      chip={isTrouble(result)}
+      chip={isProblem(result)}
       calm
     />
   </span>
   <h3>{title}</h3>
   <div class="words">
     {#if result.text !== undefined}
-      <p class:second={!isTrouble(result)}>{renderText(result.text, t, clock.daemonMs)}</p>
+      <p class:second={!isProblem(result)}>{renderText(result.text, t, clock.daemonMs)}</p>
     {/if}
     {#if result.remedy !== undefined}
       <p class="note second">

@@ -22,7 +22,7 @@
   import { isCutOff } from '../site/cut-off.ts';
   import Impact from '../site/Impact.svelte';
   import CheckGroup from './CheckGroup.svelte';
-  import { countsOf, groupsOf, verdictOf, type Result } from './results.ts';
+  import { countsOf, groupsOf, judgeResults, type Result } from './results.ts';
   import SupportBundle from './SupportBundle.svelte';
 
   const { t } = language;
@@ -48,7 +48,7 @@
   const groups = $derived(groupsOf(results));
   const sorted = $derived(groups.flatMap((group) => group.results));
   const verdict = $derived(
-    verdictOf(results, running.size > 0 ? 'running' : error === undefined ? 'done' : 'broken'),
+    judgeResults(results, running.size > 0 ? 'running' : error === undefined ? 'done' : 'broken'),
   );
   /** A check can be repeated alone, or its repetition fail. So this is the time of the oldest result. */
   const sinceMs = $derived(results.length === 0 ? 0 : Math.min(...results.map(({ atMs }) => atMs)));

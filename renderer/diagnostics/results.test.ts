@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
-import { groupsOf, verdictOf, type Result } from './results.ts';
+import { groupsOf, judgeResults, type Result } from './results.ts';
 
 const resultsOf = (statuses: Readonly<Record<string, string>>): readonly Result[] =>
   Object.entries(statuses).map(([id, status]) => {
     return { id, status, text: undefined, remedy: undefined, durationMs: 0, atMs: 0 };
   });
 
-it('lists trouble first, and other sites before this one', () => {
+it('lists problems first, and other sites before this one', () => {
   const results = resultsOf({
     etcd: 'skipped',
     'disk-space': 'warn',
@@ -20,7 +20,7 @@ it('lists trouble first, and other sites before this one', () => {
   });
   expect(groupsOf(results).map(({ name, results }) => [name, results.map(({ id }) => id)])).toEqual(
     [
-      ['trouble', ['registry', 'peers', 'peer:wuhan', 'disk-space']],
+      ['problem', ['registry', 'peers', 'peer:wuhan', 'disk-space']],
       ['sites', ['peer:shanghai']],
       ['here', ['store']],
       ['skipped', ['etcd']],
@@ -37,7 +37,7 @@ it.each([
   [{ store: 'fail', ports: 'warn' }, 'broken', 'bad', '1 check has failed'],
   [{ store: 'ok', peers: 'fail', 'peer:a': 'warn' }, 'done', 'bad', 'No other site answers'],
 ] as const)('gives the verdict for %o, %s', (statuses, run, tone, headline) => {
-  const verdict = verdictOf(resultsOf(statuses), run);
+  const verdict = judgeResults(resultsOf(statuses), run);
   expect([verdict.tone, renderText(verdict.text, createTranslator('en'), 0)]).toEqual([
     tone,
     headline,

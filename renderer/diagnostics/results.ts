@@ -11,7 +11,7 @@ export interface Result extends DiagnosticResult {
 }
 
 export interface ResultGroup {
-  readonly name: 'trouble' | 'sites' | 'here' | 'skipped';
+  readonly name: 'problem' | 'sites' | 'here' | 'skipped';
   readonly results: readonly Result[];
 }
 
@@ -32,7 +32,7 @@ export function settingOf({ id, status }: DiagnosticResult): string | undefined 
   return id === 'registry' && status !== 'fail' ? undefined : settings[id];
 }
 
-export function isTrouble({ status }: DiagnosticResult): boolean {
+export function isProblem({ status }: DiagnosticResult): boolean {
   return status !== 'ok' && status !== 'skipped';
 }
 
@@ -43,24 +43,24 @@ export function countsOf(results: readonly DiagnosticResult[]) {
   return { ok, fail, skipped, warn: results.length - ok - fail - skipped };
 }
 
-/** Trouble comes first, failures before warnings, and other sites before this one. Empty groups are left out. */
+/** Problems come first, failures before warnings, and other sites before this one. Empty groups are left out. */
 export function groupsOf(results: readonly Result[]): readonly ResultGroup[] {
   const rankOf = ({ id, status }: Result): number =>
     (status === 'fail' ? 0 : 3) + (id === peersCheckId ? 0 : isPeerCheck(id) ? 1 : 2);
   const nameOf = (result: Result): ResultGroup['name'] => {
-    if (isTrouble(result)) return 'trouble';
+    if (isProblem(result)) return 'problem';
     if (isPeerCheck(result.id)) return 'sites';
     return result.status === 'ok' ? 'here' : 'skipped';
   };
   // Results arrive as their checks end, so their order would differ from run to run.
   const sorted = results.toSorted((a, b) => rankOf(a) - rankOf(b) || a.id.localeCompare(b.id));
-  return (['trouble', 'sites', 'here', 'skipped'] as const)
+  return (['problem', 'sites', 'here', 'skipped'] as const)
     .map((name) => ({ name, results: sorted.filter((result) => nameOf(result) === name) }))
     .filter((group) => group.results.length > 0);
 }
 
 /** A run that is under way or has broken off is never called good. */
-export function verdictOf(
+export function judgeResults(
   results: readonly DiagnosticResult[],
   run: 'running' | 'broken' | 'done',
 ): { readonly tone: Tone; readonly text: Text } {

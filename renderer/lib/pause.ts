@@ -11,13 +11,13 @@ type Pauser = Pick<DaemonClient, 'pause' | 'resume'>;
 /** Pauses one cluster, or all (empty); `untilMs` by the daemon's clock: it goes on by itself then. */
 export function pause(
   daemon: Pauser,
-  cluster: string,
+  site: string,
   untilMs?: number,
   direction?: PauseDirection,
 ): void {
   const { t } = language;
   const order = daemon.pause({
-    cluster,
+    cluster: site,
     ...(untilMs === undefined ? {} : { untilMs }),
     ...(direction && { direction }),
   });
@@ -27,19 +27,19 @@ export function pause(
 }
 
 /** Resumes one cluster, or all (empty). */
-export function resume(daemon: Pauser, cluster: string): void {
+export function resume(daemon: Pauser, site: string): void {
   const { t } = language;
-  void carryOut(daemon.resume({ cluster }), t, () =>
-    cluster === '' ? t('ui.pause.resumed-all') : t('ui.pause.resumed', { cluster }),
+  void carryOut(daemon.resume({ cluster: site }), t, () =>
+    site === '' ? t('ui.pause.resumed-all') : t('ui.pause.resumed', { cluster: site }),
   );
 }
 
 /** Begins one of `pauseChoices`, whose ends are by this machine's clock. */
 export function pauseAsChosen(
   daemon: Pauser,
-  cluster: string,
+  site: string,
   { direction, untilMs }: Omit<(typeof pauseChoices)[number], 'end'>,
 ): void {
   const endMs = untilMs();
-  pause(daemon, cluster, endMs === undefined ? undefined : endMs + daemonState.offsetMs, direction);
+  pause(daemon, site, endMs === undefined ? undefined : endMs + daemonState.offsetMs, direction);
 }

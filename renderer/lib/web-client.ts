@@ -82,7 +82,7 @@ async function post(name: string, request: unknown, signal: AbortSignal): Promis
   }).catch((error: unknown) => {
     throw asRemote(error);
   });
-  if (!response.ok) throw new RemoteError(await failureOf(response));
+  if (!response.ok) throw new RemoteError(await readFailure(response));
   return response;
 }
 
@@ -94,12 +94,12 @@ export async function signOut(): Promise<void> {
     },
   );
   // 401: the session has ended before.
-  if (!response.ok && response.status !== 401) throw new RemoteError(await failureOf(response));
+  if (!response.ok && response.status !== 401) throw new RemoteError(await readFailure(response));
   const { provider } = (await response.json()) as { readonly provider?: string | null };
   location.assign(provider ?? './');
 }
 
-async function failureOf(response: Response): Promise<RemoteFailure> {
+async function readFailure(response: Response): Promise<RemoteFailure> {
   try {
     return (await response.json()) as RemoteFailure;
   } catch {

@@ -19,7 +19,7 @@
   import VerdictSign from '../overview/VerdictSign.svelte';
   import EndDialog from './EndDialog.svelte';
   import { ending } from './ending.svelte.ts';
-  import { headingOf, titleOf, type End } from './heading.ts';
+  import { chooseHeading, titleOf, type End } from './heading.ts';
   import MoveActions from './MoveActions.svelte';
   import { Moves } from './moves.svelte.ts';
   import NoMove from './NoMove.svelte';
@@ -38,7 +38,7 @@
   const isConnected = $derived(daemonState.connection.state === 'connected');
   const isCurrent = $derived(isConnected && error === undefined);
   const heading = $derived(
-    headingOf({ list, pair, report, isCurrent, ending: ending.now }, t, (timeMs) =>
+    chooseHeading({ list, pair, report, isCurrent, ending: ending.now }, t, (timeMs) =>
       formatDay(timeMs, language.locale),
     ),
   );

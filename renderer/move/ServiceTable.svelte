@@ -6,7 +6,7 @@
   import type { MoveReport, MoveService } from '../../proto/gen/syncer/control/v1/move.ts';
   import { harmless } from '../../proto/text/harmless.ts';
   import {
-    blindSpotText,
+    unseenCallersText,
     movedSummary,
     moveStateText,
     sideName,
@@ -39,7 +39,7 @@
   const { open, folded, more } = $derived(rowsOf(report, isFiltered));
   const qualifiers = $derived(qualifiersOf(report.services));
   const [old, fresh] = $derived([sideName(report, 'from', t), sideName(report, 'to', t)]);
-  const footnote = $derived(blindSpotText(report, t));
+  const footnote = $derived(unseenCallersText(report, t));
 
   function toggle(): void {
     if (folded?.isLoaded === true) isUnfolded = !isUnfolded;

@@ -1,4 +1,4 @@
-<!-- The state of a service in a move. None of them is trouble. -->
+<!-- The state of a service in a move. None of them is a problem. -->
 <script lang="ts">
   import { moveStateText } from '../../proto/text/move-text.ts';
   import StateBadge from '../components/StateBadge.svelte';

@@ -32,7 +32,7 @@ export function namesOf(
 }
 
 /** Returns `undefined` while there is nothing to say but that the page is loading. */
-export function headingOf(
+export function chooseHeading(
   known: Known,
   t: Translate,
   dayOf: (timeMs: number) => string,

@@ -6,7 +6,7 @@ import {
   MoveService,
 } from '../../proto/gen/syncer/control/v1/move.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
-import { headingOf, type Known } from './heading.ts';
+import { chooseHeading, type Known } from './heading.ts';
 import { endsOf, pairOf, qualifiersOf, rowsOf, segmentsOf } from './view.ts';
 
 const t = createTranslator('en');
@@ -78,7 +78,8 @@ it('does not keep a verdict that is out of date, or that of a move that is endin
     isCurrent: true,
     ending: undefined,
   };
-  const toneOf = (change: Partial<Known>) => headingOf({ ...known, ...change }, t, String)?.tone;
+  const toneOf = (change: Partial<Known>) =>
+    chooseHeading({ ...known, ...change }, t, String)?.tone;
   const secondDaemon = { site: 'east-2', state: 'finishing', problem: '', dataDirectory: '' };
   expect(toneOf({})).toBe('good');
   expect(toneOf({ isCurrent: false })).toBe('unknown');

@@ -98,9 +98,9 @@ export function rowsOf({ services, total, counts }: MoveReport, isFiltered: bool
 
 /** Returns application and environment, by id, of the services whose name alone is ambiguous. */
 export function qualifiersOf(services: readonly MoveService[]): ReadonlyMap<string, string> {
-  const namesakes = [...Map.groupBy(services, ({ name }) => name).values()];
+  const sameNamed = [...Map.groupBy(services, ({ name }) => name).values()];
   return new Map(
-    namesakes
+    sameNamed
       .flatMap((group) => (group.length > 1 ? group : []))
       .map(({ id, app, environment }) => [id, [app, environment].filter(Boolean).join(' · ')]),
   );

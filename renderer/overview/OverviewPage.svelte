@@ -5,7 +5,7 @@
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
-  import { verdictOf } from '../../proto/status/verdict.ts';
+  import { judgeStatus } from '../../proto/status/verdict.ts';
   import PastIncidents from '../activity/PastIncidents.svelte';
   import Button from '../components/Button.svelte';
   import Loading from '../components/Loading.svelte';
@@ -36,7 +36,7 @@
     keeping(() => (pool === undefined ? [] : siteStates(pool, isOutdated))),
   );
   const verdict = $derived.by(
-    keeping(() => (pool === undefined || isOutdated ? undefined : verdictOf(pool, sites))),
+    keeping(() => (pool === undefined || isOutdated ? undefined : judgeStatus(pool, sites))),
   );
   const conditions = $derived(pool === undefined ? [] : openConditions(pool));
   const hasOpen = $derived(!isOutdated && conditions.length > 0);
@@ -98,7 +98,7 @@
     ? t('ui.overview.no-verdict', { state: overallState() })
     : renderText(verdict.headline, t, clock.todayMs)}
   verdict
-  withoutStanding
+  withoutPinned
 >
   {#snippet sign()}<VerdictSign tone={verdict?.tone ?? toneOf(overallState())} />{/snippet}
   {#snippet sentence()}

@@ -3,7 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import {
-    isInTrouble,
+    hasProblem,
     ownSyncers,
     worstFirst,
     type SiteState,
@@ -13,7 +13,7 @@
   import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { layoutOf } from '../topology/layout.ts';
+  import { computeLayout } from '../topology/layout.ts';
   import Legend from '../topology/Legend.svelte';
   import { minWidth } from '../topology/placement.ts';
   import Topology from '../topology/Topology.svelte';
@@ -51,11 +51,11 @@
   const places = $derived.by(
     keeping(() => ({
       sites: sites.map(({ name, relay }) => ({ name, relay })),
-      troubled: isOutdated ? [] : worstFirst(sites.filter(isInTrouble)).map(({ name }) => name),
+      unhealthy: isOutdated ? [] : worstFirst(sites.filter(hasProblem)).map(({ name }) => name),
       hasReplicas: pool.identity?.oneMayFail !== undefined,
     })),
   );
-  const layout = $derived(layoutOf({ ...places, width: Math.max(minWidth, width) }));
+  const layout = $derived(computeLayout({ ...places, width: Math.max(minWidth, width) }));
 </script>
 
 <svelte:window bind:innerWidth={windowWidth} />

@@ -38,7 +38,7 @@ export function delayOf(sites: readonly SiteState[]): Delay | undefined {
   };
 }
 
-/** Returns the delay of the last change that has arrived here, while all links are quiet. */
+/** Returns the delay of the last change that has arrived here, while all streams are quiet. */
 export function lastDelayOf(sites: readonly SiteState[]): Direction['lastDelay'] {
   return sites.flatMap(({ inward }) => inward.lastDelay ?? []).sort((a, b) => b.atMs - a.atMs)[0];
 }

@@ -3,7 +3,7 @@
 import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { outageCodes, textOf } from '../../proto/status/health.ts';
 import type { SiteState } from '../../proto/status/site-state.ts';
-import { actionOf, type Action } from '../../proto/status/verdict.ts';
+import { chooseAction, type Action } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 
 interface OpenIncident {
@@ -59,7 +59,7 @@ export function openIncidents(
     .sort((a, b) => rank(a) - rank(b))
     .map((condition) => {
       const site = names.has(condition.subject) ? condition.subject : '';
-      return { condition, site, action: actionOf(condition), ...lookOf(condition) };
+      return { condition, site, action: chooseAction(condition), ...lookOf(condition) };
     });
 }
 

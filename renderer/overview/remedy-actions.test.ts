@@ -3,7 +3,7 @@ import english from '../../proto/locales/en.json' with { type: 'json' };
 import chinese from '../../proto/locales/zh-CN.json' with { type: 'json' };
 import type { HealthCode } from '../../proto/status/health.ts';
 import { conditionOf } from '../../proto/status/state.fixture.ts';
-import { actionOf } from '../../proto/status/verdict.ts';
+import { chooseAction } from '../../proto/status/verdict.ts';
 import { remedyActions } from './remedy-actions.ts';
 
 type Code = HealthCode & keyof typeof english.health.remedy;
@@ -11,7 +11,7 @@ type Code = HealthCode & keyof typeof english.health.remedy;
 function buttonsOf(code: Code, site: string, { health } = english): string {
   const condition = conditionOf(code, site);
   const others = remedyActions(condition, health.remedy[code], site).map((action) => action.do);
-  return [actionOf(condition)?.do ?? [], others.sort()].flat().join(' ');
+  return [chooseAction(condition)?.do ?? [], others.sort()].flat().join(' ');
 }
 
 it.each<[Code, string, string]>([

@@ -1,7 +1,7 @@
 // Finds the buttons for the commands that a remedy names. Commands are the same in all languages.
 
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-import { actionOf, type Action } from '../../proto/status/verdict.ts';
+import { chooseAction, type Action } from '../../proto/status/verdict.ts';
 
 /** The first match counts. The last entry is the section of the settings. */
 const commands: readonly (readonly [RegExp, Action['do'], string?])[] = [
@@ -24,13 +24,13 @@ const commands: readonly (readonly [RegExp, Action['do'], string?])[] = [
   [/^(why|explain)/, 'services'],
 ];
 
-/** Returns the actions beside that of `actionOf`. `site` is the other site that the condition is about, or empty. */
+/** Returns the actions beside that of `chooseAction`. `site` is the other site of the condition, or empty. */
 export function remedyActions(
   condition: Condition,
   remedy: string,
   site: string,
 ): readonly Action[] {
-  const main = actionOf(condition);
+  const main = chooseAction(condition);
   const found = new Map<Action['do'], Action>();
   for (const [, command = ''] of remedy.matchAll(/“syncer ([^”]+)”/g)) {
     const [, verb, section] = commands.find(([pattern]) => pattern.test(command)) ?? [];

@@ -22,7 +22,7 @@
     awaitedSingle,
     missingMachines,
     siteSize,
-    verdictOf,
+    judgeReplicas,
     verdictTones,
     withPlaces,
   } from './view.ts';
@@ -45,7 +45,7 @@
   // The daemon does not answer while it restarts for the switch.
   const verdict = $derived(
     resource.value && (syncers.isCurrent || phase === 'switching')
-      ? verdictOf(resource.value)
+      ? judgeReplicas(resource.value)
       : 'unknown',
   );
   const values = $derived({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/status/health.ts';
-import { candidatesOf, syncerRows, verdictOf } from './view.ts';
+import { candidatesOf, syncerRows, judgeReplicas } from './view.ts';
 
 function site(statuses: readonly string[], more: Partial<ClusterState>): ClusterState {
   const replicas = statuses.map((status, at) => ({
@@ -33,7 +33,7 @@ it.each([
 ])('says %s, with the roles %s', (verdict, roles, handsOver, cluster) => {
   const syncers = { cluster, setup: undefined };
   const rows = syncerRows(syncers, { address: '', version: '' });
-  expect(verdictOf(syncers)).toBe(verdict);
+  expect(judgeReplicas(syncers)).toBe(verdict);
   expect(rows.map(({ role }) => role).join(' ')).toBe(roles);
   expect(candidatesOf(cluster).length > 0).toBe(handsOver);
 });

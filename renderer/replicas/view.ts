@@ -128,7 +128,7 @@ export const verdictTones = {
 } as const satisfies Record<string, Tone>;
 
 /** Returns the key of the headline. */
-export function verdictOf({ cluster, setup }: SiteSyncers): keyof typeof verdictTones {
+export function judgeReplicas({ cluster, setup }: SiteSyncers): keyof typeof verdictTones {
   if (setup?.phase === 'switching' || setup?.phase === 'ready') return setup.phase;
   if (setup?.phase !== 'preparing') return replicaVerdicts[quorumOf(cluster)];
   if (setup.checks.some(({ state }) => state === 'failed')) return 'blocked';

@@ -14,7 +14,7 @@
   import { rulesDraft } from './draft.svelte.ts';
   import type { Note } from './notes.ts';
   import RuleRow from './RuleRow.svelte';
-  import { plainText, sentenceOf } from './sentence.ts';
+  import { plainText, buildSentence } from './sentence.ts';
   import type { TypedRule } from './slots.ts';
 
   interface Props {
@@ -96,7 +96,7 @@
           class:above={drag?.over === index && index < drag.from}
           class:below={drag?.over === index && index > drag.from}
           ondragstart={({ dataTransfer, currentTarget }) => {
-            dataTransfer?.setData('text/plain', plainText(sentenceOf(rule, direction, t)));
+            dataTransfer?.setData('text/plain', plainText(buildSentence(rule, direction, t)));
             dataTransfer?.setDragImage(currentTarget, 20, 30);
             drag = { from: index, over: index };
           }}
@@ -139,7 +139,7 @@
     {/if}
     {#each changes.removed.slice(0, limit) as { rule, index } (index)}
       <div class="line removed row">
-        <del class="quiet">{plainText(sentenceOf(rule, direction, t))}</del>
+        <del class="quiet">{plainText(buildSentence(rule, direction, t))}</del>
         <span class="tag" data-tone="busy">{t('ui.rules.mark.removed')}</span>
         <span class="end">
           <Button

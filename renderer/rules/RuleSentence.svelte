@@ -8,7 +8,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { additionsTo } from './additions.ts';
   import type { Note } from './notes.ts';
-  import { choices, choiceWords, sentenceOf, slotsOf, type Slot } from './sentence.ts';
+  import { choices, choiceWords, buildSentence, slotsOf, type Slot } from './sentence.ts';
   import SlotChip from './SlotChip.svelte';
   import { typedText, without, withText, type Path, type TypedRule } from './slots.ts';
 
@@ -28,8 +28,8 @@
   /** The path of the value that is being chosen. */
   let opened = $state<string>();
   const keyOf = (path: Path): string => path.join('.');
-  const parts = $derived(sentenceOf(rule, direction, t));
-  const oldSlots = $derived(before && slotsOf(sentenceOf(before, direction, t)));
+  const parts = $derived(buildSentence(rule, direction, t));
+  const oldSlots = $derived(before && slotsOf(buildSentence(before, direction, t)));
 
   /** Asks for a value, by default for the first missing one. Without any, the focus goes to `fallback`. */
   export async function ask(path?: Path, fallback: Path = []): Promise<void> {

@@ -21,7 +21,7 @@
   import { countChanges } from './changes.ts';
   import { rulesDraft } from './draft.svelte.ts';
   import { LivePreview } from './live-preview.svelte.ts';
-  import { notesOf } from './notes.ts';
+  import { collectNotes } from './notes.ts';
   import { draftOfferedRules } from './offered-rules.svelte.ts';
   import PlanCard from './PlanCard.svelte';
   import RuleList from './RuleList.svelte';
@@ -65,7 +65,7 @@
       inForce.value.version === rulesDraft.present?.version,
   );
   const answer = $derived(preview.answer.value);
-  const notes = $derived(answer === undefined ? [] : notesOf(answer.text, answer, t));
+  const notes = $derived(answer === undefined ? [] : collectNotes(answer.text, answer, t));
   /** Counts and notes belong to positions, which mean something else in another text. */
   const isCurrent = $derived(answer?.text === rulesDraft.text);
   const changeCount = $derived.by(() => {

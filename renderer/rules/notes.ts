@@ -30,7 +30,7 @@ export interface Note {
 }
 
 /** `text` is the draft that the daemon has answered about. */
-export function notesOf(
+export function collectNotes(
   text: string,
   { problems, effects }: Pick<PreviewRulesResponse, 'problems' | 'effects'>,
   t: Translate,

@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { readRules } from '../../proto/rules/rules-text.ts';
 import { textArgument } from '../../proto/status/health.ts';
-import { actionOf } from '../../proto/status/verdict.ts';
+import { chooseAction } from '../../proto/status/verdict.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
 import { rulesDraft } from './draft.svelte.ts';
@@ -16,7 +16,8 @@ export function draftOfferedRules(isReady: () => boolean): void {
     if (subject === '' || conditions === undefined || !isReady()) return;
     if (rulesDraft.rules === undefined) return;
     const { remedy } =
-      conditions.find((one) => one.subject === subject && actionOf(one)?.do === 'add-rule') ?? {};
+      conditions.find((one) => one.subject === subject && chooseAction(one)?.do === 'add-rule') ??
+      {};
     untrack(() => {
       router.refine({ offer: '' });
       insert(textArgument(remedy, 'rule') ?? '', Number(textArgument(remedy, 'position')));

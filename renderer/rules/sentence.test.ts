@@ -4,7 +4,7 @@ import { directions, type Direction } from '../../proto/rules/rules-text.ts';
 import { createTranslator, locales } from '../../proto/text/translate.ts';
 import { additionsTo, newRules } from './additions.ts';
 import { lineChanges, listChanges } from './changes.ts';
-import { plainText, sentenceOf, slotsOf } from './sentence.ts';
+import { plainText, buildSentence, slotsOf } from './sentence.ts';
 import { typedText, without, withText, type TypedRule } from './slots.ts';
 import { tokensOf } from './yaml-tokens.ts';
 
@@ -84,9 +84,9 @@ const forms: readonly (readonly [Direction, string, string])[] = [
 
 it.each(forms)('reads an %s rule { %s } as a sentence', (direction, text, sentence) => {
   const rule = ruleOf(text);
-  expect(plainText(sentenceOf(rule, direction, english))).toBe(sentence);
+  expect(plainText(buildSentence(rule, direction, english))).toBe(sentence);
   const [inEnglish, inChinese] = locales.map((locale) =>
-    slotsOf(sentenceOf(rule, direction, createTranslator(locale)))
+    slotsOf(buildSentence(rule, direction, createTranslator(locale)))
       .map(({ path }) => path.join())
       .sort(),
   );
@@ -98,7 +98,7 @@ it('shows each part that can be added, and takes it away again', () => {
     for (const { rule } of newRules[direction]) {
       for (const { rule: longer, path } of additionsTo(rule, direction, english)) {
         expect(
-          slotsOf(sentenceOf(longer, direction, english)).map((slot) => slot.path),
+          slotsOf(buildSentence(longer, direction, english)).map((slot) => slot.path),
         ).toContainEqual(path);
         expect(without(longer, path)).toEqual(rule);
       }

@@ -41,7 +41,11 @@ export function choosesInstances(rule: TypedRule): boolean {
   return 'property' in match || 'address' in match;
 }
 
-export function sentenceOf(rule: TypedRule, direction: Direction, t: Translate): readonly Part[] {
+export function buildSentence(
+  rule: TypedRule,
+  direction: Direction,
+  t: Translate,
+): readonly Part[] {
   const slot = (path: Path, field: string, label = ''): Slot => ({
     path,
     field,
@@ -179,7 +183,7 @@ export function slotsOf(parts: readonly Part[]): readonly Slot[] {
 
 /** Whether a value is still missing. */
 export function isIncomplete(rule: TypedRule, direction: Direction, t: Translate): boolean {
-  return slotsOf(sentenceOf(rule, direction, t)).some(({ text }) => text === '');
+  return slotsOf(buildSentence(rule, direction, t)).some(({ text }) => text === '');
 }
 
 /** Returns the old values of the keys that have changed; the old sentence if the action has changed. */
@@ -189,7 +193,7 @@ export function formerValues(
   direction: Direction,
   t: Translate,
 ): string {
-  const parts = sentenceOf(before, direction, t);
+  const parts = buildSentence(before, direction, t);
   if (before.action !== after.action) return plainText(parts);
   const changed = slotsOf(parts).filter(
     ({ path: [key = ''] }) => fingerprint(before[key]) !== fingerprint(after[key]),

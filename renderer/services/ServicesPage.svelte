@@ -1,4 +1,4 @@
-<!-- Every service by site, trouble first. The daemon filters, sorts and pages. -->
+<!-- Every service by site, problems first. The daemon filters, sorts and pages. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { expandCells } from '../../proto/control/compact-matrix.ts';
@@ -30,7 +30,7 @@
   import CellSign from './CellSign.svelte';
   import { groupsOf } from './matrix-layout.ts';
   import Matrix from './Matrix.svelte';
-  import { verdictOf } from './verdict.ts';
+  import { judgeServices } from './verdict.ts';
 
   const { t } = language;
   const { daemon } = getHost();
@@ -76,7 +76,7 @@
     if (!isRegistryRead()) {
       return { headline: t('ui.services.unknown'), sentence: unreadText() };
     }
-    return verdictOf(healths, silentForMs, t);
+    return judgeServices(healths, silentForMs, t);
   });
 
   function silentForMs(site: string): number | undefined {

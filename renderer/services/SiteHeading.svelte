@@ -1,4 +1,4 @@
-<!-- The name of a site above its column, with its trouble or else the kind of its registry. -->
+<!-- The name of a site above its column, with its problem or else the kind of its registry. -->
 <script lang="ts">
   import { renderText } from '../../proto/status/health.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';

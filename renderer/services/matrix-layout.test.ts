@@ -20,7 +20,7 @@ const groups = groupsOf([
   { health: 'left-out', count: 50 },
 ]);
 
-it('joins all trouble into the first group', () => {
+it('joins all problems into the first group', () => {
   expect(groups.slice(0, 3)).toEqual([
     { name: 'attention', first: 0, count: 5 },
     { name: 'empty', first: 5, count: 2 },

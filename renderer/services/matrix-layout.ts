@@ -23,7 +23,7 @@ export interface Group {
   readonly first: number;
 }
 
-/** Joins all kinds of trouble into one group. `healths` are in the order of the rows. */
+/** Joins all kinds of problems into one group. `healths` are in the order of the rows. */
 export function groupsOf(healths: readonly Pick<HealthCount, 'health' | 'count'>[]): Group[] {
   const nameOf = ({ health }: Pick<HealthCount, 'health'>): GroupName =>
     health === 'empty' || health === 'well' || health === 'left-out' ? health : 'attention';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createTranslator } from '../../proto/text/translate.ts';
-import { verdictOf } from './verdict.ts';
+import { judgeServices } from './verdict.ts';
 
 const of = (health: string, count: number, names: string[] = [], sites: string[] = []) => ({
   health,
@@ -10,7 +10,7 @@ const of = (health: string, count: number, names: string[] = [], sites: string[]
 });
 const said = (...healths: ReturnType<typeof of>[]): readonly string[] =>
   Object.values(
-    verdictOf(
+    judgeServices(
       healths,
       (site) => (site === 'frankfurt' ? 120_000 : undefined),
       createTranslator('en'),
@@ -39,7 +39,7 @@ it('blames no silence if the site is not silent, or not the only one', () => {
   }
 });
 
-it('mentions services without instances, but not as trouble', () => {
+it('mentions services without instances, but not as a problem', () => {
   expect(said(of('empty', 1, ['old']), of('well', 9))).toEqual([
     '9 services are well',
     '1 service has no instances: old.',

@@ -8,13 +8,13 @@ import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 const maxClauses = 2;
 
 /** `healths` start with the worst. `silentForMs` returns `undefined` for a site that is not silent. */
-export function verdictOf(
+export function judgeServices(
   healths: readonly HealthCount[],
   silentForMs: (site: string) => number | undefined,
   t: Translate,
 ): { readonly headline: string; readonly sentence: string } {
   const total = healths.reduce((sum, { count }) => sum + count, 0);
-  // Services without instances, and those that a rule leaves out, are no trouble.
+  // Services without instances, and those that a rule leaves out, are no problem.
   const isQuiet = ({ health }: HealthCount): boolean => ['empty', 'left-out'].includes(health);
   const first = healths.find((each) => !isQuiet(each)) ?? healths[0];
   if (first === undefined) return { headline: t('ui.services.none'), sentence: '' };

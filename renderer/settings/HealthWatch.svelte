@@ -67,7 +67,7 @@
       : { tone: 'warn', text: t('ui.watch.as-before', { count: verdict.remaining }) };
   });
 
-  // Once the change has passed, the watch ends, so that later trouble is not blamed on it.
+  // Once the change has passed, the watch ends, so that a later problem is not blamed on it.
   $effect(() => {
     if (left > 0 || verdict.kind !== 'no-worse') return;
     untrack(() => {

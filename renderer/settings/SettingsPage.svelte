@@ -117,7 +117,7 @@
       if (outcome.problems.length > 0) drafts.problems = outcome.problems;
       else {
         drafts.discard();
-        // Pending restarts are shown on every page (shell/Standing.svelte).
+        // Pending restarts are shown on every page (shell/PinnedConditions.svelte).
         if (isDown) toasts.done(t('ui.settings.saved'));
         else if (outcome.restartKeys.length === 0) changeWatch.begin();
       }

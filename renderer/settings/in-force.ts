@@ -16,7 +16,7 @@ type Finding = readonly [Tone, MessageKey];
 const unknown: Finding = ['unknown', 'ui.settings.in-force.unknown'];
 const changed: Finding = ['unknown', 'ui.settings.in-force.changed'];
 
-const ofStanding: Readonly<Record<string, Finding>> = {
+const bySecurityMode: Readonly<Record<string, Finding>> = {
   closed: ['good', 'ui.settings.in-force.closed'],
   own: ['good', 'ui.settings.in-force.own'],
   local: ['good', 'ui.settings.in-force.local'],
@@ -27,7 +27,7 @@ const ofStanding: Readonly<Record<string, Finding>> = {
 
 /** `state` is `undefined` while the daemon does not answer. */
 export function protections(state: State | undefined, config: ConfigState): readonly Protection[] {
-  const standing = state?.pool?.standing ?? '';
+  const securityMode = state?.pool?.standing ?? '';
   const restart = state?.summary?.conditions.find(({ code }) => code === 'config-restart');
   const waiting = textArgument(restart?.text, 'keys')?.split(', ') ?? [];
   /** The file says nothing about what is in force while a change of the key waits for a restart. */
@@ -36,8 +36,8 @@ export function protections(state: State | undefined, config: ConfigState): read
       ? undefined
       : config.entries.some((entry) => entry.key === key && entry.valueJson === valueJson);
   const findings: readonly (readonly [Protection['subject'], Finding | undefined])[] = [
-    ['sites', ofStanding[standing] ?? unknown],
-    ['gossip', ofGossip(standing, isValue('gossip.keys', hiddenJson))],
+    ['sites', bySecurityMode[securityMode] ?? unknown],
+    ['gossip', ofGossip(securityMode, isValue('gossip.keys', hiddenJson))],
     ['registry', ofRegistry(state?.registry?.address, isValue('registry.tls.verify', 'true'))],
     ['secrets', config.file === '' ? undefined : ofSecrets(config.secretsSealed)],
   ];
@@ -46,10 +46,10 @@ export function protections(state: State | undefined, config: ConfigState): read
   );
 }
 
-function ofGossip(standing: string, hasKeys: boolean | undefined): Finding | undefined {
-  if (standing === 'closed') return ['good', 'ui.settings.in-force.gossip-pool'];
-  // In the other standings, the line about the sites says everything.
-  if (standing !== 'open' && standing !== 'own') return undefined;
+function ofGossip(securityMode: string, hasKeys: boolean | undefined): Finding | undefined {
+  if (securityMode === 'closed') return ['good', 'ui.settings.in-force.gossip-pool'];
+  // In the other security modes, the line about the sites says everything.
+  if (securityMode !== 'open' && securityMode !== 'own') return undefined;
   if (hasKeys === undefined) return changed;
   return hasKeys
     ? ['good', 'ui.settings.in-force.gossip-keys']

@@ -39,7 +39,7 @@
   }
 </script>
 
-<Button does="applyConfig" onclick={look}>{t('ui.standing.look')}</Button>
+<Button does="applyConfig" onclick={look}>{t('ui.pinned.look')}</Button>
 {#if asking}
   <Dialog
     title={t('ui.settings.loses-title')}

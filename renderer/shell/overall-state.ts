@@ -3,7 +3,7 @@
 import type { Overall } from '../../proto/status/health.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { verdictOf } from '../../proto/status/verdict.ts';
+import { judgeStatus } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';
@@ -41,7 +41,7 @@ export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word
     return { tone: toneOf(overall), word: stateLabel(overall) };
   }
   const sites = siteStates(state);
-  const { tone } = verdictOf(state, sites);
+  const { tone } = judgeStatus(state, sites);
   const silent = sites.filter((site) => site.tone === 'silent').length;
   if (tone === 'held') return { tone, word: t('ui.app.needs-you') };
   if (tone === 'silent' && silent > 0) return { tone, word: t('ui.app.silent', { count: silent }) };

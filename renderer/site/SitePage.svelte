@@ -22,7 +22,7 @@
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
   import ReplicasCard from '../replicas/ReplicasCard.svelte';
-  import { passingOf } from '../shell/standing.ts';
+  import { passingOf } from '../shell/pinned-conditions.ts';
   import MemberTable from '../sites/MemberTable.svelte';
   import Chart from './Chart.svelte';
   import { isCutOff } from './cut-off.ts';
@@ -53,7 +53,7 @@
   );
   const isKnown = $derived(current !== undefined && (isOwn || site !== undefined));
   const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
-  const troubles = $derived(
+  const problems = $derived(
     passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
       // The card with the rule says the same as `private-copies`.
       isOwn
@@ -116,7 +116,7 @@
     {/if}
   {/snippet}
 
-  <Conditions conditions={troubles} />
+  <Conditions conditions={problems} />
   {#if site !== undefined && isCutOff(site)}
     {#key name}<Impact site={name} isCutOff />{/key}
   {/if}
@@ -160,7 +160,7 @@
     </div>
     <Differences cluster={name} />
   {/if}
-  {#if troubles.some(({ code }) => unexportedCodes.includes(code))}
+  {#if problems.some(({ code }) => unexportedCodes.includes(code))}
     <Differences cluster={name} isOwn />
   {/if}
   {#if isOwn && current?.registry !== undefined}

@@ -75,14 +75,14 @@
     <Marks marks={signs} period={whole} text={totalText} />
     <div class="cells" aria-hidden="true">
       {#each cells as cell, index (cell.fromMs)}
-        {@const [worst] = cell.troubles}
+        {@const [worst] = cell.problems}
         {@const lengthMs = cell.toMs - cell.fromMs}
         {@const partial = cell.recordedMs === 0 || isPartial(cell.recordedMs, lengthMs)}
         {@const tick = tickOf(cell.fromMs, index)}
         {@const when = isDay ? formatMoment(cell.fromMs) : formatTick(cell.fromMs, 'day')}
         <div class="cell" class:partial title={`${when}\n${cellText(cell)}`}>
-          {#if worst !== undefined}<span class="trouble" data-tone={worst.tone}></span>{/if}
-          {#if cell.totals.length > cell.troubles.length && !(isDay && worst !== undefined)}
+          {#if worst !== undefined}<span class="problem" data-tone={worst.tone}></span>{/if}
+          {#if cell.totals.length > cell.problems.length && !(isDay && worst !== undefined)}
             <span class="well"></span>
           {/if}
           {#if tick !== undefined}<time>{tick}</time>{/if}
@@ -154,11 +154,11 @@
   .well {
     background: var(--state-good-line);
   }
-  .cell > .trouble {
+  .cell > .problem {
     flex: 1;
     background: var(--tone-sign);
   }
-  .cell > .trouble:is([data-tone='paused'], [data-tone='off']) {
+  .cell > .problem:is([data-tone='paused'], [data-tone='off']) {
     background: repeating-linear-gradient(
       -45deg,
       var(--line-strong) 0 1.4px,

@@ -42,9 +42,9 @@ export function markText(mark: Mark): string {
 }
 
 /** `1 silence, 1 pause` */
-export function countsText({ troubles, recordedMs }: Summary): string {
+export function countsText({ problems, recordedMs }: Summary): string {
   if (recordedMs === 0) return t('ui.site.not-recorded');
-  const counts = Map.groupBy(troubles, ({ state }) =>
+  const counts = Map.groupBy(problems, ({ state }) =>
     state === 'silent' || state === 'paused' ? state : 'other',
   );
   const parts = [...counts].map(([kind, totals]) =>

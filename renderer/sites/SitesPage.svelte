@@ -1,4 +1,4 @@
-<!-- All sites, those in trouble first, and then this site with its replicas. -->
+<!-- All sites, those with a problem first, and then this site with its replicas. -->
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { isErrorCode } from '../../proto/errors.ts';
@@ -16,7 +16,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
-  import { passingOf } from '../shell/standing.ts';
+  import { passingOf } from '../shell/pinned-conditions.ts';
   import InviteDialog from './InviteDialog.svelte';
   import JoinPool from './JoinPool.svelte';
   import Lookup from './Lookup.svelte';
@@ -41,14 +41,14 @@
   const rows = $derived(listed(sites, text));
   const members = $derived(current?.members?.members ?? []);
   /** Members that are no syncer of any site that has a page. */
-  const strangers = $derived(
+  const otherMembers = $derived(
     members.filter(({ self, cluster }) => {
       const isOwn = self || cluster === current?.identity?.cluster;
       return !isOwn && !sites.some(({ name }) => name === cluster);
     }),
   );
   /** Members that could not be decrypted, merged or understood. What concerns one site is on its page. */
-  const troubles = $derived(
+  const problems = $derived(
     passingOf(current?.summary?.conditions ?? []).filter(({ code }) =>
       /^(pool|name)-|same-registry$/.test(code),
     ),
@@ -118,7 +118,7 @@
     {@const [said, remedy] = failureText(reason, address, detail)}
     <Notice tone="bad" word={stateLabel('failed')} text={said} {remedy} />
   {/each}
-  <Conditions conditions={troubles} />
+  <Conditions conditions={problems} />
 
   {#if current !== undefined}
     {#if sites.length > 0}
@@ -142,9 +142,9 @@
     {/if}
     {#if mayJoin && access.may('joinPool')}<JoinPool isMember={isCutOff} />{/if}
     <OwnSite {current} />
-    {#if strangers.length > 0}<MemberTable
-        members={strangers}
-        title={t('ui.sites.strangers')}
+    {#if otherMembers.length > 0}<MemberTable
+        members={otherMembers}
+        title={t('ui.sites.other-members')}
       />{/if}
     {#if sites.length > 0}<Lookup />{/if}
   {/if}

@@ -1,7 +1,7 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
 import { renderText } from '../../proto/status/health.ts';
-import { isInTrouble, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
+import { hasProblem, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { countedHere } from '../lib/counted-here.ts';
 import { registryLabel } from '../lib/labels.ts';
@@ -16,14 +16,14 @@ export function registryText(kind = '', version = ''): string {
 
 export function headlineOf(sites: readonly SiteState[]): string {
   const count = sites.length;
-  const troubled = sites.filter(isInTrouble).length;
+  const unhealthy = sites.filter(hasProblem).length;
   const synced = sites.filter(({ kind }) => kind === 'in-sync').length;
   if (count === 0) return t('ui.sites.alone');
-  if (troubled > 0) return t('ui.sites.troubled', { troubled, count });
+  if (unhealthy > 0) return t('ui.sites.unhealthy', { unhealthy, count });
   return synced === count ? t('ui.sites.all', { count }) : t('ui.sites.some', { synced, count });
 }
 
-/** Returns the sites whose name, state, registry, route or syncers contain `text`, trouble first. */
+/** Returns the sites whose name, state, registry, route or syncers contain `text`, problems first. */
 export function listed(sites: readonly SiteState[], text: string): readonly SiteState[] {
   const wanted = text.toLowerCase();
   const words = ({ name, kind, peer, syncers, route }: SiteState): readonly string[] => [

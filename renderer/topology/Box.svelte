@@ -1,7 +1,7 @@
-<!-- A box of the topology at its place. Only trouble tints it. -->
+<!-- A box of the topology at its place. Only a problem tints it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isInTrouble } from '../../proto/status/site-state.ts';
+  import { hasProblem } from '../../proto/status/site-state.ts';
   import type { Tone } from '../components/tone.ts';
   import type { Rect } from './geometry.ts';
 
@@ -18,7 +18,7 @@
 <svelte:element
   this={href === undefined ? 'div' : 'a'}
   {href}
-  class={['box', kind, { trouble: isInTrouble({ tone }) }]}
+  class={['box', kind, { problem: hasProblem({ tone }) }]}
   data-tone={tone}
   style:left="{at.x}px"
   style:top="{at.y}px"
@@ -62,11 +62,11 @@
     background: none;
     box-shadow: none;
   }
-  .trouble {
+  .problem {
     border-color: var(--tone-sign);
     background: var(--tone-soft);
   }
-  .trouble[data-tone='unknown'] {
+  .problem[data-tone='unknown'] {
     border: 1px dashed var(--line-strong);
     background: var(--surface);
   }

@@ -11,7 +11,7 @@
   import Box from './Box.svelte';
   import BoxHead from './BoxHead.svelte';
   import type { Rect } from './geometry.ts';
-  import { ownStanding } from './own-standing.ts';
+  import { ownStatus } from './own-status.ts';
   import { registryText } from './site-words.ts';
   import SiteName from './SiteName.svelte';
 
@@ -26,8 +26,8 @@
   const { t } = language;
   const maxRows = 3;
   const syncers = $derived(ownSyncers(state));
-  const standing = $derived(ownStanding(state, isOutdated));
-  const isTroubled = $derived(standing.tone !== 'good' && standing.tone !== 'off');
+  const status = $derived(ownStatus(state, isOutdated));
+  const isUnhealthy = $derived(status.tone !== 'good' && status.tone !== 'off');
   const instances = $derived(countedHere(state.figures?.nativeInstances));
   const rows = $derived(state.identity?.oneMayFail === undefined ? 1 : maxRows);
   const listed = $derived(syncers.length > rows ? syncers.slice(0, rows - 1) : syncers);
@@ -51,7 +51,7 @@
 </script>
 
 {#snippet badge()}
-  <StateBadge tone={standing.tone} word={t('ui.topology.own', { kind: standing.kind })} />
+  <StateBadge tone={status.tone} word={t('ui.topology.own', { kind: status.kind })} />
 {/snippet}
 
 <Box {at} kind="own" href={formatRoute({ page: 'replicas', query: {} })}>
@@ -80,15 +80,15 @@
     </div>
   {/if}
   <div class="foot row tight small">
-    {#if isSmall && !isTroubled}
+    {#if isSmall && !isUnhealthy}
       <span class="quiet truncate">
         {count(instances)}
         {t('ui.topology.instances', { count: instances ?? 0 })}
       </span>
       <span class="quiet end">{t('ui.topology.syncers', { count: syncers.length })}</span>
       <SyncerDots {syncers} />
-    {:else if standing.tone === 'off'}
-      <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
+    {:else if status.tone === 'off'}
+      <span class="quiet">{t('ui.topology.own', { kind: status.kind })}</span>
     {:else}{@render badge()}{/if}
   </div>
 </Box>

@@ -1,6 +1,6 @@
 <!-- Another site in a large box. Its delays stand on its line. -->
 <script lang="ts">
-  import { isInTrouble, type SiteState } from '../../proto/status/site-state.ts';
+  import { hasProblem, type SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { goSites } from '../lib/go-sites.ts';
@@ -8,7 +8,7 @@
   import Box from './Box.svelte';
   import BoxHead from './BoxHead.svelte';
   import type { Rect } from './geometry.ts';
-  import { siteLink, stateText, summaryText } from './site-words.ts';
+  import { siteHref, stateText, summaryText } from './site-words.ts';
 
   const { site, at }: { site: SiteState; at: Rect } = $props();
   const { t } = language;
@@ -20,9 +20,9 @@
   });
 </script>
 
-<Box {at} tone={site.tone} href={siteLink(site.name)}>
+<Box {at} tone={site.tone} href={siteHref(site.name)}>
   <BoxHead name={site.name} kind={site.peer?.registryKind ?? ''} about={summaryText(site)} {tag} />
-  <div class="foot row tight small" class:trouble={isInTrouble(site)}>
+  <div class="foot row tight small" class:problem={hasProblem(site)}>
     <Sign tone={site.tone} />
     <span class="state toned medium truncate" title={text}>{text}</span>
     {#if site.kind === 'in-sync' && site.syncers.length > 0}
@@ -41,7 +41,7 @@
     padding: 0 var(--space-3);
     border-top: 1px solid var(--line);
   }
-  .trouble {
+  .problem {
     border-color: var(--tone-line);
   }
   .state {

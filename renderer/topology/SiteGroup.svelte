@@ -1,4 +1,4 @@
-<!-- Many sites as squares. A square in trouble becomes its sign, and a row below names the site. -->
+<!-- Many sites as squares. A square with a problem becomes its sign, and a row below names the site. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import { renderText } from '../../proto/status/health.ts';
@@ -10,7 +10,7 @@
   import Box from './Box.svelte';
   import { groupSizes } from './group-layout.ts';
   import type { PlacedGroup } from './placement.ts';
-  import { siteLink, stateText } from './site-words.ts';
+  import { siteHref, stateText } from './site-words.ts';
   import SiteName from './SiteName.svelte';
 
   const { group, sites }: { group: PlacedGroup; sites: readonly SiteState[] } = $props();
@@ -53,7 +53,7 @@
     style:padding="0 {inset}px {foot}px"
   >
     {#each sites as site (site.name)}
-      <a href={siteLink(site.name)} tabindex="-1" title={titleOf(site)}>
+      <a href={siteHref(site.name)} tabindex="-1" title={titleOf(site)}>
         {#if site.kind === 'in-sync'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
       </a>
     {/each}
@@ -61,7 +61,7 @@
   {#each named as site (site.name)}
     <a
       class="named row small"
-      href={siteLink(site.name)}
+      href={siteHref(site.name)}
       data-tone={site.tone}
       style:height="{row}px"
     >

@@ -1,13 +1,13 @@
-<!-- Another site in a low box. Trouble replaces its second line. -->
+<!-- Another site in a low box. A problem replaces its second line. -->
 <script lang="ts">
-  import { isInTrouble, type SiteState } from '../../proto/status/site-state.ts';
+  import { hasProblem, type SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
   import Delay from './Delay.svelte';
   import type { Rect } from './geometry.ts';
-  import { delayText, registryText, siteLink, stateText, summaryText } from './site-words.ts';
+  import { delayText, registryText, siteHref, stateText, summaryText } from './site-words.ts';
   import SiteName from './SiteName.svelte';
 
   const { site, at, hasDelays }: { site: SiteState; at: Rect; hasDelays: boolean } = $props();
@@ -23,15 +23,15 @@
   });
   /** Two dashes would only take room from the reason for them. */
   const isIdle = $derived(
-    isInTrouble(site) && [site.inward, site.outward].every((way) => delayText(way) === '–'),
+    hasProblem(site) && [site.inward, site.outward].every((way) => delayText(way) === '–'),
   );
 </script>
 
-<Box {at} kind="low" tone={site.tone} href={siteLink(site.name)}>
+<Box {at} kind="low" tone={site.tone} href={siteHref(site.name)}>
   <Sign tone={site.tone} size={14} />
   <div class="words">
     <div class="title row tight">
-      <span class="name" class:trouble={isInTrouble(site)}><SiteName name={site.name} /></span>
+      <span class="name" class:problem={hasProblem(site)}><SiteName name={site.name} /></span>
       <SyncerDots syncers={site.syncers} />
     </div>
     {#if site.kind === 'in-sync'}
@@ -70,7 +70,7 @@
     color: var(--text-second);
     font-weight: 500;
   }
-  .trouble {
+  .problem {
     color: var(--text);
     font-weight: 600;
   }

@@ -32,7 +32,7 @@
     [
       ...layout.sites.map(({ name, line }) => ({ line, look: lookOf(sitesOf([name])) })),
       ...layout.groups.map(({ names, line }) => ({ line, look: lookOf(sitesOf(names)) })),
-      // Where lines below a relay coincide, one that works is drawn over one in trouble.
+      // Where lines below a relay coincide, one that works is drawn over one with a problem.
     ].sort((a, b) => Number(a.look.tone === undefined) - Number(b.look.tone === undefined)),
   );
 </script>

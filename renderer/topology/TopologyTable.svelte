@@ -1,4 +1,4 @@
-<!-- The facts of the picture as a table: this site, and then the others, trouble first. -->
+<!-- The facts of the picture as a table: this site, and then the others, problems first. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
@@ -17,8 +17,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import Delay from './Delay.svelte';
-  import { ownStanding } from './own-standing.ts';
-  import { registryText, siteLink, stateText } from './site-words.ts';
+  import { ownStatus } from './own-status.ts';
+  import { registryText, siteHref, stateText } from './site-words.ts';
 
   interface Props {
     state: State;
@@ -27,7 +27,7 @@
   }
   const { state, sites, isOutdated }: Props = $props();
   const { t } = language;
-  const standing = $derived(ownStanding(state, isOutdated));
+  const status = $derived(ownStatus(state, isOutdated));
   const ownRoute = $derived(ownRouteText(state.identity));
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : formatCount(value, language.locale);
@@ -74,13 +74,13 @@
           </div>
         </th>
         <td>
-          {#if standing.tone === 'off'}
-            <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
+          {#if status.tone === 'off'}
+            <span class="quiet">{t('ui.topology.own', { kind: status.kind })}</span>
           {:else}
             <StateBadge
               calm
-              tone={standing.tone}
-              word={t('ui.topology.own', { kind: standing.kind })}
+              tone={status.tone}
+              word={t('ui.topology.own', { kind: status.kind })}
             />
           {/if}
         </td>
@@ -96,7 +96,7 @@
         <tr>
           <th scope="row">
             <div class="site">
-              <a href={siteLink(site.name)}>{site.name}</a>
+              <a href={siteHref(site.name)}>{site.name}</a>
               <GoTag site={site.name} />
               <span class="small quiet">{aboutOf(site)}</span>
             </div>

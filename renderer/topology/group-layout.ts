@@ -1,4 +1,4 @@
-// The layout for more than 20 sites: boxes for relays and for trouble, and one square for each other site.
+// The layout for more than 20 sites: boxes for relays and for problems, and one square for each other site.
 
 import { fanOut, spread, type Rect } from './geometry.ts';
 import {
@@ -15,7 +15,7 @@ import {
 
 /** SiteGroup.svelte draws with the same sizes. */
 export const groupSizes = { head: 36, inset: 10, cell: 16, cellRow: 20, foot: 8, row: 30 } as const;
-/** How many sites in trouble get a box, and how many get a row in each group. */
+/** How many sites with a problem get a box, and how many get a row in each group. */
 const maxNamed = 5;
 const maxWidth = 1_230;
 const gapBelow = 16;
@@ -27,15 +27,15 @@ export function groupsLayout(input: LayoutInput): Layout {
   const families = familiesOf(input.sites);
   const relays = families.filter(({ behind }) => behind.length > 0);
   const direct = families.filter(({ behind }) => behind.length === 0).map(({ name }) => name);
-  const troubledOf = (names: readonly string[]) =>
-    input.troubled.filter((name) => names.includes(name));
-  const boxed = troubledOf(direct).slice(0, maxNamed);
+  const unhealthyAmong = (names: readonly string[]) =>
+    input.unhealthy.filter((name) => names.includes(name));
+  const boxed = unhealthyAmong(direct).slice(0, maxNamed);
 
   // What a narrow window lacks is taken from the gaps and the groups first.
-  const edge = width < 900 ? margin : 28;
+  const inset = width < 900 ? margin : 28;
   const ownWidth = 204;
   const gap = Math.min(172, Math.round(64 + (width - 760) * 0.25));
-  const x = edge + ownWidth + gap;
+  const x = inset + ownWidth + gap;
   const boxWidth = relays.length > 0 ? Math.min(262, Math.max(220, Math.round(width * 0.23))) : 410;
   const farX = x + boxWidth + Math.round(gap * 0.45);
 
@@ -51,19 +51,19 @@ export function groupsLayout(input: LayoutInput): Layout {
     const place = {
       x,
       y: y + (boxed.length > 0 ? 10 : 0),
-      width: relays.length > 0 ? boxWidth : width - edge - x,
+      width: relays.length > 0 ? boxWidth : width - inset - x,
     };
-    const group = groupOf(undefined, others, [], troubledOf(others).length, place);
+    const group = groupOf(undefined, others, [], unhealthyAmong(others).length, place);
     groups.push(group);
     y = bottomOf(group.box) + gapBelow;
   }
 
   let farY = 24;
   const relayed = relays.map(({ name, behind }) => {
-    const troubled = troubledOf(behind);
-    const named = troubled.slice(0, maxNamed);
-    const place = { x: farX, y: 0, width: width - edge - farX };
-    const group = groupOf(name, behind, named, troubled.length - named.length, place);
+    const unhealthy = unhealthyAmong(behind);
+    const named = unhealthy.slice(0, maxNamed);
+    const place = { x: farX, y: 0, width: width - inset - farX };
+    const group = groupOf(name, behind, named, unhealthy.length - named.length, place);
     // The line between a relay and its group is level.
     const middle = Math.max(y + lowBox.height / 2, farY + group.box.height / 2);
     const box = { x, y: middle - lowBox.height / 2, width: boxWidth, height: lowBox.height };
@@ -80,7 +80,7 @@ export function groupsLayout(input: LayoutInput): Layout {
     ...one,
     box: { ...one.box, y: one.box.y + shift },
   });
-  const own = ownBox(input, edge, ownWidth, height);
+  const own = ownBox(input, inset, ownWidth, height);
   const near = [...sites, ...groups, ...relayed].map((one) => lowered(one).box);
   const lines = fanOut(own, near, spread(near.length, 28));
   const relayBoxes = relayed.map(({ name, box }) => lowered({ name, box }));

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pathOf, type Line, type Point, type Rect } from './geometry.ts';
-import { layoutOf } from './layout.ts';
+import { computeLayout } from './layout.ts';
 import { minWidth, type Layout, type LayoutInput } from './placement.ts';
 
 const nameOf = (index: number): string => `site-${String(index).padStart(3, '0')}`;
 
-/** Pools of a size in this range, with up to three relays and any sites in trouble. */
+/** Pools of a size in this range, with up to three relays and any sites with a problem. */
 function pools(min: number, max: number): fc.Arbitrary<LayoutInput> {
   return fc.integer({ min, max }).chain((count) => {
     const names = Array.from({ length: count }, (_, index) => nameOf(index));
@@ -14,7 +14,7 @@ function pools(min: number, max: number): fc.Arbitrary<LayoutInput> {
       .record({
         relays: fc.subarray(names, { maxLength: Math.min(3, count) }),
         choices: fc.array(fc.nat(3), { minLength: count, maxLength: count }),
-        troubled: fc.shuffledSubarray(names),
+        unhealthy: fc.shuffledSubarray(names),
         width: fc.integer({ min: minWidth, max: 1_700 }),
         hasReplicas: fc.boolean(),
       })
@@ -150,7 +150,7 @@ function pool(direct: number, relayed = 0, width = 1_012): LayoutInput {
     name: nameOf(index),
     relay: index < direct ? undefined : nameOf(0),
   }));
-  return { sites, troubled: [], width, hasReplicas: true };
+  return { sites, unhealthy: [], width, hasReplicas: true };
 }
 
 describe('the layout of the topology', () => {
@@ -161,14 +161,14 @@ describe('the layout of the topology', () => {
     [21, 200],
   ])('keeps its rules with %i to %i other sites', (min, max) => {
     const property = fc.property(pools(min, max), (input) => {
-      expect(faultsOf(input, layoutOf(input))).toEqual([]);
+      expect(faultsOf(input, computeLayout(input))).toEqual([]);
     });
     fc.assert(property, runs);
   });
 
   it('would be caught with swapped ports, or a box on a line', () => {
     const input = pool(2);
-    const layout = layoutOf(input);
+    const layout = computeLayout(input);
     const [a, b] = [layout.sites[0]!, layout.sites[1]!];
     const swapped = [
       { ...a, line: { ...a.line, start: b.line.start } },
@@ -185,7 +185,7 @@ describe('the layout of the topology', () => {
 
   it('moves nothing when a state changes, up to 20 sites', () => {
     const property = fc.property(pools(0, 20), (input) => {
-      expect(layoutOf(input)).toEqual(layoutOf({ ...input, troubled: [] }));
+      expect(computeLayout(input)).toEqual(computeLayout({ ...input, unhealthy: [] }));
     });
     fc.assert(property, runs);
   });
@@ -201,25 +201,25 @@ describe('the layout of the topology', () => {
     [20, 0, 1_012, 'lists'],
     [21, 0, 1_012, 'groups'],
   ])('shows %i direct and %i relayed sites in %i pixels as %s', (direct, relayed, width, kind) => {
-    expect(layoutOf(pool(direct, relayed, width)).kind).toBe(kind);
+    expect(computeLayout(pool(direct, relayed, width)).kind).toBe(kind);
   });
 
   it('puts a relay into the middle of its column', () => {
-    const { sites } = layoutOf(pool(3, 2));
+    const { sites } = computeLayout(pool(3, 2));
     const direct = sites.filter(({ box }) => box.x === sites[0]!.box.x);
     expect(direct.map(({ name }) => name)).toEqual([1, 0, 2].map(nameOf));
   });
 
   it('is as high as its boxes', () => {
-    expect([1, 2, 3, 14, 15].map((count) => layoutOf(pool(count)).height)).toEqual([
+    expect([1, 2, 3, 14, 15].map((count) => computeLayout(pool(count)).height)).toEqual([
       152, 260, 368, 368, 417,
     ]);
   });
 
   it('gives boxes to the five worst direct sites of a large pool, and counts the rest', () => {
-    const troubled = Array.from({ length: 17 }, (_, index) => nameOf(30 - index));
-    const { sites, groups } = layoutOf({ ...pool(40), troubled });
-    expect(sites.map(({ name }) => name)).toEqual(troubled.slice(0, 5));
+    const unhealthy = Array.from({ length: 17 }, (_, index) => nameOf(30 - index));
+    const { sites, groups } = computeLayout({ ...pool(40), unhealthy });
+    expect(sites.map(({ name }) => name)).toEqual(unhealthy.slice(0, 5));
     expect(groups).toMatchObject([{ more: 12, names: { length: 35 } }]);
   });
 });

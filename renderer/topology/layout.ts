@@ -28,7 +28,7 @@ const maxGap = 240;
 /** Of a site behind a relay, in a list. */
 const indent = 30;
 
-export function layoutOf(given: LayoutInput): Layout {
+export function computeLayout(given: LayoutInput): Layout {
   if (given.sites.length > maxBoxes) return groupsLayout(given);
   const input = { ...given, width: Math.min(given.width, maxWidth) };
   if (input.sites.length < 2) return pairLayout(input);
@@ -128,12 +128,12 @@ function listsLayout(input: LayoutInput, families: readonly Family[]): Layout {
   const height = heightFor(input, 2 * margin + lowBox.height + (rows - 1) * lowBox.step);
   const ownWidth = 196;
   const own = ownBox(input, Math.round((width - ownWidth) / 2), ownWidth, height);
-  const edge = width < 900 ? margin : 24;
-  const boxWidth = Math.min(lowBox.width, own.x - edge - 48);
+  const inset = width < 900 ? margin : 24;
+  const boxWidth = Math.min(lowBox.width, own.x - inset - 48);
 
   const sites = sides.flatMap((side, index) => {
     const isLeft = index === 0;
-    const x = isLeft ? edge : width - edge - boxWidth;
+    const x = isLeft ? inset : width - inset - boxWidth;
     let y = Math.round((height - lowBox.height - (rowsOf(side) - 1) * lowBox.step) / 2);
     const heads = side.map(({ name, behind }) => {
       const box = { x, y, width: boxWidth, height: lowBox.height };

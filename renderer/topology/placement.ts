@@ -11,8 +11,8 @@ export interface LayoutSite {
 export interface LayoutInput {
   /** All other sites, by name. */
   readonly sites: readonly LayoutSite[];
-  /** The names of the sites in trouble, the worst first. They only matter with more than 20 sites. */
-  readonly troubled: readonly string[];
+  /** The names of the sites with a problem, the worst first. They only matter with more than 20 sites. */
+  readonly unhealthy: readonly string[];
   /** The room that there is, at least `minWidth`. */
   readonly width: number;
   /** Whether this site runs several syncers, which makes its box higher. */
@@ -35,7 +35,7 @@ export interface PlacedGroup {
   readonly line: Line;
   readonly names: readonly string[];
   readonly columns: number;
-  /** Sites in trouble that have a row below the squares, and how many more there are. */
+  /** Sites with a problem that have a row below the squares, and how many more there are. */
   readonly named: readonly string[];
   readonly more: number;
 }

@@ -8,7 +8,7 @@ import { registryLabel } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { formatRoute } from '../lib/router.svelte.ts';
 
-export function siteLink(name: string): string {
+export function siteHref(name: string): string {
   return formatRoute({ page: 'site', query: { name } });
 }
 

@@ -13,7 +13,7 @@
   import { router } from '../lib/router.svelte.ts';
   import { serviceRoute } from '../service/service-route.ts';
   import { idOf, rankOf, ranks, type Result } from './ranking.ts';
-  import { resultsOf } from './results.ts';
+  import { findResults } from './results.ts';
   import SearchResults from './SearchResults.svelte';
   import { takeAction } from './take-action.ts';
   import WhyAnswer from './WhyAnswer.svelte';
@@ -43,7 +43,7 @@
   const results = $derived.by(() => {
     if (!whyBox.isOpen) return [];
     const known = hasState ? untrack(() => daemonState.state) : undefined;
-    return resultsOf(text.trim(), {
+    return findResults(text.trim(), {
       host,
       state: known,
       subjects: suggested.value?.subjects ?? [],

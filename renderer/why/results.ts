@@ -16,7 +16,10 @@ interface Known {
 }
 
 /** Without a text, that is all pages. */
-export function resultsOf(text: string, { host, state, subjects, ask }: Known): readonly Result[] {
+export function findResults(
+  text: string,
+  { host, state, subjects, ask }: Known,
+): readonly Result[] {
   const { t } = language;
   const ofPages = pages.map((page): Result => ({
     kind: 'page',

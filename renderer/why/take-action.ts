@@ -14,11 +14,11 @@ const places: Readonly<
 > = {
   'edit-rule': (rule) => ['rules', { rule }],
   'add-rule': (offer) => ['rules', { offer }],
-  decide: (cluster) => ['held', { cluster }],
+  decide: (site) => ['held', { cluster: site }],
   'show-instances': (text) => ['instances', { text }],
   'show-services': (text) => ['services', { text }],
   'show-activity': (service) => ['activity', { service }],
-  'show-site': (cluster) => (cluster === '' ? ['overview', {}] : ['site', { name: cluster }]),
+  'show-site': (site) => (site === '' ? ['overview', {}] : ['site', { name: site }]),
   'show-differences': (name) => ['site', name === '' ? {} : { name }],
   'show-calls': (name) => ['site', { name }],
   check: () => ['diagnostics', {}],

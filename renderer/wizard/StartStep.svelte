@@ -14,7 +14,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import Checked from './Checked.svelte';
-  import { checklist, connectedSites, verdictOf, type ChecklistFacts } from './checklist.ts';
+  import { checklist, connectedSites, judgeChecklist, type ChecklistFacts } from './checklist.ts';
   import CopyCommands from './CopyCommands.svelte';
   import { draft } from './draft.svelte.ts';
   import { leave } from './leave.ts';
@@ -102,7 +102,7 @@
   });
   const ticks = $derived(checklist(facts, t));
   const verdict = $derived(
-    isIdle ? 'ready' : failure === undefined ? verdictOf(ticks, facts) : 'trouble',
+    isIdle ? 'ready' : failure === undefined ? judgeChecklist(ticks, facts) : 'problem',
   );
   const peers = $derived(current === undefined ? [] : connectedSites(current));
   const peer = $derived(
@@ -129,7 +129,7 @@
     }),
   );
   const sentence = $derived.by(() => {
-    if (verdict === 'ready' || verdict === 'starting' || verdict === 'trouble')
+    if (verdict === 'ready' || verdict === 'starting' || verdict === 'problem')
       return t(`ui.wizard.about.${verdict}`);
     const took = formatDuration(Math.max(0, ...Object.values(start.tookMs)), t);
     return t(host.desktop === undefined ? 'ui.wizard.about.done' : 'ui.wizard.about.done-tray', {

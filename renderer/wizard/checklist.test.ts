@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { State, type DeepPartial } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
-import { checklist, verdictOf, type ChecklistFacts } from './checklist.ts';
+import { checklist, judgeChecklist, type ChecklistFacts } from './checklist.ts';
 
 const t = createTranslator('en');
 const self = { self: true, cluster: 'beijing', port: 30_190, tags: { 'syncer-rpc-port': '30191' } };
@@ -34,7 +34,7 @@ function listOf(changes: DeepPartial<State>, more: Partial<ChecklistFacts> = {})
   return {
     tones: ticks.map(({ tone }) => tone).join(' '),
     texts: ticks.map(({ text, remedy }) => `${text} ${remedy}`.trim()),
-    verdict: verdictOf(ticks, facts),
+    verdict: judgeChecklist(ticks, facts),
   };
 }
 
@@ -99,7 +99,7 @@ it.each([
   ['store-trouble', 'error', 'good good busy bad'],
 ])('shows %s at its own line, with its remedy', (code, severity, tones) => {
   const list = listOf({ ...alone, ...withCondition(code, severity) });
-  expect(list).toMatchObject({ tones, verdict: 'trouble' });
+  expect(list).toMatchObject({ tones, verdict: 'problem' });
   expect(list.texts).toContain('Pool Change');
 });
 

@@ -70,10 +70,13 @@ const judges: Readonly<Record<TickId, Judge>> = {
   pool(state, { role, isBusy }, t) {
     const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedSites(state).length > 0;
     if (isBusy || (!isIn && role !== 'founder')) return found('busy', t('ui.wizard.tick.joining'));
-    const standing = state.pool?.standing ?? '';
+    const securityMode = state.pool?.standing ?? '';
     if (!isIn)
-      return found('good', t(`ui.wizard.tick.${standing === 'open' ? 'founded-open' : 'founded'}`));
-    const isClosed = ['closed', 'own'].includes(standing);
+      return found(
+        'good',
+        t(`ui.wizard.tick.${securityMode === 'open' ? 'founded-open' : 'founded'}`),
+      );
+    const isClosed = ['closed', 'own'].includes(securityMode);
     return found('good', t(isClosed ? 'ui.wizard.tick.joined-tls' : 'ui.wizard.tick.joined-open'));
   },
 
@@ -142,14 +145,14 @@ function hasOtherSyncer({ members, identity }: State): boolean {
   );
 }
 
-export type ChecklistVerdict = 'starting' | 'trouble' | 'alone' | 'joined' | 'in-sync' | 'replica';
+export type ChecklistVerdict = 'starting' | 'problem' | 'alone' | 'joined' | 'in-sync' | 'replica';
 
 /** Sums the list up. Only the daemon's own summary may say "in sync". */
-export function verdictOf(
+export function judgeChecklist(
   ticks: readonly Tick[],
   { state, role }: ChecklistFacts,
 ): ChecklistVerdict {
-  if (ticks.some(({ tone }) => tone === 'bad' || tone === 'warn')) return 'trouble';
+  if (ticks.some(({ tone }) => tone === 'bad' || tone === 'warn')) return 'problem';
   if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
   if (role === 'replica') return 'replica';
   if (connectedSites(state).length === 0) return 'alone';

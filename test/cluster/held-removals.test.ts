@@ -209,13 +209,13 @@ describe('the held removals of a cluster', () => {
 
   it('notice a watch that has gone silent', async () => {
     await empty();
-    const deaf: EtcdKv = {
+    const withoutWatch: EtcdKv = {
       get: (key) => client.get(key),
       read: (prefix) => client.read(prefix),
       commit: (...all) => client.commit(...all),
       watch: () => ({ stop: () => undefined }),
     };
-    const [leader, follower] = [await replica(), await replica(deaf)];
+    const [leader, follower] = [await replica(), await replica(withoutWatch)];
     await shows(follower, []);
     await leads(leader);
     leader.put(sampleHeld(1));

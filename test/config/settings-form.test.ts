@@ -162,10 +162,12 @@ it('finds settings by label, key or help, the best first', () => {
 });
 
 it('says what protects the site, and nothing that the daemon does not report', () => {
-  const said = (standing?: string, values = {}) => {
+  const said = (securityMode?: string, values = {}) => {
     const registry = { address: 'https://registry.example.com' };
     const state =
-      standing === undefined ? undefined : State.fromPartial({ pool: { standing }, registry });
+      securityMode === undefined
+        ? undefined
+        : State.fromPartial({ pool: { standing: securityMode }, registry });
     return protections(state, configWith(values))
       .map(({ subject, tone }) => `${subject} ${tone}`)
       .join();

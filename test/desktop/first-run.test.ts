@@ -168,11 +168,11 @@ describeShell('the first run', () => {
     // It accepts connections, and answers nothing.
     process.kill(stage.registry.pid, 'SIGSTOP');
     try {
-      const trouble = page
+      const problem = page
         .locator('main li details')
         .filter({ hasText: 'The registry does not answer' });
-      await trouble.locator('summary').click();
-      await trouble.locator('p').first().waitFor();
+      await problem.locator('summary').click();
+      await problem.locator('p').first().waitFor();
       await page.getByRole('heading', { level: 1, name: 'The registry does not answer' }).waitFor();
     } finally {
       process.kill(stage.registry.pid, 'SIGCONT');

@@ -28,7 +28,7 @@ const frozenMs = nightly ? 60_000 : 12_000;
 /** How many instances appear at once: more than the guard lets go without asking. */
 const swarm = nightly ? 1_000 : 200;
 /** How long a registry fails: several rounds of its readers. */
-const troubleMs = nightly ? 8_000 : 4_000;
+const faultMs = nightly ? 8_000 : 4_000;
 
 /** Starts two sites with some ordinary content in each (20 instances), in sync; the test's own. */
 export async function busySites(
@@ -270,7 +270,7 @@ function keepsTheLost(kind: RegistryKind): boolean {
 
 /** Declares the tests for faults that only the lab can simulate. */
 export function describeInjectedFaults(): void {
-  describe('a registry in trouble', () => {
+  describe('a failing registry', () => {
     const takeSites = sharedSites('lab');
 
     it.for([
@@ -287,7 +287,7 @@ export function describeInjectedFaults(): void {
       const [here, there] = sites.all as [Site, Site];
       const watched = await sites.watchNothingGoes();
       await here.registry.faults(faults);
-      await sites.clock.pass(troubleMs);
+      await sites.clock.pass(faultMs);
       // Applications of the other site go on meanwhile.
       const serviceId = await there.applications.service({ serviceName: 'late', appId: 'late' });
       await there.applications.instance(serviceId);

@@ -138,12 +138,12 @@ it(
       async () => (await shown(shanghai)).peers?.peers[0]?.expiresAtMs,
       60_000,
     );
-    await sites.clock.hurry(announced, 30_000);
+    await sites.clock.fastForward(announced, 30_000);
     const gone = poll(
       async () => (await copiesIn(shanghai.registry.url)) === 0 || undefined,
       90_000,
       250,
     );
-    await sites.clock.hurry(gone, 30_000);
+    await sites.clock.fastForward(gone, 30_000);
   },
 );

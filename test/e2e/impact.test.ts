@@ -79,7 +79,7 @@ for (const kind of ['lab', 'servicecenter'] as const) {
           .poll(() => servicesUp(beijing), { timeout: 90_000, interval: 250 })
           .toEqual(['orders']);
       };
-      await sites.clock.hurry(dropped(), 30_000);
+      await sites.clock.fastForward(dropped(), 30_000);
     });
   });
 }

@@ -9,7 +9,7 @@ import { poll } from '../support/poll.ts';
 import { busySites } from './faults.ts';
 import type { Site } from './sites.ts';
 
-describe('a machine in trouble', () => {
+describe('a failing machine', () => {
   it(
     'with a full disk: sync continues, the log says so, and everything is saved once there is room',
     { tags: 'linux', timeout: 240_000 },

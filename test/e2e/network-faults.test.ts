@@ -11,7 +11,7 @@ import { readRegistry } from '../support/checker/read-registry.ts';
 import { startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { createNetwork, hostsUnavailable, type Host } from '../support/netns.ts';
-import { poll, pollHurrying } from '../support/poll.ts';
+import { poll, pollFastForwarding } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 
 const nightly = process.env.TEST_NIGHTLY === '1';
@@ -58,7 +58,7 @@ it(
       await clock.pass(cutMs / 2);
       if (there) network.heal(hosts[0], hosts[1]);
       if (back) network.heal(hosts[1], hosts[0]);
-      await pollHurrying(isInSync, 90_000, clock);
+      await pollFastForwarding(isInSync, 90_000, clock);
       expect(await watched.stop(), name).toEqual([]);
     }
   },

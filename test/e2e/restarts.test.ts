@@ -44,7 +44,7 @@ it('while either the syncer of the origin or the one with the copies was away', 
       () => away.daemon.log.find(({ msg }) => msg.startsWith('member joined')),
       60_000,
     );
-    await sites.clock.hurry(joined, 30_000);
+    await sites.clock.fastForward(joined, 30_000);
     await sites.inSync(soonMs);
   }
   expect(doubtsOf(sites)).toEqual([]);

@@ -15,7 +15,7 @@ import { realTime, startSharedClock, type TestClock } from '../support/clock/sha
 import { copiesIn } from '../support/copies-in.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
-import { pollHurrying } from '../support/poll.ts';
+import { pollFastForwarding } from '../support/poll.ts';
 import { startRegistry, type RegistryKind, type TestRegistry } from '../support/registry.ts';
 
 export interface Site {
@@ -39,7 +39,7 @@ export interface Sites {
   close(): Promise<void>;
 }
 
-const clusters = ['beijing', 'shanghai', 'lab-1', 'edge-2'];
+const siteNames = ['beijing', 'shanghai', 'lab-1', 'edge-2'];
 
 /**
  * Starts `count` sites of one kind, which all join the first one. `more`: further options of each daemon. With `fast`,
@@ -56,19 +56,15 @@ export async function startSites(
   const close = async (): Promise<void> => {
     for (const closer of closers.splice(0).reverse()) await closer();
   };
-  const startSite = async (
-    cluster: string,
-    index: number,
-    first?: Promise<Site>,
-  ): Promise<Site> => {
+  const startSite = async (site: string, index: number, first?: Promise<Site>): Promise<Site> => {
     const registry = await startRegistry(kind, { clock });
     closers.push(() => registry.close());
     const applications = startApplications(registry.url, undefined, clock);
     closers.push(() => applications.stop());
-    const dataDir = await mkdtemp(join(tmpdir(), `syncer-${cluster}-`));
+    const dataDir = await mkdtemp(join(tmpdir(), `syncer-${site}-`));
     closers.push(() => rm(dataDir, { recursive: true, force: true, maxRetries: 5 }));
     const options: DaemonOptions = {
-      cluster,
+      cluster: site,
       registries: [registry.url],
       dataDir,
       clock,
@@ -79,7 +75,7 @@ export async function startSites(
     // Leaving the pool takes seconds, and nobody is left to care.
     closers.push(() => daemon.stop('SIGKILL'));
     return {
-      cluster,
+      cluster: site,
       registry,
       applications,
       dataDir: options.dataDir ?? dataDir,
@@ -97,8 +93,8 @@ export async function startSites(
     };
   };
   const starting: Promise<Site>[] = [];
-  for (const [index, cluster] of clusters.slice(0, count).entries()) {
-    starting.push(startSite(cluster, index, starting[0]));
+  for (const [index, site] of siteNames.slice(0, count).entries()) {
+    starting.push(startSite(site, index, starting[0]));
   }
   const all = await Promise.all(starting).catch(async (error: unknown) => {
     await Promise.allSettled(starting);
@@ -120,7 +116,7 @@ async function waitInSync(
   limitMs = 60_000,
 ): Promise<number> {
   const startMs = clock.monotonicMs();
-  await pollHurrying(
+  await pollFastForwarding(
     async () => {
       const findings = await look(all);
       if (findings.length > 0) throw new Error(findings.slice(0, 10).join('\n'));

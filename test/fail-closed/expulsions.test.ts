@@ -110,6 +110,6 @@ row('expulsions', {
 it('an expelled site cannot bring statements of its own to a member', async () => {
   const [a, stolen] = await afterExpulsion();
   stolen.pool.expel('a', false);
-  takeProof(a.pool, stolen.pool.knowledge.statements);
+  takeProof(a.pool, stolen.pool.sharedState.statements);
   expect(a.pool.expulsion).toBeUndefined();
 });

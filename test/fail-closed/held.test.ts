@@ -70,7 +70,7 @@ row('held decisions', {
     'is kept while the other site is silent',
     async () => {
       const a = await keeping();
-      a.engine.peer('b').link('silent', '');
+      a.engine.peer('b').setStreamState('silent', '');
       await a.clock.advanceAsync(120_000);
       await expectHeld(a, 'keep');
     },

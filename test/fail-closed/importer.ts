@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { watchStorage } from '../../daemon/api/control/durability-check.ts';
 import type { Storage } from '../../daemon/api/control/ports.ts';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { storageConditions } from '../../daemon/monitor/health/storage-conditions.ts';
 import type { Store } from '../../daemon/store/ports.ts';
@@ -51,7 +51,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   const engine = createSyncEngine({
     cluster: 'a',
     driver,
-    coordinator: createStandalone(store),
+    coordinator: createSingleCoordinator(store),
     rules: defaultRules,
     limits: defaultGuardLimits,
     ...parts,

@@ -161,7 +161,7 @@ export async function closedPool<const Sites extends readonly string[]>(
   await first.start();
   for (const other of others) await other.join(first.invite(), other.site === site);
   for (const one of all) {
-    one.pool.learn(first.pool.knowledge);
+    one.pool.learn(first.pool.sharedState);
     const neighbours = all.filter((other) => other !== one).map(({ address }) => address);
     one.pool.neighbours = neighbours;
   }

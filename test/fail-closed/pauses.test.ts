@@ -81,7 +81,7 @@ row('pauses', {
       const { store, clock } = a;
       const storage = watchStorage({ store, sharedOrders, files: [], markers: [], clock });
       await expect(storage.confirmOverrides()).rejects.toMatchObject({ code: 'store.not-shared' });
-      a.engine.peer('b').link('silent', '');
+      a.engine.peer('b').setStreamState('silent', '');
       expect(await isPaused(a)).toBe(true);
     },
   ],

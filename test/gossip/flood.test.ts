@@ -119,7 +119,7 @@ describe('a flood', () => {
           grownMiB: Math.round((mostBytes - beforeBytes) / mebibyte),
         }),
       );
-      // Strangers together get 8,000 a second and a second's worth on top; the pool's own are few.
+      // Unknown senders together get 8,000 a second and a second's worth on top; the pool's own are few.
       const allowed = 8000 * (tookMs / 1000 + 2) + 5000;
       expect(accounted.datagramsReceived).toBeLessThan(allowed);
       expect(mostBytes - beforeBytes).toBeLessThan(300 * mebibyte);

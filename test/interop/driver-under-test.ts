@@ -21,13 +21,13 @@ export function runDriver(
   memory: RegistryMemory = { known: 0 },
   compatibility?: Level,
 ): ObservedDriver {
-  const surroundings = {
+  const context = {
     clock: systemClock,
     random: systemRandom,
     logger: silentLogger,
     compatibility,
   };
-  const observed = observe(runInProcess(driver)(options, surroundings), memory);
+  const observed = observe(runInProcess(driver)(options, context), memory);
   onTestFinished(() => observed.stop());
   return observed;
 }

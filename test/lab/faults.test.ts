@@ -1,4 +1,4 @@
-// What a lab in trouble does to its clients, over real sockets.
+// What a failing lab does to its clients, over real sockets.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';

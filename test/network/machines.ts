@@ -13,7 +13,7 @@ import { readRegistry } from '../support/checker/read-registry.ts';
 import { realTime, startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { createNetwork, hostsUnavailable, type Host } from '../support/netns.ts';
-import { pollHurrying } from '../support/poll.ts';
+import { pollFastForwarding } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 
@@ -210,7 +210,7 @@ export async function eventually(
     await check();
     return true;
   };
-  await pollHurrying(passes, limitMs, clock);
+  await pollFastForwarding(passes, limitMs, clock);
 }
 
 /** Watches the present instances. The returned function ends that, and lists those that were missing at any time. */

@@ -133,7 +133,7 @@ it('an expelled site is locked out within seconds, and so is anybody with its fi
     credentials: credentialsFor(thief, 'beijing'),
     timeoutMs: limitMs,
   };
-  await expect(callPool('exchange', thief.knowledge, call)).rejects.toThrow(
+  await expect(callPool('exchange', thief.sharedState, call)).rejects.toThrow(
     /has expelled this site/,
   );
   expect((await stateOf(0)).pool).toMatchObject({ sites: ['beijing'], expelled: ['shanghai'] });

@@ -18,21 +18,21 @@ function importer({ relays = false } = {}) {
   const clock = new VirtualClock();
   const peers = new Map<string, PeerState>();
   const relayed = new MirroredExports(clock);
-  const follow = (cluster: string, records: number) => {
-    const source = new MemoryExport(cluster);
+  const follow = (site: string, records: number) => {
+    const source = new MemoryExport(site);
     let size = 0;
     const resize = (to: number): void => {
       for (; size < to; size++) source.put('instance', `i/a/${size}`, payload('x'));
       while (size > to) source.remove(`i/a/${--size}`);
     };
     resize(records);
-    const peer = new PeerState(cluster, undefined, clock, {
+    const peer = new PeerState(site, undefined, clock, {
       serviceChanged: () => undefined,
       peerChanged: () => undefined,
       reportTo: () => undefined,
       roomFor: (asking) => roomFor(asking, peers, 0, capacity),
     });
-    peers.set(cluster, peer);
+    peers.set(site, peer);
     const sink = relays ? relayed.keep(peer) : peer;
     const limits = { frameRecords: 3, frameBytes: 600, windowBytes: 1_500 };
     const warn = vi.fn();

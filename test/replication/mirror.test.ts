@@ -22,7 +22,7 @@ async function startRelay(name: string): Promise<Site> {
   const site: Site = await startSite(newState(name), {
     push: 'never',
     mirrored: mirrored.of,
-    sinkFor: (cluster) => mirrored.keep(site.sink(cluster)),
+    sinkFor: (siteName) => mirrored.keep(site.sink(siteName)),
   });
   return site;
 }

@@ -318,10 +318,10 @@ describe('a connection that stalls', () => {
     const [fastSink, slowSink] = [siteFast.sink('there'), siteSlow.sink('there')];
     await poll(() => truly(isEqual(b.source, fastSink) && isEqual(b.source, slowSink)), limitMs);
     proxy.stall();
-    const sentTo = (cluster: string): number =>
+    const sentTo = (site: string): number =>
       siteB.replication
         .streams()
-        .find((link) => link.direction === 'export' && link.cluster === cluster)!.bytesOut;
+        .find((link) => link.direction === 'export' && link.cluster === site)!.bytesOut;
     const before = sentTo('slow');
     fill(b.source, 20_000, 'flood');
     await poll(() => truly(isEqual(b.source, fastSink)), limitMs);

@@ -1,7 +1,7 @@
 // Two idle sites with their sync engines and canaries, connected by quiet streams on a virtual clock.
 
 import { expect, it } from 'vitest';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { staleAfterMs } from '../../daemon/monitor/health/peer-conditions.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -23,24 +23,24 @@ const streamsOfAnEdge = 38;
 
 async function startSite(
   clock: VirtualClock,
-  cluster: string,
+  siteName: string,
   site: number,
 ): Promise<ReplicaEngine> {
   const registry = new ModelRegistry(clock);
   const engine = createSyncEngine({
-    cluster,
+    cluster: siteName,
     clock,
     rules: defaultRules,
     limits: defaultGuardLimits,
     canaryMs: 10 * minuteMs,
     driver: driverOver(registry, clock),
-    coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
+    coordinator: createSingleCoordinator(new MemoryStore(new MemoryDisk(), clock)),
     random: seededRandom(site),
     logger: silentLogger,
   });
   await engine.start();
   const endpoint = `rest://10.0.${site}.1:80`;
-  new Application({ clock, registry, site, service, instanceId: cluster, endpoint }).start();
+  new Application({ clock, registry, site, service, instanceId: siteName, endpoint }).start();
   return engine;
 }
 

@@ -180,7 +180,7 @@ describe.each(kinds)('a $kind stream between two clusters', ({ inTunnel, driftMs
   });
 });
 
-describe('a stream between two clusters', () => {
+describe('a stream between two sites', () => {
   it('sends the first change at once and the rest of a burst together', () => {
     const { clock, source, sink } = world(0, { limits: {} });
     clock.advance(2_000);

@@ -1,7 +1,7 @@
 // The canary measures a quiet site, and nobody sees anything of it except the delay.
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import * as consul from '../../daemon/registry/drivers/consul/codec.ts';
@@ -15,7 +15,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
-import { canaryOf, canaryService } from '../../daemon/sync/measure/canary.ts';
+import { buildCanary, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
@@ -42,11 +42,11 @@ async function startSites(
   canaryMs: Record<string, number>,
   renewEveryMs?: () => number,
 ): Promise<void> {
-  for (const [cluster, quietMs] of Object.entries(canaryMs)) {
+  for (const [site, quietMs] of Object.entries(canaryMs)) {
     const registry = new ModelRegistry(clock);
-    registries[cluster] = registry;
+    registries[site] = registry;
     const engine = createSyncEngine({
-      cluster,
+      cluster: site,
       clock,
       rules: defaultRules,
       limits: defaultGuardLimits,
@@ -54,11 +54,11 @@ async function startSites(
       driver: Object.assign(driverOver(registry, clock), {
         renewEveryMs,
       }),
-      coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
+      coordinator: createSingleCoordinator(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
     });
-    engines[cluster] = engine;
+    engines[site] = engine;
     await engine.start();
   }
   const application = new Application({
@@ -87,15 +87,15 @@ async function startSites(
   await clock.advanceAsync(10_000);
 }
 
-const stopped = async (cluster: string): Promise<void> => {
-  const stopping = engines[cluster]!.stop(1_000);
+const stopped = async (site: string): Promise<void> => {
+  const stopping = engines[site]!.stop(1_000);
   await clock.advanceAsync(3_000);
   await stopping;
 };
 
 /** Services and instances of the canary in a registry. */
-const canariesAt = (cluster: string) =>
-  [...registries[cluster]!.services.values()]
+const canariesAt = (site: string) =>
+  [...registries[site]!.services.values()]
     .filter((held) => held.service.name === 'syncer-canary')
     .map(({ instances }) => [...instances.values()].map(({ instance }) => instance));
 
@@ -130,16 +130,16 @@ it('measures a quiet site, and stays invisible', async () => {
   expect([...canariesAt('beijing'), ...canariesAt('shanghai')]).toEqual([]);
 
   await clock.advanceAsync(quietMs + 20_000);
-  for (const [index, [cluster, engine]] of Object.entries(engines).entries()) {
+  for (const [index, [site, engine]] of Object.entries(engines).entries()) {
     const { lag } = engine.status().peers[0]!;
-    expect(lag.lastSampleMs, cluster).toBeGreaterThan(clock.nowMs() - 30_000);
+    expect(lag.lastSampleMs, site).toBeGreaterThan(clock.nowMs() - 30_000);
     // The registry is read every 100 ms, and this stream delivers within a second.
     expect(lag.p50Ms).toBeGreaterThan(0);
     expect(lag.p50Ms).toBeLessThan(1_200);
     expect(lag.p50ErrorMs).toBeDefined();
     expect(shownBy(engine)).toEqual(before[index]);
-    const [standing = []] = canariesAt(cluster);
-    const content = standing.map(({ status, endpoints }) => [status, ...endpoints]);
+    const [present = []] = canariesAt(site);
+    const content = present.map(({ status, endpoints }) => [status, ...endpoints]);
     expect(content).toEqual([['OUTOFSERVICE'], ['OUTOFSERVICE']]);
   }
 
@@ -155,12 +155,12 @@ it('does not exist if one of two sites does not know it, or has switched it off'
   await startSites({ beijing: quietMs, shanghai: 0 });
   await clock.advanceAsync(quietMs + 20_000);
   expect([...canariesAt('beijing'), ...canariesAt('shanghai')]).toEqual([]);
-  for (const cluster of Object.keys(engines)) await stopped(cluster);
+  for (const site of Object.keys(engines)) await stopped(site);
 });
 
 it('is hidden from consumers by each registry, and comes back as it was written', () => {
   const of = { origin: 'beijing', writer: 'shanghai', epoch: 3, text: '5', serviceId: 's' };
-  const canary = canaryOf(of);
+  const canary = buildCanary(of);
   const isAsWritten = (
     back: Instance,
     normalise: (instance: Instance) => Instance = (each) => each,

@@ -123,8 +123,8 @@ it.each(seeds)(
       for (const [id, { untilMs }] of listed) if (untilMs <= now()) listed.delete(id);
       // The syncer is frozen at the end of each minute.
       const inMinuteMs = atMs % 60_000;
-      if (inMinuteMs === 57_000) sink.link('silent', '');
-      if (inMinuteMs === 0) sink.link('connected', '');
+      if (inMinuteMs === 57_000) sink.setStreamState('silent', '');
+      if (inMinuteMs === 0) sink.setStreamState('connected', '');
       if (inMinuteMs < 60_000 - freezeMs) {
         read(atMs < 60_000 || inMinuteMs > leaseMs + 2_000);
         if (atMs % 1_000 === 0) beat();

@@ -185,7 +185,7 @@ describe('the engine', () => {
     await clock.advanceAsync(1000);
   });
 
-  it('lets a renamed cluster take over its copies without a gap', async () => {
+  it('lets a renamed site take over its copies without a gap', async () => {
     const { clock, registry, start, snapshot, copies } = setUp();
     const first = await start();
     snapshot(first, 3);
@@ -315,7 +315,7 @@ describe('the engine', () => {
     snapshot(first, 5, 'e', 'c', 100);
     await clock.advanceAsync(3000);
     expect(copies()).toBe(65);
-    first.peer('b').link('left', '');
+    first.peer('b').setStreamState('left', '');
     expect(first.closing('b')).toMatchObject([{ name: 'orders', copies: 60, isRemoved: false }]);
     first.pause(undefined);
     first.close('b');

@@ -32,9 +32,9 @@ async function withCopies(count: number, connect?: Connect) {
       engine.incidents.map((one) =>
         timeless(renderSentence(incidentText(one), english, clock.nowMs())),
       ),
-    async report(health: ExportHealth, cluster = 'b') {
-      const sink = engine.peer(cluster);
-      sink.link('connected', '');
+    async report(health: ExportHealth, site = 'b') {
+      const sink = engine.peer(site);
+      sink.setStreamState('connected', '');
       const unmeasured = { clockOffsetMs: undefined, roundTripMs: undefined, provenEqual: false };
       sink.heartbeat({
         position: { epoch: 'e', revision: 100 },
@@ -90,7 +90,7 @@ it('names cause, consequence and other sites, and tells the approval as one', as
       /^100 removals from b held from T to T; 100 approved by an operator; 100 copies removed/,
     ),
   ]);
-  engine.peer('c').link('silent', '');
+  engine.peer('c').setStreamState('silent', '');
   expect(review()).toMatchObject({ elsewhere: [], unknownAt: ['b', 'c', 'old'] });
 });
 

@@ -22,21 +22,21 @@ export function removalViolation(
   site: Site,
   copy: Instance,
 ): string | undefined {
-  const cluster = copy.properties[stampKeys.originCluster] ?? '';
+  const siteName = copy.properties[stampKeys.originCluster] ?? '';
   const app = originOf(world, copy);
   if (app === undefined) return `${site.name} held a copy of nothing: ${copy.instanceId}`;
   const nowMs = world.clock.monotonicMs();
   if (!app.alive || nowMs - app.registeredMs < crossingMs) return undefined;
-  const heardMs = world.links.get(`${cluster}>${site.name}`)?.heardMs ?? nowMs;
+  const heardMs = world.links.get(`${siteName}>${site.name}`)?.heardMs ?? nowMs;
   // A frozen syncer hears nobody, which says nothing about them.
   const { frozenMs, awakeMs } = site.clock;
-  const deafMs = Math.max(0, awakeMs - Math.max(frozenMs, heardMs));
-  if (nowMs - heardMs - deafMs >= (world.story.graceSeconds - 11) * 1000) return undefined;
+  const suspendedMs = Math.max(0, awakeMs - Math.max(frozenMs, heardMs));
+  if (nowMs - heardMs - suspendedMs >= (world.story.graceSeconds - 11) * 1000) return undefined;
   const rival = world.apps.find(
     (each) => each !== app && each.endpoint === app.endpoint && mayBeSeen(world, each),
   );
   if (rival !== undefined) return undefined;
-  return `${site.name} removed ${app.instanceId} of ${cluster} at ${nowMs} ms, and it is alive`;
+  return `${site.name} removed ${app.instanceId} of ${siteName} at ${nowMs} ms, and it is alive`;
 }
 
 /** Whether it is registered somewhere, alive or not yet expired. */
@@ -57,9 +57,9 @@ export function differencesIn(world: WorldState): readonly string[] {
     site.registry.expire();
     for (const { instances, service } of site.registry.services.values()) {
       for (const { instance } of instances.values()) {
-        const cluster = instance.properties[stampKeys.originCluster];
-        if (cluster === undefined) continue;
-        const id = `${cluster}/${instance.properties[stampKeys.originInstance] ?? ''}`;
+        const siteName = instance.properties[stampKeys.originCluster];
+        if (siteName === undefined) continue;
+        const id = `${siteName}/${instance.properties[stampKeys.originInstance] ?? ''}`;
         const app = expected.get(id);
         expected.delete(id);
         const fault = app === undefined ? 'orphan, echo or duplicate' : unlike(app, instance);

@@ -54,7 +54,7 @@ it('after the site was silent', async () => {
   await clock.advanceAsync(minuteMs);
   snapshot(engine, 3, 'e2');
   await clock.advanceAsync(2 * minuteMs);
-  engine.peer('b').link('silent', 'nothing heard');
+  engine.peer('b').setStreamState('silent', 'nothing heard');
   await clock.advanceAsync(5 * minuteMs);
   snapshot(engine, 3, 'e3');
   await clock.advanceAsync(minuteMs);

@@ -1,4 +1,4 @@
-// Moves one cluster's export to another's sink as a resumable stream does, without a network: with
+// Moves one site's export to another's sink as a resumable stream does, without a network: with
 // delay, cuts, snapshots, deltas, heartbeats, and digests that repair.
 
 import type {
@@ -32,7 +32,7 @@ export interface MemoryStreamOptions {
   readonly toWallMs: () => number;
 }
 
-/** One directed edge between two clusters. */
+/** One stream between two sites. */
 export class MemoryStream {
   readonly #options: MemoryStreamOptions;
   cut = false;
@@ -58,7 +58,7 @@ export class MemoryStream {
     this.#lastBeatMs = this.heardMs;
     this.#stream?.close();
     this.#stream = undefined;
-    if (!this.cut) this.#options.sink()?.link('left', 'announced');
+    if (!this.cut) this.#options.sink()?.setStreamState('left', 'announced');
   }
   stop(): void {
     this.#stopped = true;
@@ -82,13 +82,13 @@ export class MemoryStream {
         this.#lastBeatMs = stream.heardMs;
       }
       // A new connection takes a moment.
-      if (isSilent) sink?.link('silent', 'no heartbeat');
+      if (isSilent) sink?.setStreamState('silent', 'no heartbeat');
     } else {
       const isThere = source?.ready === true && this.#options.isAnswering?.() !== false;
       if (isThere && sink !== undefined && !this.cut) {
         this.#stream = new Stream(this.#options, source, sink, () => !this.cut, this.delayMs);
       } else if (nowMs - this.#lastBeatMs > silentAfterMs) {
-        sink?.link('silent', 'no heartbeat');
+        sink?.setStreamState('silent', 'no heartbeat');
       }
     }
     this.#timer = clock.after(retryMs, () => this.#watch());
@@ -123,7 +123,7 @@ class Stream {
     this.#delayMs = delayMs;
     this.heardMs = options.clock.monotonicMs();
     const resume = sink.position;
-    sink.link('connected', '');
+    sink.setStreamState('connected', '');
     if (resume !== undefined && source.since(resume, 1) !== undefined) this.#sent = resume;
     else this.#sent = this.#snapshot();
     this.#stopListening = source.onChange(() => this.#pump());

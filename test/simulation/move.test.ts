@@ -29,14 +29,14 @@ async function site(kind = 'model') {
     engine,
     clock,
     async offer(
-      cluster: string,
+      siteName: string,
       instance: Partial<Instance> = {},
       key: Partial<Service> = {},
       move?: Move,
     ) {
-      const sink = engine.peer(cluster);
+      const sink = engine.peer(siteName);
       const position = { epoch: 'e', revision: ++revision };
-      sink.link('connected', '');
+      sink.setStreamState('connected', '');
       sink.snapshotBegin(position);
       const records = [
         record(`s/${key.serviceId ?? 's'}`, encodeService({ ...service, ...key }), 1),
@@ -208,7 +208,7 @@ describe('at a third site', () => {
     await offer('c', {}, { version: '0.0.1' });
     await offer('b', {}, {}, move);
     expect(found()).toEqual(['b']);
-    engine.peer('b').link('silent', '');
+    engine.peer('b').setStreamState('silent', '');
     await clock.advanceAsync(3_000);
     expect(found()).toEqual(['c']);
   });

@@ -50,7 +50,7 @@ it.for<[string, Service, string]>([
       const peer = engine.peer('b');
       const position = { epoch: 'e', revision: 100 };
       const copy = instanceRecord(1, { endpoints: ['rest://127.0.0.1:1'] });
-      peer.link('connected', '');
+      peer.setStreamState('connected', '');
       peer.snapshotBegin(position);
       peer.upsert([record('s/s', encodeService(exported), 1), copy], clock.nowMs());
       peer.snapshotEnd(position, { state: 'healthy', reason: '' });

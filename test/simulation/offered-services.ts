@@ -42,15 +42,15 @@ export async function started(
   };
   onTestFinished(stop);
   let revision = 100;
-  const healthOf = (cluster: string): ExportHealth => {
-    const [kind = ''] = cluster.split('-');
+  const healthOf = (site: string): ExportHealth => {
+    const [kind = ''] = site.split('-');
     const registryNames = { kind, ignoresCase: kind === 'eureka' };
     return { state: 'healthy', reason: '', ...(kind === 'old' ? {} : { registryNames }) };
   };
-  const beat = (cluster: string): void =>
-    engine.peer(cluster).heartbeat({
+  const beat = (site: string): void =>
+    engine.peer(site).heartbeat({
       position: { epoch: 'e', revision },
-      health: healthOf(cluster),
+      health: healthOf(site),
       clockOffsetMs: 0,
       roundTripMs: 1,
       provenEqual: true,
@@ -65,10 +65,10 @@ export async function started(
       engine = await start();
     },
     /** Sends the whole export of a site, whose name begins with its kind. */
-    async offer(cluster: string, offers: readonly Offer[], isSlow = false) {
-      const sink = engine.peer(cluster);
+    async offer(site: string, offers: readonly Offer[], isSlow = false) {
+      const sink = engine.peer(site);
       const position = { epoch: 'e', revision: ++revision };
-      sink.link('connected', '');
+      sink.setStreamState('connected', '');
       sink.snapshotBegin(position);
       for (const { at, after, metadata: properties = {}, ...more } of offers) {
         const { serviceId = `s${at}` } = more;
@@ -83,17 +83,17 @@ export async function started(
         sink.upsert([record(key, encodeInstance(instance), 2)], 0);
         if (isSlow) await clock.advanceAsync(3_000);
       }
-      sink.snapshotEnd(position, healthOf(cluster));
-      beat(cluster);
+      sink.snapshotEnd(position, healthOf(site));
+      beat(site);
       await clock.advanceAsync(1_000);
     },
-    async leave(cluster: string, at: number) {
+    async leave(site: string, at: number) {
       const proven = { revision: ++revision, proof: 'tombstone', originTimeMs: 1 } as const;
-      const sink = engine.peer(cluster);
+      const sink = engine.peer(site);
       const instance = { ...proven, kind: 'instance', key: `i/s${at}/instance-${at}` } as const;
       sink.remove([instance, { ...proven, kind: 'service', key: `s/s${at}` }], clock.nowMs());
       sink.advance({ epoch: 'e', revision });
-      beat(cluster);
+      beat(site);
       await clock.advanceAsync(1_000);
     },
     async importRules(...rules: readonly string[]) {

@@ -1,4 +1,4 @@
-// What a site offers to some clusters only, across a restart of its syncer.
+// What a site offers to some sites only, across a restart of its syncer.
 
 import { expect, it } from 'vitest';
 import { decodeInstance } from '../../daemon/model/record-codec.ts';
@@ -41,19 +41,19 @@ function site() {
   };
 }
 
-function told(log: OfferingLog, cluster: string): readonly string[] | undefined {
-  const removed = log.offerFor(cluster).removed?.();
+function told(log: OfferingLog, siteName: string): readonly string[] | undefined {
+  const removed = log.offerFor(siteName).removed?.();
   return removed?.map(({ key }) => key);
 }
 
-it('tells a cluster what left while no syncer ran, if that was offered to it', async () => {
+it('tells a site what left while no syncer ran, if that was offered to it', async () => {
   const run = site();
   await run(forB, '1', '2');
   const log = await run(forB, '1');
   expect([told(log, 'b'), told(log, 'c')]).toEqual([['i/s/2'], []]);
 });
 
-it('tells a cluster that a rule no longer offers it something, also if the rule came with a restart', async () => {
+it('tells a site that a rule no longer offers it something, also if the rule came with a restart', async () => {
   const run = site();
   await run(forAll, '1');
   const log = await run(forB, '1');

@@ -1,7 +1,7 @@
 // One engine with a simulated registry and a simulated peer.
 
 import { expect } from 'vitest';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import type { ExportRecord } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
@@ -69,7 +69,7 @@ export function instanceRecord(index: number, more: Partial<Instance> = {}): Exp
 
 /** With an `election`, the engine is a replica whose store nobody shares. */
 export function coordinatorOf(store: MemoryStore, election?: Election): EngineCoordinator {
-  const standalone = createStandalone(store);
+  const standalone = createSingleCoordinator(store);
   return election === undefined
     ? standalone
     : { ...standalone, createRole: (deps) => new ElectedRole(election, deps) };
@@ -117,8 +117,8 @@ export function setUp(
     return engine;
   };
   type Engine = Awaited<ReturnType<typeof start>>;
-  const beat = (engine: Engine, epoch = 'e', cluster = 'b'): void =>
-    engine.peer(cluster).heartbeat({
+  const beat = (engine: Engine, epoch = 'e', site = 'b'): void =>
+    engine.peer(site).heartbeat({
       position: { epoch, revision: 100 },
       health: healthy,
       clockOffsetMs: 0,
@@ -126,17 +126,17 @@ export function setUp(
       provenEqual: true,
       receivedAtMs: clock.nowMs(),
     });
-  const snapshot = (engine: Engine, count: number, epoch = 'e', cluster = 'b', first = 0): void => {
-    const sink = engine.peer(cluster);
+  const snapshot = (engine: Engine, count: number, epoch = 'e', site = 'b', first = 0): void => {
+    const sink = engine.peer(site);
     const position = { epoch, revision: 100 };
-    sink.link('connected', '');
+    sink.setStreamState('connected', '');
     sink.snapshotBegin(position);
     sink.upsert([record('s/s', encodeService(service), 1)], clock.nowMs());
     const records = Array.from({ length: count }, (_, index) => instanceRecord(first + index));
     sink.upsert(records, clock.nowMs());
     sink.snapshotEnd(position, healthy);
     // Real streams do this within a second.
-    beat(engine, epoch, cluster);
+    beat(engine, epoch, site);
   };
   const copies = (): number =>
     [...registry.services.values()].reduce((sum, { instances }) => sum + instances.size, 0);

@@ -1,7 +1,7 @@
 // A service with nothing up is reported at its own site and where it was imported, unless a decision explains it.
 
 import { expect, it, onTestFinished } from 'vitest';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { withLostServices } from '../../daemon/model/outage.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { foundHere } from '../../daemon/model/service-presence.ts';
@@ -16,12 +16,12 @@ import { MemoryStream } from './memory-stream.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { service, setUp } from './one-engine.ts';
 
-async function startSite(cluster: string, clock: VirtualClock) {
+async function startSite(siteName: string, clock: VirtualClock) {
   const [registry, disk] = [new ModelRegistry(clock), new MemoryDisk()];
   const start = async () => {
-    const coordinator = createStandalone(new MemoryStore(disk, clock));
+    const coordinator = createSingleCoordinator(new MemoryStore(disk, clock));
     const engine = createSyncEngine({
-      cluster,
+      cluster: siteName,
       clock,
       coordinator,
       rules: defaultRules,

@@ -9,7 +9,7 @@ async function withSilentSite() {
   const engine = await world.start();
   world.snapshot(engine, 2);
   await clock.advanceAsync(3_000);
-  engine.peer('b').link('silent', '');
+  engine.peer('b').setStreamState('silent', '');
   return {
     ...world,
     engine,
@@ -44,7 +44,7 @@ it('can be undone, survives a restart, and ends for good when the site is back',
   expect(next.status().peers).toMatchObject([{ quarantined: true }]);
   site.snapshot(next, 2);
   expect(await site.statuses()).toBe('UP,UP');
-  next.peer('b').link('silent', '');
+  next.peer('b').setStreamState('silent', '');
   expect(await site.statuses()).toBe('UP,UP');
 });
 

@@ -26,7 +26,7 @@ describe('a copy through the pool', () => {
     const w = world();
     const engine = await w.start();
     await w.offer(engine, 1);
-    engine.peer('b').link('left', 'announced');
+    engine.peer('b').setStreamState('left', 'announced');
     w.setPath(false);
     await w.wait(500);
     expect(w.shown()).toEqual(['21000 OUTOFSERVICE']);

@@ -84,8 +84,8 @@ export function world(rules = rulesWith(), lastPort = 21_999) {
       all()
         .map(({ endpoints, status }) => `${endpoints[0]?.split(':')[2]} ${status}`)
         .sort(),
-    async offer(engine: ReplicaEngine, count: number, cluster = 'b') {
-      parts.snapshot(engine, count, 'e', cluster);
+    async offer(engine: ReplicaEngine, count: number, site = 'b') {
+      parts.snapshot(engine, count, 'e', site);
       await wait();
     },
     async add(engine: ReplicaEngine, ...instance: Parameters<typeof instanceRecord>) {

@@ -41,7 +41,7 @@ it.each<[string, Rule, { lost: number; gained: number; addresses: number }]>([
   snapshot(engine, 4);
   snapshot(engine, 3, 'e', 'c', 100);
   await clock.advanceAsync(2_000);
-  engine.peer('c').link('silent', '');
+  engine.peer('c').setStreamState('silent', '');
   await clock.advanceAsync(70_000);
 
   const rules = { ...defaultRules, import: [{ ...rule, match: { cluster: 'b', ...rule.match } }] };

@@ -117,7 +117,7 @@ describe('an engine with rules', () => {
     const first = await start();
     snapshot(first, 3);
     await clock.advanceAsync(15_000);
-    first.peer('b').link('silent', '');
+    first.peer('b').setStreamState('silent', '');
     await clock.advanceAsync(120_000);
     expect(copies()).toBe(3);
     void first.stop(0);
@@ -151,9 +151,9 @@ describe('an engine with rules', () => {
     engine.setRules({ ...ruled, import: [exclude] }, defaultGuardLimits);
     await clock.runUntil(() => copies() < 200, 1_000);
     await expectNoneMoreAfter(() => engine.setRules(ruled, defaultGuardLimits));
-    engine.peer('b').link('silent', '');
+    engine.peer('b').setStreamState('silent', '');
     await clock.runUntil(() => copies() < 200, 60_000);
-    await expectNoneMoreAfter(() => engine.peer('b').link('connected', ''));
+    await expectNoneMoreAfter(() => engine.peer('b').setStreamState('connected', ''));
     void engine.stop(0);
     await clock.advanceAsync(1000);
   });

@@ -7,7 +7,7 @@ import { serviceMatrix } from '../../daemon/api/control/services/service-matrix.
 import { defaultLevel } from '../../proto/compatibility.ts';
 import { expandCells } from '../../proto/control/compact-matrix.ts';
 import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { maxGaps, type ImportReport } from '../../daemon/model/import-report.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
@@ -35,19 +35,19 @@ async function startSites(
   const clock = new VirtualClock();
   const registries = {} as Record<Site, ModelRegistry>;
   const engines = {} as Record<Site, ReplicaEngine>;
-  for (const cluster of names) {
-    const registry = (registries[cluster] = new ModelRegistry(clock));
-    engines[cluster] = createSyncEngine({
-      cluster,
+  for (const site of names) {
+    const registry = (registries[site] = new ModelRegistry(clock));
+    engines[site] = createSyncEngine({
+      cluster: site,
       clock,
-      rules: { ...defaultRules, compatibility, ...rules[cluster] },
+      rules: { ...defaultRules, compatibility, ...rules[site] },
       limits: defaultGuardLimits,
       driver: driverOver(registry, clock, compatibility),
-      coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
+      coordinator: createSingleCoordinator(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
     });
-    await engines[cluster].start();
+    await engines[site].start();
   }
   for (const from of names) {
     for (const to of names.filter((name) => name !== from)) {
@@ -91,10 +91,10 @@ async function startSites(
     },
     /** Returns the rows at site `a`: name, health, and the cells of the three sites. */
     lines(view = '', received = (report: ImportReport) => report): readonly string[] {
-      const reports = (['b', 'c'] as const).map((cluster) => ({
-        cluster,
-        state: links.get(`a${cluster}`)?.cut ? ('silent' as const) : ('connected' as const),
-        report: received(engines[cluster].peer('a').report()!),
+      const reports = (['b', 'c'] as const).map((site) => ({
+        cluster: site,
+        state: links.get(`a${site}`)?.cut ? ('silent' as const) : ('connected' as const),
+        report: received(engines[site].peer('a').report()!),
       }));
       const request = { offset: 0, limit: 0, text: '', app: '', site: '', view, id: '' };
       const { rows } = serviceMatrix(engines.a.presence(), reports, request);
@@ -115,7 +115,7 @@ async function startSites(
   };
 }
 
-it('puts trouble first, and counts the versions of a service together', async () => {
+it('puts problems first, and counts the versions of a service together', async () => {
   const { run, settle, lines, setDown, engines } = await startSites();
   const cart = run('b', 'cart');
   run('a', 'refunds', { isUp: false });

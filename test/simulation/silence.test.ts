@@ -26,15 +26,15 @@ describe.each(policies)('with the policy $kind', (absence) => {
   it('nothing happens to copies while a lost connection is made again', async () => {
     const { engine, clock, registry, beat } = await place();
     const { writes } = registry;
-    engine.peer('b').link('connecting', 'the connection was reset');
+    engine.peer('b').setStreamState('connecting', 'the connection was reset');
     await clock.advanceAsync(4000);
-    engine.peer('b').link('connected', '');
+    engine.peer('b').setStreamState('connected', '');
     beat(engine);
     await clock.advanceAsync(minuteMs);
     expect(registry.writes).toBe(writes);
-    engine.peer('b').link('connecting', 'the connection was reset');
+    engine.peer('b').setStreamState('connecting', 'the connection was reset');
     await clock.advanceAsync(5000);
-    engine.peer('b').link('silent', 'nothing heard for 5 s');
+    engine.peer('b').setStreamState('silent', 'nothing heard for 5 s');
     await clock.advanceAsync(5000);
     expect(registry.writes).toBe(writes + 5);
     void engine.stop(0);
@@ -45,10 +45,10 @@ describe.each(policies)('with the policy $kind', (absence) => {
     const { engine, clock, own, registry, beat } = await place();
     const { writes } = registry;
     // What replication does when the process wakes up.
-    own.after(5000, () => engine.peer('b').link('silent', 'nothing heard for 30 s'));
+    own.after(5000, () => engine.peer('b').setStreamState('silent', 'nothing heard for 30 s'));
     own.after(5500, () => {
       own.after(500, () => {
-        engine.peer('b').link('connected', '');
+        engine.peer('b').setStreamState('connected', '');
         beat(engine);
       });
     });
@@ -69,7 +69,7 @@ it('a site has a minute to connect after our start, even if its copies are to be
   void first.stop(0);
   await clock.advanceAsync(1000);
   const second = await start();
-  second.peer('b').link('silent', 'nothing heard yet');
+  second.peer('b').setStreamState('silent', 'nothing heard yet');
   await clock.advanceAsync(20_000);
   expect(copies()).toBe(5);
   await clock.advanceAsync(10_000);

@@ -14,11 +14,11 @@ it.each([
   snapshot(engine, 16);
   await clock.advanceAsync(3_000);
   const sink = engine.peer('b');
-  sink.link('silent', '');
+  sink.setStreamState('silent', '');
   await clock.advanceAsync(20_000);
 
   const position = { epoch: 'next', revision: 100 };
-  sink.link('connected', '');
+  sink.setStreamState('connected', '');
   sink.snapshotBegin(position);
   const records = Array.from({ length: exported }, (_, index) => instanceRecord(8 + index));
   sink.upsert([record('s/s', encodeService(service), 1), ...records], clock.nowMs());

@@ -67,7 +67,7 @@ it('records that another replica has retired a site, and removes the copies', as
   await engine.start();
   snapshot(engine, 3);
   await clock.advanceAsync(35_000);
-  engine.peer('b').link('left', '');
+  engine.peer('b').setStreamState('left', '');
   const closures = () => engine.incidents.filter(({ kind }) => kind === 'closed');
 
   overridden.emit('paused/c', '{}');

@@ -25,7 +25,7 @@ it('a closed site is back, and a person closes another one', async () => {
   const engine = await start();
   snapshot(engine, 5);
   snapshot(engine, 4, 'e', 'c', 100);
-  for (const cluster of ['b', 'c']) engine.peer(cluster).link('silent', '');
+  for (const site of ['b', 'c']) engine.peer(site).setStreamState('silent', '');
   engine.close('b');
   await clock.advanceAsync(10_000);
   expect(copies()).toBe(4);
@@ -49,7 +49,7 @@ it('a site takes over the only instance of another one, and the registry is busy
   const put = vi.spyOn(driver(), 'putInstance');
   const failure = { code: 'server-error', retry: true, detail: 'busy' } as const;
   put.mockResolvedValueOnce({ ok: false, failure });
-  engine.peer('b').link('connecting', 'it restarts');
+  engine.peer('b').setStreamState('connecting', 'it restarts');
   for (let step = 0; step < 400; step++) {
     await clock.advanceAsync(5);
     expect(copies()).toBeGreaterThan(0);

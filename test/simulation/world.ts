@@ -1,6 +1,6 @@
 // Runs the sites of a story: registries, applications, engines and the links between them, on one virtual clock.
 
-import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -154,7 +154,7 @@ export class World implements WorldState {
     const engine = createSyncEngine({
       cluster: site.name,
       driver: driverOver(site.registry, process, newestLevel),
-      coordinator: createStandalone(site.store),
+      coordinator: createSingleCoordinator(site.store),
       rules: this.#rules,
       limits: this.story.guarded ? defaultGuardLimits : noLimits,
       clock: process,

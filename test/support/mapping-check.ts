@@ -61,10 +61,10 @@ async function copiesOf(site: ReplicaSite): Promise<readonly string[]> {
   const { instances } = await readRegistry(site.registry.url);
   return instances
     .flatMap(({ serviceId, instanceId, properties }) => {
-      const cluster = properties['syncer-origin-cluster'];
-      if (cluster === undefined) return [];
+      const siteName = properties['syncer-origin-cluster'];
+      if (siteName === undefined) return [];
       const key = factsKey({
-        cluster,
+        cluster: siteName,
         originServiceId: properties['syncer-origin-service'] ?? '',
         originInstanceId: properties['syncer-origin-instance'] ?? '',
       });

@@ -30,15 +30,15 @@ export async function poll<T>(
 }
 
 /** What has not happened after this long probably waits for a timer. */
-const hurryAfterMs = 1_000;
+const fastForwardAfterMs = 1_000;
 
 /** Polls four times a second. The clock is fast for at most half of `limitMs`; the rest is left to a busy machine. */
-export async function pollHurrying<T>(
+export async function pollFastForwarding<T>(
   look: () => T | undefined | Promise<T | undefined>,
   limitMs: number,
   clock: TestClock,
 ): Promise<T> {
   const found = poll(look, limitMs, 250, clock);
-  await Promise.race([found, wait(hurryAfterMs)]);
-  return clock.hurry(found, limitMs / 2);
+  await Promise.race([found, wait(fastForwardAfterMs)]);
+  return clock.fastForward(found, limitMs / 2);
 }

@@ -216,7 +216,7 @@ it('shows language and theme as fixed if an administrator has fixed them', async
 });
 
 it('says who keeps a pool open, and the line to run there', async ({ open }) => {
-  const { page } = await open('calm', 'overview', { standing: 'open' });
+  const { page } = await open('calm', 'overview', { securityMode: 'open' });
   await page.getByRole('button', { name: 'Secure the pool' }).click();
   await page.getByRole('heading', { level: 1, name: 'Both other sites are in sync' }).waitFor();
   await page.getByRole('button', { name: 'Secure the pool' }).click();

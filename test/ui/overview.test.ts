@@ -16,7 +16,7 @@ const overflowing = (page: Page): Promise<string[]> =>
     .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
     .map((box) => box.innerText)`);
 
-it('shows trouble on its site, moves nothing when it ends, and has the same facts as a table', async ({
+it('shows a problem on its site, moves nothing when it ends, and has the same facts as a table', async ({
   open,
 }) => {
   const { page, complaints, cut } = await open('sites-14', 'overview');
@@ -68,7 +68,7 @@ it('shows trouble on its site, moves nothing when it ends, and has the same fact
   expect(await table.innerText()).not.toMatch(/In sync|\d ms|Survives/);
 });
 
-it('shows 180 sites as squares, and names those in trouble', async ({ open }) => {
+it('shows 180 sites as squares, and names those with a problem', async ({ open }) => {
   const { page, complaints } = await open('sites-180', 'overview');
   const picture = pictureOf(page);
   await picture.getByRole('link', { name: /^Through shanghai 94 of 96 in sync/ }).waitFor();

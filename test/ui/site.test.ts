@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
 import { eventually, it } from './support/open-page.ts';
 
-it('lists trouble first, and leads to the page that says what to do', async ({ open }) => {
+it('lists problems first, and leads to the page that says what to do', async ({ open }) => {
   const { page, visit } = await open('loaded', 'clusters');
   const names = page.getByRole('rowheader').getByRole('link');
   await page.getByRole('heading', { level: 1, name: /other sites need attention$/ }).waitFor();
@@ -22,8 +22,8 @@ it('lists trouble first, and leads to the page that says what to do', async ({ o
   expect(exported).toMatchObject([{ site: 'guangzhou', state: 'silent' }]);
 
   await page.getByRole('row', { name: /^guangzhou/ }).click();
-  const trouble = page.getByText(/^guangzhou has been silent for/);
-  await trouble.click();
+  const problem = page.getByText(/^guangzhou has been silent for/);
+  await problem.click();
   await page.getByText('Check that the syncer of guangzhou is running').waitFor();
   expect(await page.getByText('Leave the pool').count()).toBe(0);
 
@@ -41,7 +41,7 @@ it('lists trouble first, and leads to the page that says what to do', async ({ o
   await eventually(() => names.allInnerTexts()).toEqual(['shanghai']);
   await visit('link?from=beijing&to=shanghai');
   await page.getByRole('heading', { level: 1, name: 'shanghai' }).waitFor();
-  expect(await trouble.count()).toBe(0);
+  expect(await problem.count()).toBe(0);
 });
 
 it('shows the history of a site in strips, charts and words', async ({ open }) => {

@@ -23,7 +23,7 @@ const defaultScopes = ['openid', 'profile', 'email'];
 /** Claims that never come with the scope `groups`. */
 const withoutGroups = /^(email|hd|sub|oid|preferred_username|upn|(realm|resource)_access\..*)$/;
 
-export async function authorizationOf(
+export async function authorizeRequest(
   { config }: Provider,
   redirectUri: string,
   scopes: readonly string[],
@@ -77,7 +77,7 @@ export async function tryAuthorization(
   redirectUri: string,
   scopes: readonly string[],
 ): Promise<Trial> {
-  const { url } = await authorizationOf(provider, redirectUri, scopes);
+  const { url } = await authorizeRequest(provider, redirectUri, scopes);
   const answer = await provider.get(url);
   const page = await answer.text();
   if (answer.status >= 500) throw new Error(`HTTP ${answer.status}`);

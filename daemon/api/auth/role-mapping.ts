@@ -49,7 +49,7 @@ export function admit(policy: Policy, sources: readonly Claims[]): Admitted {
     throw new SyncerError('sign-in.other-domain', { name, domain: domain || 'none' });
   }
   const values = valuesOf(policy, sources);
-  const obstacle = obstacleOf(policy, sources, name);
+  const obstacle = findObstacle(policy, sources, name);
   const groups = obstacle === undefined ? values : [];
   const role = roleOf(policy, groups);
   if (role === undefined) {
@@ -116,7 +116,7 @@ function matches({ claim, issuer, isLiteral }: Policy, wanted: string, value: st
 }
 
 /** Returns why the values of the claim cannot be used, if so. */
-function obstacleOf(
+function findObstacle(
   policy: Policy,
   sources: readonly Claims[],
   name: string,

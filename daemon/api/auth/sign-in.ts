@@ -9,7 +9,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Clock } from '../../support/clock.ts';
 import { admit, claimOf, lacksClaims, riskOf, roleOf } from './role-mapping.ts';
 import type { Admitted, Claims, Policy } from './role-mapping.ts';
-import { authorizationOf, findScopes, tryAuthorization } from './authorization.ts';
+import { authorizeRequest, findScopes, tryAuthorization } from './authorization.ts';
 import { failure, oauthErrorOf, refusal } from './provider-errors.ts';
 import { discover, type Provider, type ProviderSettings } from './provider.ts';
 
@@ -80,7 +80,7 @@ export function createSignIn(settings: SignInSettings, clock: Clock): SignIn {
     begin: (redirectUri) =>
       withProvider(async (provider) => {
         const asked = await scopesAt(provider, redirectUri);
-        const { url, ...checks } = await authorizationOf(provider, redirectUri, asked);
+        const { url, ...checks } = await authorizeRequest(provider, redirectUri, asked);
         const pending = JSON.stringify({ ...checks, redirectUri });
         return { url: url.href, pending: Buffer.from(pending).toString('base64url') };
       }),

@@ -165,7 +165,7 @@ export function fixtureBackend(
       failures: [],
     }),
     poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
-    troubles: () => [],
+    problems: () => [],
     consumersOf: undefined,
     consumerNames: async () => ({ names: [] }),
     moves: {
@@ -233,7 +233,7 @@ export function fixtureBackend(
     shutdown: (reason) => order(`shutdown ${reason}`),
     restart: () => order('restart'),
     accept: () => ({ site: '', registry: '' }),
-    closeSite: (cluster, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${cluster ?? 'all'}`),
+    closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
     leave: async (forMs) => {
       order(forMs === undefined ? 'leave' : `leave ${forMs}`);
       return 0;
@@ -269,16 +269,16 @@ function engineOf(
     setRules: never,
     setMove: never,
     setSuccessions: never,
-    siteServices: (cluster) => [
-      registered('orders', '10.0.0.1:80', ...(cluster === 'beijing' ? [] : ['10.0.0.2:80'])),
-      ...(cluster === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),
+    siteServices: (site) => [
+      registered('orders', '10.0.0.1:80', ...(site === 'beijing' ? [] : ['10.0.0.2:80'])),
+      ...(site === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),
     ],
     copiedServices: () => [],
     extendLeases: never,
     close: never,
     reopen: never,
-    closing: (cluster) =>
-      cluster === 'wuhan' || cluster === undefined
+    closing: (site) =>
+      site === 'wuhan' || site === undefined
         ? [{ ...instanceRow(1).key, copies: 3, isRemoved: true }]
         : [],
     status: () => backend().status,
@@ -320,9 +320,9 @@ function engineOf(
     outages: () => [],
     dismissServices: (names = []) => names,
     knownServices: () =>
-      ['beijing', 'shanghai'].map((cluster) => {
+      ['beijing', 'shanghai'].map((site) => {
         const key = { ...instanceRow(1).key, name: 'payments' };
-        return { ...key, cluster, origin: key, instances: 2, included: true, rule: '' };
+        return { ...key, cluster: site, origin: key, instances: 2, included: true, rule: '' };
       }),
     differences: () => [],
     prepareDifferences: () => false,
@@ -407,12 +407,12 @@ function engineOf(
       order(`keep ${JSON.stringify(selection)} ${untilMs === undefined ? 'always' : 'until'}`);
       return 1;
     },
-    pause: (cluster, _untilMs, by) =>
-      order(`pause ${cluster ?? 'all'}${by?.via === 'token' ? ` by ${by.name}` : ''}`),
-    quarantine: (cluster, isOn) => order(`quarantine ${cluster} ${isOn}`),
+    pause: (site, _untilMs, by) =>
+      order(`pause ${site ?? 'all'}${by?.via === 'token' ? ` by ${by.name}` : ''}`),
+    quarantine: (site, isOn) => order(`quarantine ${site} ${isOn}`),
     quarantineEffect: () => ({ copies: 3, losing: ['shop/orders 1.0.0'], unlisted: 0 }),
     stopWaiting: () => Promise.resolve(false),
-    resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
+    resume: (site) => order(`resume ${site ?? 'all'}`),
     lookup: () => [],
     lookupOffered: () => [],
     tryAddresses: async () => ({ addresses: [], omitted: 0 }),

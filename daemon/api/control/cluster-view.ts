@@ -22,7 +22,7 @@ export function viewCluster(backend: ControlBackend): ClusterState {
     // A single syncer always leads. A replica has no view while it is a duplicate, or waits for an invitation.
     return { mode: role === 'leader' ? 'single' : 'cluster', cluster, node, role, replicas: [] };
   }
-  const { leader, replicas, etcd, encryption, mapping, trouble, spare, leaderlessMs } = view;
+  const { leader, replicas, etcd, encryption, mapping, problem, spare, leaderlessMs } = view;
   const nowMs = backend.clock.nowMs();
   return {
     mode: 'cluster',
@@ -39,7 +39,7 @@ export function viewCluster(backend: ControlBackend): ClusterState {
       unreadable: [...mapping.unreadable],
     },
     trouble:
-      trouble === undefined ? undefined : leadCondition(cluster, trouble, leaderlessMs, nowMs).text,
+      problem === undefined ? undefined : leadCondition(cluster, problem, leaderlessMs, nowMs).text,
     ...viewTolerance(view),
     oneMayFailText: textOf('health.spare', { answering: 0, members: 0, ...spare }),
   };

@@ -51,8 +51,8 @@ function plan(
 const raise = ['0.1.0', '0.3.0'] as const;
 const lower = ['0.3.0', '0.1.0'] as const;
 
-function dubbo(cluster: string, name: string, parts: string): RuleSubject {
-  const subject = subjectAt(cluster, `bank/${name}`, '10.6.0.1');
+function dubbo(site: string, name: string, parts: string): RuleSubject {
+  const subject = subjectAt(site, `bank/${name}`, '10.6.0.1');
   return { ...subject, service: { ...subject.service, properties: { 'dubbo-service': parts } } };
 }
 

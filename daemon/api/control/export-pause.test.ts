@@ -22,7 +22,9 @@ it('names the sites that get changes despite a pause', () => {
   const despite = (...paused: string[]) =>
     stillReceiving(
       backend,
-      syncStatus({ peers: paused.map((cluster) => peerStatus({ cluster, exportPaused: true })) }),
+      syncStatus({
+        peers: paused.map((site) => peerStatus({ cluster: site, exportPaused: true })),
+      }),
     );
   expect(despite('direct', 'leaf')).toEqual(['leaf']);
   expect(despite('direct', 'leaf', 'hub', 'go')).toEqual(['go']);

@@ -8,13 +8,18 @@ import type { ControlBackend } from './ports.ts';
 type Backend = Pick<ControlBackend, 'poolView' | 'exportStatuses'>;
 
 /** Throws `request.export-not-pausable` if a pause of this one site would not hold, or would stop others too. */
-export function requirePausableExport(backend: Backend, cluster: string): void {
-  const isGo = isGoSite(backend, cluster);
+export function requirePausableExport(backend: Backend, site: string): void {
+  const isGo = isGoSite(backend, site);
   const isMirrored = backend
     .exportStatuses()
-    .some((link) => link.mirror !== undefined && [link.cluster, link.mirror].includes(cluster));
+    .some(
+      (stream) => stream.mirror !== undefined && [stream.cluster, stream.mirror].includes(site),
+    );
   if (!isGo && !isMirrored) return;
-  throw new SyncerError('request.export-not-pausable', { cluster, why: isGo ? 'go' : 'mirror' });
+  throw new SyncerError('request.export-not-pausable', {
+    cluster: site,
+    why: isGo ? 'go' : 'mirror',
+  });
 }
 
 /** Returns the sites that get our changes although the export to them is paused. */

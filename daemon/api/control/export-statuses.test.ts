@@ -25,8 +25,8 @@ function link(node: string, changes: Partial<StreamStatus> = {}): StreamStatus {
 
 describe('links of our export', () => {
   it('counts what the rules do not offer to that very site', () => {
-    const offerFor = (cluster: string) => ({
-      health: { withheld: cluster === 'shanghai' ? 7 : 2 },
+    const offerFor = (site: string) => ({
+      health: { withheld: site === 'shanghai' ? 7 : 2 },
     });
     const source = { offerFor } as unknown as ExportSource;
     expect(exportStatuses('beijing', [link('a')], source)).toMatchObject([{ withheld: 7 }]);

@@ -1,11 +1,11 @@
-// Which clusters receive our export: one status per cluster, from the streams of its members.
+// Which sites receive our export: one status per site, from the streams of its members.
 
 import type { ExportStatus } from './ports.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import type { ExportSource } from '../../model/records.ts';
 
 /**
- * Returns a status for each cluster that has received our export. Each of its replicas has a stream of its own: the
+ * Returns a status for each site that has received our export. Each of its replicas has a stream of its own: the
  * replica that writes the copies represents them all, else one that is connected, else the newest. Our own replicas
  * are left out.
  */

@@ -57,7 +57,7 @@ describe('the state at a follower', () => {
   });
 
   it('keeps a problem that only this machine has', async () => {
-    const status = () => ({ ...backend.sites.status(), storeTrouble: 'disk full' });
+    const status = () => ({ ...backend.sites.status(), storeProblem: 'disk full' });
     const state = await atFollower(leaderWith(), { sites: { ...backend.sites, status } });
     expect(said(state, 'store-trouble')).toContain('disk full');
     expect(state.summary?.overall).toBe('degraded');

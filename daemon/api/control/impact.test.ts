@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { InstanceRow, SyncStatus } from '../../sync/types.ts';
-import { impactOf, type ImpactSources } from './impact.ts';
+import { assessImpact, type ImpactSources } from './impact.ts';
 import { instanceRow, peerStatus, syncStatus } from './samples.fixture.ts';
 
 /** `orders@1 shanghai`, then optionally the state of the copy or `DOWN`. */
@@ -21,7 +21,7 @@ function row(text: string): InstanceRow {
 
 function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): ImpactSources {
   const peers = [
-    ...['shanghai', 'wuxi', 'edge'].map((cluster) => peerStatus({ cluster })),
+    ...['shanghai', 'wuxi', 'edge'].map((site) => peerStatus({ cluster: site })),
     peerStatus({ cluster: 'silent', link: 'silent' }),
   ];
   return {
@@ -36,8 +36,8 @@ function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): I
   };
 }
 
-const ask = (sources: ImpactSources, cluster = 'shanghai', limit = 0) =>
-  impactOf(sources, { cluster, limit }, new AbortController().signal);
+const ask = (sources: ImpactSources, site = 'shanghai', limit = 0) =>
+  assessImpact(sources, { cluster: site, limit }, new AbortController().signal);
 
 describe('if shanghai fails', () => {
   it('what is reached only through it is listed, also if it has no service itself', async () => {

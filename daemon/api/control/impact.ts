@@ -42,7 +42,7 @@ interface Supply {
 }
 
 /** Throws if the site is unknown. */
-export async function impactOf(
+export async function assessImpact(
   sources: ImpactSources,
   { cluster, limit, strict = sources.isStrict === true }: ImpactRequest,
   signal: AbortSignal,
@@ -52,7 +52,7 @@ export async function impactOf(
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const supplies = suppliesOf(sources, status, cluster, strict);
+  const supplies = collectSupplies(sources, status, cluster, strict);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -61,7 +61,7 @@ export async function impactOf(
     .sort((a, b) => worstFirst(a.service, b.service));
   const current = status.condition.state === 'answering';
   const asked = current ? affected.slice(0, maxAskedServices).map(({ supply }) => supply) : [];
-  const callers = await callersOf(sources, asked, signal);
+  const callers = await fetchCallers(sources, asked, signal);
   const services = affected.map(({ supply, service }) => ({
     ...service,
     callers: callers.get(supply),
@@ -82,7 +82,7 @@ export async function impactOf(
 }
 
 /** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
-function suppliesOf(
+function collectSupplies(
   sources: ImpactSources,
   status: SyncStatus,
   failing: string,
@@ -183,7 +183,7 @@ function worstFirst(a: ImpactedService, b: ImpactedService): number {
 }
 
 /** Leaves out the services that the registry does not tell about in time. */
-async function callersOf(
+async function fetchCallers(
   sources: ImpactSources,
   supplies: readonly Supply[],
   signal: AbortSignal,

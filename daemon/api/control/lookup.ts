@@ -1,5 +1,5 @@
-// Finds the clusters that have a service or an instance (`syncer-lookup`). The question is a gossip
-// query, because that reaches every cluster at once. Records that do not fit into an answer are
+// Finds the sites that have a service or an instance (`syncer-lookup`). The question is a gossip
+// query, because that reaches every site at once. Records that do not fit into an answer are
 // fetched over RPC.
 //
 // The payload of the query is a LookupRequest of replication. The answer is a LookupResponse with
@@ -34,7 +34,7 @@ export function encodeLookup(service: string, instance: string): Uint8Array {
 }
 
 /**
- * Answers a query from this cluster's export. Returns nothing if the payload is invalid or the
+ * Answers a query from this site's export. Returns nothing if the payload is invalid or the
  * service is unknown, because silence costs the asking site less than fifty empty answers.
  */
 export function answerLookup(
@@ -60,7 +60,7 @@ export function answerLookup(
   return LookupResponse.encode({ records, nextPageToken: '', total, keptBack: false }).finish();
 }
 
-/** Yields what this cluster exports of a service, or of one of its instances. */
+/** Yields what this site exports of a service, or of one of its instances. */
 export function* exportedRecords(
   engine: Pick<SyncEngine, 'lookup'>,
   { service, instance }: Pick<LookupRequest, 'service' | 'instance'>,

@@ -5,14 +5,14 @@ import { maxHeldServices } from '../../model/import-report.ts';
 import type { HeldSources } from '../../sync/removal/held-review.ts';
 import type { ExportStatus } from './ports.ts';
 
-type Links = readonly Pick<ExportStatus, 'state' | 'report'>[];
+type ExportStreams = readonly Pick<ExportStatus, 'state' | 'report'>[];
 
 export function missingHere(
   site: string,
   sources: HeldSources,
-  links: Links,
+  streams: ExportStreams,
 ): MissingHere | undefined {
-  const { instances, services } = sources.awaited?.() ?? heldElsewhere(site, sources, links);
+  const { instances, services } = sources.awaited?.() ?? heldElsewhere(site, sources, streams);
   if (instances === 0) return undefined;
   const sorted = services.toSorted(
     (a, b) =>
@@ -23,10 +23,10 @@ export function missingHere(
   return { instances, services: sorted.slice(0, maxHeldServices) };
 }
 
-function heldElsewhere(site: string, sources: HeldSources, links: Links): MissingHere {
+function heldElsewhere(site: string, sources: HeldSources, streams: ExportStreams): MissingHere {
   // The sites may have their own names for a service, so the list is that of the one that holds most.
   let services: MissingService[] = [];
-  for (const { state, report } of links) {
+  for (const { state, report } of streams) {
     const told = (state === 'connected' ? (report?.held?.services ?? []) : [])
       .filter(({ cluster }) => cluster === site)
       .map(({ name, copies, listed }) => ({ name, missing: copies, listed }));

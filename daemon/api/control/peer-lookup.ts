@@ -1,4 +1,4 @@
-// Lookups between clusters: answers those of peers from our export, and asks peers for the control API.
+// Lookups between sites: answers those of peers from our export, and asks peers for the control API.
 
 import type {
   LookupRequest,
@@ -42,13 +42,13 @@ const defaultTimeoutMs = 10_000;
 /** Asks a peer what it exports, and returns everything in one page for the control API. */
 export async function lookupAtPeer(
   replication: Replication,
-  cluster: string,
+  site: string,
   request: LookupRequest,
   timeoutMs = defaultTimeoutMs,
 ): Promise<LookupResponse> {
   const { service, instance } = request;
   const { records, total, keptBack } = await replication.lookup(
-    cluster,
+    site,
     { service, instance },
     largestLookup,
     timeoutMs,

@@ -131,7 +131,7 @@ export interface ControlBackend {
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;
   /** Problems of the last minutes, one per code and source. */
-  troubles(): readonly RecentProblem[];
+  problems(): readonly RecentProblem[];
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateValidity[];
   /** The kind of a site's registry as it was last heard; empty if never. */
@@ -156,7 +156,7 @@ export interface ControlBackend {
    * Returns a page of a peer's export, over its RPC port. Rejects if the peer does not answer in
    * time.
    */
-  lookup(cluster: string, request: LookupRequest, timeoutMs?: number): Promise<LookupResponse>;
+  lookup(site: string, request: LookupRequest, timeoutMs?: number): Promise<LookupResponse>;
   /** Reports changes of membership, links and configuration. The engine reports those of sync. */
   onChange(listener: () => void): () => void;
   /** Returns a link that opens the page as this person. Throws `ui.not-served`. */
@@ -165,7 +165,7 @@ export interface ControlBackend {
    * Closes a site for all replicas (`SyncEngine.close`) or opens it again. `undefined` means all
    * copies here.
    */
-  closeSite(cluster: string | undefined, isOpen: boolean, by: Person): void;
+  closeSite(site: string | undefined, isOpen: boolean, by: Person): void;
   /** Ends the daemon gracefully after the answer was sent. */
   shutdown(reason: string): void;
   /** Stores that a person accepts this machine or its registry (app/accept.ts). */

@@ -30,7 +30,7 @@ function backend(from: string, isForSomeSites = false) {
   const origin = from === 'bj-1' ? 'beijing' : 'shanghai';
   const engine: Partial<SyncEngine> = {
     lookup: () => (isForSomeSites ? [] : [{ service, instances }]) as never,
-    lookupOffered: (cluster) => (cluster === origin ? [{ service, instances }] : []) as never,
+    lookupOffered: (site) => (site === origin ? [{ service, instances }] : []) as never,
   };
   const pool: Partial<PoolAccess> = {
     query: async (name, payload) => {
@@ -52,14 +52,11 @@ it('has all instances of its own site, which is no peer that could be asked', as
 it.each([
   ['bj-1', 'beijing'],
   ['sh-1', 'shanghai'],
-])(
-  'finds a service that %s offers to some sites only, including this one',
-  async (node, cluster) => {
-    const { answers } = await runQuery(backend(node, true), { ...request, limit: 11 });
-    expect(answers).toMatchObject([{ cluster, node, total: 41, truncated: true }]);
-    expect(answers[0]?.hits[0]?.instances).toHaveLength(10);
-  },
-);
+])('finds a service that %s offers to some sites only, including this one', async (node, site) => {
+  const { answers } = await runQuery(backend(node, true), { ...request, limit: 11 });
+  expect(answers).toMatchObject([{ cluster: site, node, total: 41, truncated: true }]);
+  expect(answers[0]?.hits[0]?.instances).toHaveLength(10);
+});
 
 it('passes on why a site did not answer, for the reader to get in words', async () => {
   const cause = new Error(

@@ -1,4 +1,4 @@
-// Asks every cluster of the pool for its instances, and lists the answers. Clusters that did not
+// Asks every site of the pool for its instances, and lists the answers. Sites that did not
 // answer are listed too, because they may have some.
 
 import type { Member } from '../../mesh/directory/types.ts';
@@ -17,7 +17,7 @@ import { decodeAnswer, encodeLookup, exportedRecords, hitsOf, lookupQuery } from
 import type { ControlBackend } from './ports.ts';
 
 const defaultLimit = 100;
-/** The most records of one cluster. */
+/** The most records of one site. */
 const largestLimit = 5_000;
 /** Records in a page over RPC. */
 const pageSize = 500;
@@ -40,38 +40,41 @@ export async function runQuery(
   );
   const answers = new Map<string, Promise<ClusterAnswer>>();
   for (const { from, payload } of outcome.responses) {
-    const cluster = clusterOf(members, from);
-    // Replicas of a cluster give the same answer, so only the first one counts.
-    if (cluster === undefined || answers.has(cluster)) continue;
-    answers.set(cluster, completeAnswer(backend, { cluster, node: from, payload, limit }, request));
+    const site = siteOf(members, from);
+    // Replicas of a site give the same answer, so only the first one counts.
+    if (site === undefined || answers.has(site)) continue;
+    answers.set(
+      site,
+      completeAnswer(backend, { cluster: site, node: from, payload, limit }, request),
+    );
   }
-  const acked = new Set(outcome.acks.map((node) => clusterOf(members, node)));
+  const acked = new Set(outcome.acks.map((node) => siteOf(members, node)));
   const silent = new Set(
     members
       .filter(({ status }) => status === 'alive')
       .map((member) => member.info?.cluster)
-      // A cluster that acknowledges but does not answer has nothing.
-      .filter((cluster) => cluster !== undefined && !answers.has(cluster) && !acked.has(cluster)),
+      // A site that acknowledges but does not answer has nothing.
+      .filter((site) => site !== undefined && !answers.has(site) && !acked.has(site)),
   );
-  for (const cluster of missingSites(backend)) {
-    if (!answers.has(cluster) && !acked.has(cluster)) silent.add(cluster);
+  for (const site of missingSites(backend)) {
+    if (!answers.has(site) && !acked.has(site)) silent.add(site);
   }
   const heard = [...new Set([backend.identity.cluster, ...answers.keys(), ...acked])];
   const complete = await Promise.all(
     heard
-      .filter((cluster) => cluster !== undefined)
+      .filter((site) => site !== undefined)
       .sort()
-      .map(async (cluster) => {
-        const node = outcome.acks.find((name) => clusterOf(members, name) === cluster);
-        const none = { cluster, node: node ?? backend.identity.node, hits: [], total: 0 };
-        const answer = (await answers.get(cluster)) ?? { ...none, truncated: false, error: '' };
+      .map(async (site) => {
+        const node = outcome.acks.find((name) => siteOf(members, name) === site);
+        const none = { cluster: site, node: node ?? backend.identity.node, hits: [], total: 0 };
+        const answer = (await answers.get(site)) ?? { ...none, truncated: false, error: '' };
         return withOffered(backend, answer, request, limit);
       }),
   );
   return {
     asked: outcome.asked,
     answers: complete.filter(({ total, error }) => total > 0 || error !== ''),
-    silent: [...silent].filter((cluster) => cluster !== undefined).sort(),
+    silent: [...silent].filter((site) => site !== undefined).sort(),
   };
 }
 
@@ -82,11 +85,11 @@ function missingSites({ sites, poolAdmin }: ControlBackend): readonly string[] {
   const missing = sites
     .status()
     .peers.filter((peer) => peer.link !== 'connected' && isPresent(peer));
-  return missing.map(({ cluster }) => cluster).filter((cluster) => admitted.includes(cluster));
+  return missing.map(({ cluster }) => cluster).filter((site) => admitted.includes(site));
 }
 
 /**
- * Adds the services that the cluster offers to some sites only. It cannot tell who asks over gossip, so it leaves them
+ * Adds the services that the site offers to some sites only. It cannot tell who asks over gossip, so it leaves them
  * out of its answer, but we have those that are offered to us.
  */
 function withOffered(
@@ -148,16 +151,16 @@ async function completeAnswer(
 
 async function fetchRecords(
   backend: ControlBackend,
-  cluster: string,
+  site: string,
   request: QueryRequest,
   limit: number,
 ): Promise<readonly LookupRecord[]> {
   // We are no peer of ourselves.
-  if (cluster === backend.identity.cluster) return [...exportedRecords(backend.engine, request)];
+  if (site === backend.identity.cluster) return [...exportedRecords(backend.engine, request)];
   const records: LookupRecord[] = [];
   let pageToken = '';
   do {
-    const page = await backend.lookup(cluster, {
+    const page = await backend.lookup(site, {
       service: request.service,
       instance: request.instance,
       pageToken,
@@ -171,7 +174,7 @@ async function fetchRecords(
   return records;
 }
 
-function clusterOf(members: readonly Member[], node: string): string | undefined {
+function siteOf(members: readonly Member[], node: string): string | undefined {
   const member = members.find(({ name }) => name === node);
   return member === undefined ? undefined : member.info?.cluster;
 }

@@ -14,26 +14,26 @@ export function closeSite(
   by: Person,
 ): CloseSiteResponse {
   const { engine } = backend;
-  const cluster = named === '' ? undefined : named;
+  const site = named === '' ? undefined : named;
   if (!actions.includes(action)) {
     throw wrongArgument('action', action, 'plan, close, reopen');
   }
-  if (action === 'reopen') backend.closeSite(cluster, true, by);
-  if (cluster !== undefined && action !== 'reopen') requireClosable(backend, cluster);
-  if (action === 'close') backend.closeSite(cluster, false, by);
-  const services = engine.closing(cluster).map(({ copies, isRemoved, ...key }) => {
+  if (action === 'reopen') backend.closeSite(site, true, by);
+  if (site !== undefined && action !== 'reopen') requireClosable(backend, site);
+  if (action === 'close') backend.closeSite(site, false, by);
+  const services = engine.closing(site).map(({ copies, isRemoved, ...key }) => {
     return { key, copies, removed: isRemoved };
   });
   const copies = services.reduce((sum, each) => sum + each.copies, 0);
   return { services, copies, closed: action === 'close' };
 }
 
-function requireClosable({ engine, sites, identity }: ControlBackend, cluster: string): void {
+function requireClosable({ engine, sites, identity }: ControlBackend, site: string): void {
   const { peers, retired = [] } = sites.status(true);
-  const peer = peers.find((each) => each.cluster === cluster);
-  if (peer?.link === 'connected') throw new SyncerError('request.site-connected', { cluster });
-  const isKnown =
-    peer !== undefined || retired.includes(cluster) || engine.closing(cluster).length > 0;
-  if (isKnown && cluster !== identity.cluster) return;
-  throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+  const peer = peers.find((each) => each.cluster === site);
+  if (peer?.link === 'connected')
+    throw new SyncerError('request.site-connected', { cluster: site });
+  const isKnown = peer !== undefined || retired.includes(site) || engine.closing(site).length > 0;
+  if (isKnown && site !== identity.cluster) return;
+  throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
 }

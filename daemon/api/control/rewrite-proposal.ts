@@ -38,22 +38,22 @@ export function proposeRewrites(
   return proposalFor(cluster, networksOf(hosts));
 }
 
-export function proposalFor(cluster: string, networks: readonly string[]): RewriteProposal {
-  return { cluster, rules: stringify({ import: [ruleOf(cluster, networks)] }) };
+export function proposalFor(site: string, networks: readonly string[]): RewriteProposal {
+  return { cluster: site, rules: stringify({ import: [ruleOf(site, networks)] }) };
 }
 
 /** Returns the same rule in one line, for a sentence. */
-export function rewriteRuleLine(cluster: string, networks: readonly string[]): string {
-  return stringify(ruleOf(cluster, networks), { collectionStyle: 'flow', lineWidth: 0 }).trim();
+export function rewriteRuleLine(site: string, networks: readonly string[]): string {
+  return stringify(ruleOf(site, networks), { collectionStyle: 'flow', lineWidth: 0 }).trim();
 }
 
 export function networksOf(hosts: Iterable<string>): readonly string[] {
   return [...new Set(Array.from(hosts, networkOf))].slice(0, networksNamed);
 }
 
-function ruleOf(cluster: string, networks: readonly string[]): object {
+function ruleOf(site: string, networks: readonly string[]): object {
   const endpoints = networks.map((from) => ({ from, to: 'GATEWAY' }));
-  return { match: { cluster }, action: 'include', endpoints };
+  return { match: { cluster: site }, action: 'include', endpoints };
 }
 
 function networkOf(host: string): string {

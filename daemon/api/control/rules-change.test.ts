@@ -16,8 +16,8 @@ it.each([
   ['a few of a large site', 'large', 50, false],
   ['more than the guard counts', 'large', 51, true],
   ['a third of what we offer others', '', 10, true],
-])('judges a rule that removes %s', (_, cluster, count, waits) => {
-  const losses = [{ service: 'orders', cluster, count }];
+])('judges a rule that removes %s', (_, site, count, waits) => {
+  const losses = [{ service: 'orders', cluster: site, count }];
   expect(isMassLoss(engine, losses, limits)).toBe(waits);
 });
 

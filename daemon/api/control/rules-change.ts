@@ -1,4 +1,4 @@
-// What other rules would remove: copies here, and our own services at other clusters.
+// What other rules would remove: copies here, and our own services at other sites.
 
 import type { RuleLoss } from '../../config/live/types.ts';
 import type { GuardLimits, Rules } from '../../model/rules.ts';
@@ -16,9 +16,9 @@ export function lossesUnder(
 ): readonly RuleLoss[] {
   const going = new Set(engine.plan().items.map(({ action, instanceId }) => action + instanceId));
   const losses = new Map<string, RuleLoss>();
-  const add = (service: string, cluster: string, count: number): void => {
-    const id = `${cluster} ${service}`;
-    losses.set(id, { service, cluster, count: (losses.get(id)?.count ?? 0) + count });
+  const add = (service: string, site: string, count: number): void => {
+    const id = `${site} ${service}`;
+    losses.set(id, { service, cluster: site, count: (losses.get(id)?.count ?? 0) + count });
   };
   const { items, withdrawn = [] } = engine.plan(rules);
   for (const { action, instanceId, service, cluster } of items) {
@@ -64,9 +64,9 @@ export function isMassLoss(
 ): boolean {
   const { peers, exportedInstances } = engine.status();
   const copiesOf = new Map(peers.map(({ cluster, copies }) => [cluster, copies]));
-  return [...new Set(losses.map(({ cluster }) => cluster))].some((cluster) => {
-    const lost = countOf(losses.filter((loss) => loss.cluster === cluster));
-    const copies = cluster === '' ? exportedInstances : (copiesOf.get(cluster) ?? 0);
+  return [...new Set(losses.map(({ cluster }) => cluster))].some((site) => {
+    const lost = countOf(losses.filter((loss) => loss.cluster === site));
+    const copies = site === '' ? exportedInstances : (copiesOf.get(site) ?? 0);
     return judgeAbsences({ lost, copies, limits }) !== undefined;
   });
 }

@@ -71,7 +71,7 @@ export function syncStatus(more: Partial<SyncStatus> = {}): SyncStatus {
     leases: { kept: 212, inTimeShare: 1, lastRoundMs: startedMs },
     peers: [peerStatus()],
     conflicts: 0,
-    storeTrouble: undefined,
+    storeProblem: undefined,
     ...more,
   };
 }
@@ -112,14 +112,14 @@ export function instanceRow(index: number, more: Partial<InstanceRow> = {}): Ins
   };
 }
 
-export function poolMember(name: string, cluster: string, more: Partial<Member> = {}): Member {
+export function poolMember(name: string, site: string, more: Partial<Member> = {}): Member {
   return withInfo({
     name,
     address: '10.0.0.10',
     port: 30_190,
     status: 'alive',
     tags: {
-      'syncer-cluster-name': cluster,
+      'syncer-cluster-name': site,
       'syncer-rpc-port': '30191',
       'syncer-cluster-port': '30192',
       'syncer-tls-enabled': 'false',

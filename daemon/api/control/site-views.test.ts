@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { ownRouteText, siteStates } from '../../../proto/status/site-state.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
-import { verdictOf } from '../../../proto/status/verdict.ts';
+import { judgeStatus } from '../../../proto/status/verdict.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { directoryWith, type Sources } from '../../mesh/directory/directory.fixture.ts';
 import { withDialsOut } from '../../mesh/directory/tags.ts';
-import type { LinksStatus, Member } from '../../mesh/directory/types.ts';
+import type { RoutingStatus, Member } from '../../mesh/directory/types.ts';
 import type { Incident } from '../../model/incident.ts';
 import { because } from '../../model/reason.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -29,7 +29,7 @@ interface Situation {
   readonly awayUntilMs?: ReadonlyMap<string, number>;
   readonly members?: readonly Member[];
   readonly incidents?: readonly Partial<Incident>[];
-  readonly links?: Partial<LinksStatus>;
+  readonly links?: Partial<RoutingStatus>;
   readonly imports?: Sources['imports'];
   readonly endpoint?: string;
   readonly mayProbe?: boolean;
@@ -109,7 +109,7 @@ describe('a site in the member list that is not heard', () => {
 
     clock.advance(30_000);
     expect(sentence()).toMatch(/1 of 2 sites; lab has not been heard/);
-    expect(say(verdictOf(viewState(backend)).headline)).toBe('lab has not been heard');
+    expect(say(judgeStatus(viewState(backend)).headline)).toBe('lab has not been heard');
     expect(say(conditions('peer-unheard')[0]?.remedy)).toContain('“syncer expel lab”');
     expect((await why(backend, 'nowhere-at-all')).code).toBe('not-heard');
     const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };
@@ -178,8 +178,8 @@ describe('a stopped site without copies, after our restart', () => {
 });
 
 describe('a site that dials out', () => {
-  const edge = (cluster: string, more: Partial<Member> = {}): Member => {
-    const member = poolMember(`${cluster}-1`, cluster, more);
+  const edge = (site: string, more: Partial<Member> = {}): Member => {
+    const member = poolMember(`${site}-1`, site, more);
     return { ...member, tags: withDialsOut(member.tags) };
   };
   const relayed: Situation = {
@@ -248,7 +248,7 @@ describe('a site that dials out', () => {
   it('shares that condition with others if there are many', () => {
     const names = ['a', 'b', 'c', 'd'];
     const { say, conditions } = start({
-      peers: names.map((cluster) => ({ cluster })),
+      peers: names.map((site) => ({ cluster: site })),
       members: names.map((name) => edge(name)),
     });
     expect(conditions('private-copies').map(({ text }) => say(text))).toEqual([

@@ -38,24 +38,22 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   const { engine, clock } = sources;
   const sampled = expiringMap<string, PrivateCopies | false>(clock, sample);
 
-  const privateCopiesOf = (cluster: string): PrivateCopies | false => {
-    const known = sampled.get(cluster);
+  const privateCopiesOf = (site: string): PrivateCopies | false => {
+    const known = sampled.get(site);
     if (known !== undefined) return known;
     const hosts: string[] = [];
-    for (const endpoint of engine.originalEndpoints(cluster)) {
+    for (const endpoint of engine.originalEndpoints(site)) {
       if (hosts.push(hostOf(endpoint)) === sample.endpoints) break;
     }
     const networks = networksOf(
-      hosts.filter(
-        (host) => privateNetworkOf(host) !== undefined && !sources.mayProbe(cluster, host),
-      ),
+      hosts.filter((host) => privateNetworkOf(host) !== undefined && !sources.mayProbe(site, host)),
     );
     const found = networks.length > 0 && {
-      cluster,
+      cluster: site,
       networks,
-      rule: rewriteRuleLine(cluster, networks),
+      rule: rewriteRuleLine(site, networks),
     };
-    sampled.set(cluster, found);
+    sampled.set(site, found);
     return found;
   };
 
@@ -141,9 +139,9 @@ function withUnheard(
 }
 
 /** The control API has no optional counts. `unheard` tells readers that these were not measured. */
-function unheardPeer(cluster: string, sinceMs: number): PeerStatus {
+function unheardPeer(site: string, sinceMs: number): PeerStatus {
   return {
-    cluster,
+    cluster: site,
     unheard: true,
     link: 'connecting',
     linkReason: '',

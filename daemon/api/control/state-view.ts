@@ -9,7 +9,7 @@ import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
 import type { HealthInput } from '../../monitor/health/input.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
-import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
+import { isCatchingUp, assessOverall, probes, sentence } from '../../monitor/health/summary.ts';
 import type { LagFigures } from '../../model/import-report.ts';
 import type { ReportedImport } from '../../model/records.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
@@ -54,19 +54,19 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
       backend,
       sync,
       nowMs,
-      conditionsOf(backend, { isStrict, sync, nowMs, routes, calls }),
+      gatherConditions(backend, { isStrict, sync, nowMs, routes, calls }),
     ),
     registry: viewRegistry(sync),
     figures: viewFigures(backend, sync, isStrict),
     peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
-    links: { links: viewLinks(backend, sync) },
+    links: { links: viewStreams(backend, sync) },
     members: viewMembers(backend),
     pool: backend.poolAdmin.view(),
   };
 }
 
 /** Returns all problems, the worst first. */
-export function conditionsOf(
+export function gatherConditions(
   backend: ControlBackend,
   {
     isStrict = backend.isStrict,
@@ -98,7 +98,7 @@ export function conditionsOf(
     pool: backend.poolAdmin.view(),
     storage: backend.storage.state(),
     poolSite: backend.identity.poolSite,
-    troubles: backend.troubles(),
+    problems: backend.problems(),
     secondDaemon: backend.moves.health(),
     webhooks: backend.failingWebhooks(),
     config: backend.config.status(),
@@ -107,9 +107,9 @@ export function conditionsOf(
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
 export function sitesNotTaking(
-  links: readonly ExportStatus[],
+  streams: readonly ExportStatus[],
 ): Required<Pick<HealthInput, 'pausedThere' | 'refusedThere'>> {
-  const inState = (state: string) => links.filter((link) => stateOf(link) === state);
+  const inState = (state: string) => streams.filter((stream) => stateOf(stream) === state);
   return {
     pausedThere: inState('paused').map(({ cluster, pausedSinceMs: sinceMs }) => ({
       cluster,
@@ -132,7 +132,7 @@ function viewSummary(
   conditions: readonly Condition[],
 ): Summary {
   return {
-    overall: overallOf(sync, conditions, nowMs),
+    overall: assessOverall(sync, conditions, nowMs),
     sentence: [...sentence(sync, conditions, nowMs)],
     conditions: conditions.map(({ clause: _, ...condition }) => {
       const incident = incidentOf(condition, backend.engine.incidents);
@@ -150,8 +150,8 @@ function viewSummary(
 function leadOf(backend: ControlBackend): LeadView | undefined {
   const view = backend.replicas?.view();
   if (view === undefined) return undefined;
-  const { trouble, leaderlessMs, encryption } = view;
-  return { cluster: backend.identity.cluster, trouble, leaderlessMs, encryption };
+  const { problem, leaderlessMs, encryption } = view;
+  return { cluster: backend.identity.cluster, problem, leaderlessMs, encryption };
 }
 
 function viewRegistry(sync: SyncStatus): Registry {
@@ -208,13 +208,13 @@ function viewFigures(
     leasesLastRoundMs: sync.leases.lastRoundMs,
     held: sync.peers.reduce((sum, peer) => sum + peer.held, 0),
     conflicts: sync.conflicts,
-    storeTrouble: sync.storeTrouble,
+    storeTrouble: sync.storeProblem,
     lag: slowestLag(sync.peers),
   };
 }
 
 function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): Peer[] {
-  const imports = new Map(backend.importStatuses().map((link) => [link.cluster, link]));
+  const imports = new Map(backend.importStatuses().map((stream) => [stream.cluster, stream]));
   const leaders = new Map(
     backend
       .exportStatuses()
@@ -237,7 +237,7 @@ function viewPeers(backend: ControlBackend, sync: SyncStatus, routes: Routes): P
       (routes.sites.get(peer.cluster)?.isLinked !== true && isPushed(peer)),
     leader: leaders.get(peer.cluster),
     catchingUp: isCatchingUp(peer),
-    links: peer.links && { links: peer.links.map((link) => linkBetween(link, peer.cluster)) },
+    links: peer.links && { links: peer.links.map((stream) => streamBetween(stream, peer.cluster)) },
   }));
 }
 
@@ -247,13 +247,13 @@ function viewRoute(route: SiteRoute | undefined): Peer['route'] {
     : { relays: [...route.relays] };
 }
 
-/** What was measured on a broken link is outdated. */
+/** What was measured on a broken stream is outdated. */
 function measuredNow({ link }: PeerStatus, ms: number | undefined): number | undefined {
   return link === 'connected' ? ms : undefined;
 }
 
 /**
- * Returns the figures of the slowest link, because an average would hide it. Links that are broken
+ * Returns the figures of the slowest stream, because an average would hide it. Streams that are broken
  * or paused are left out, because their figures are old.
  */
 function slowestLag(peers: readonly PeerStatus[]): Lag | undefined {
@@ -284,8 +284,8 @@ function slowest(
   return { [figure]: found[figure], [error]: found[error] };
 }
 
-/** Returns the links of both directions: our imports, and those of our export. */
-function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
+/** Returns the streams of both directions: our imports, and those of our export. */
+function viewStreams(backend: ControlBackend, sync: SyncStatus): Link[] {
   const own = sync.cluster;
   const incoming = sync.peers.map((peer): Link => ({
     from: peer.cluster,
@@ -315,32 +315,32 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     sync.peers.flatMap((peer) => (peer.exportPaused === true ? peer.cluster : [])),
   );
   for (const site of stillReceiving(backend, sync)) paused.delete(site);
-  const outgoing = backend.exportStatuses().map((link): Link => ({
+  const outgoing = backend.exportStatuses().map((stream): Link => ({
     from: own,
-    to: link.cluster,
-    state: link.state === 'connected' && paused.has(link.cluster) ? 'paused' : stateOf(link),
-    reason: link.reason,
-    sinceMs: (link.state === 'connected' ? link.pausedSinceMs : undefined) ?? link.sinceMs,
+    to: stream.cluster,
+    state: stream.state === 'connected' && paused.has(stream.cluster) ? 'paused' : stateOf(stream),
+    reason: stream.reason,
+    sinceMs: (stream.state === 'connected' ? stream.pausedSinceMs : undefined) ?? stream.sinceMs,
     // The peer itself reports how many copies it has, and how fast they were.
-    instances: link.state === 'connected' ? link.report?.copies : undefined,
-    lag: link.report?.lag,
-    provenEqualMs: link.provenEqualMs,
-    roundTripMs: link.roundTripMs,
-    acknowledgedRevision: link.acknowledgedRevision,
-    transport: link.state === 'connected' ? link.transport : '',
-    differences: link.report?.differences,
-    leftOut: link.report?.leftOut,
-    unreachable: link.report?.unreachable,
-    impaired: link.report?.impaired,
-    renamed: link.report?.renamed,
-    withheld: link.withheld,
-    unexported: link.unexported,
+    instances: stream.state === 'connected' ? stream.report?.copies : undefined,
+    lag: stream.report?.lag,
+    provenEqualMs: stream.provenEqualMs,
+    roundTripMs: stream.roundTripMs,
+    acknowledgedRevision: stream.acknowledgedRevision,
+    transport: stream.state === 'connected' ? stream.transport : '',
+    differences: stream.report?.differences,
+    leftOut: stream.report?.leftOut,
+    unreachable: stream.report?.unreachable,
+    impaired: stream.report?.impaired,
+    renamed: stream.report?.renamed,
+    withheld: stream.withheld,
+    unexported: stream.unexported,
   }));
   return [...incoming, ...outgoing];
 }
 
-/** Returns a link between two other sites, as the peer at its end reports it. */
-function linkBetween({ cluster: from, state, sinceMs }: ReportedImport, to: string): Link {
+/** Returns a stream between two other sites, as the peer at its end reports it. */
+function streamBetween({ cluster: from, state, sinceMs }: ReportedImport, to: string): Link {
   const unsaid = { reason: '', transport: '', lag: undefined };
   return { ...unsaid, from, to, state, sinceMs };
 }
@@ -354,7 +354,7 @@ function viewMembers(backend: ControlBackend): Members {
   };
 }
 
-/** Returns the members of the pool: this one first, then by cluster and name. */
+/** Returns the members of the pool: this one first, then by site and name. */
 export function listMembers(backend: ControlBackend): Member[] {
   const { pool } = backend;
   if (pool === undefined) return [];

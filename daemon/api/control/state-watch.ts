@@ -40,7 +40,7 @@ export async function* watchState(
   inTurn: InTurn,
 ): AsyncGenerator<State> {
   const gapMs = minIntervalMs > 0 ? minIntervalMs : defaultIntervalMs;
-  const hints = hintsOf(backend);
+  const hints = computeHints(backend);
   const sent = new Map<Section, string>();
   let roundTimesSentMs = -Infinity;
   try {
@@ -100,7 +100,7 @@ interface Hints {
   stop(): void;
 }
 
-function hintsOf(backend: ControlBackend): Hints {
+function computeHints(backend: ControlBackend): Hints {
   let pending = false;
   let waiting: (() => void) | undefined;
   const hint = (): void => {

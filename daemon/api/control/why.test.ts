@@ -24,8 +24,8 @@ function backend(keptBack = false) {
         ),
     },
   });
-  const lookup: WhySources['lookup'] = async (cluster) => {
-    asked.push(cluster);
+  const lookup: WhySources['lookup'] = async (site) => {
+    asked.push(site);
     return { records: [], nextPageToken: '', total: 0, keptBack };
   };
   return { engine, sites, clock, audit, exportStatuses, lookup, asked };
@@ -56,7 +56,7 @@ it('asks the other sites about an unknown service, even if one of them does not 
   expect(renderText(sentence!, createTranslator('en'), Date.now())).toContain('payments');
 });
 
-it('takes case and blind spots from the driver, whatever the kind of the registry', async () => {
+it('takes case and unexported places from the driver, whatever the kind of the registry', async () => {
   const sources = backend();
   const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
     const engine: WhySources['engine'] = {

@@ -5,7 +5,7 @@ import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts'
 import { textOf } from '../../../proto/status/health.ts';
 import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
 import { tryChains } from '../../monitor/explain/calls.ts';
-import { probeOf, viewOf } from '../../monitor/explain/consumers.ts';
+import { chooseProbe, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
 import {
   isAt,
@@ -105,7 +105,7 @@ export async function why(
     history: facts.decisions.map(viewActivity),
     view: viewOf(listed),
     chain: tried?.chain,
-    probe: tried?.probe ?? probeOf(listed, sources.clock.nowMs()),
+    probe: tried?.probe ?? chooseProbe(listed, sources.clock.nowMs()),
   };
 }
 

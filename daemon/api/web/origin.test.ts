@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import os, { type NetworkInterfaceInfo } from 'node:os';
 import { afterEach, expect, it, vi } from 'vitest';
-import { checkHost, allowedOriginsOf } from './origin.ts';
+import { checkHost, listAllowedOrigins } from './origin.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -18,7 +18,7 @@ it('knows an address that this machine got after the start', () => {
     certificate: undefined,
     publicUrl: undefined,
   };
-  const origins = allowedOriginsOf(listenAddress, 'https');
+  const origins = listAllowedOrigins(listenAddress, 'https');
   const request = { headers: { host: '10.0.0.7:30180' } } as unknown as IncomingMessage;
   expect(() => checkHost(origins, request)).toThrow();
   const address = { address: '10.0.0.7' } as NetworkInterfaceInfo;

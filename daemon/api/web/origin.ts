@@ -32,7 +32,7 @@ export interface AllowedOrigins {
   readonly attributes: (seconds: number, sameSite: 'Strict' | 'Lax') => string;
 }
 
-export function allowedOriginsOf(listenAddress: ListenAddress, scheme: Scheme): AllowedOrigins {
+export function listAllowedOrigins(listenAddress: ListenAddress, scheme: Scheme): AllowedOrigins {
   const { port, publicUrl } = listenAddress;
   const base = publicUrl?.pathname ?? '/';
   const isSecure = (publicUrl?.protocol ?? `${scheme}:`) === 'https:';

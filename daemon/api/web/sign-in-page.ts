@@ -17,7 +17,7 @@ summary{cursor:pointer}
 input,button,.main{box-sizing:border-box;width:100%;min-height:40px;padding:8px 12px;border:1px solid var(--line);border-radius:6px;font:inherit}
 button{margin-top:8px;cursor:pointer}
 .main{display:block;border-color:var(--accent);background:var(--accent);color:light-dark(#fff,#10141a);text-align:center;text-decoration:none}
-.trouble{padding:8px 12px;border-left:3px solid light-dark(#b3261e,#ff8a80)}
+.problem{padding:8px 12px;border-left:3px solid light-dark(#b3261e,#ff8a80)}
 `;
 
 /** The content security policy of the sign-in page. Allows only its style and its form. */
@@ -52,7 +52,7 @@ export function signInPage(page: SignInPage): string {
   return `<!doctype html><html lang="${locale}"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width,initial-scale=1"><title>ServiceCenter Syncer</title>
 <style>${style}</style><main><h1>ServiceCenter Syncer</h1>
-<p class="trouble">${escaped(text)}</p><p>${escaped(remedy)}</p>
+<p class="problem">${escaped(text)}</p><p>${escaped(remedy)}</p>
 ${actions}
 </main></html>`;
 }

@@ -31,7 +31,7 @@ import { LoginRoutes } from './login-routes.ts';
 import {
   checkHost,
   checkOrigin,
-  allowedOriginsOf,
+  listAllowedOrigins,
   linkBase,
   pathOf,
   type AllowedOrigins,
@@ -122,7 +122,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const listenAddress: ListenAddress = { host: bind.host, port, certificate: tls?.cert, publicUrl };
   const nowMs = (): number => clock.nowMs();
   const serve = (listener: Server, listenerScheme: AllowedOrigins['scheme']): void => {
-    const origins = allowedOriginsOf(listenAddress, listenerScheme);
+    const origins = listAllowedOrigins(listenAddress, listenerScheme);
     const loginRoutes = new LoginRoutes({ auth, sessions, signIn, nowMs, onSignIn }, origins);
     const context = { files, loginRoutes, api, origins, logger };
     listener.on('request', (request, response) => void answer(context, request, response));

@@ -53,8 +53,8 @@ async function run(name: string, directory: string, clock: VirtualClock) {
     history,
     objectives,
     actions: () => Array.from(readAudit(database, { limit: 99 }), ({ action }) => action).reverse(),
-    note: (action: string, cluster: string, reason = because('said-goodbye')) =>
-      log.add({ action, cluster, service: '', instance: '', reason }),
+    note: (action: string, site: string, reason = because('said-goodbye')) =>
+      log.add({ action, cluster: site, service: '', instance: '', reason }),
     stop: () => {
       stopHistory();
       objectives.save();

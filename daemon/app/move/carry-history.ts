@@ -79,15 +79,15 @@ function mergeAudit(old: Database, own: Database, { to, startMs }: MovedSites): 
     `SELECT 1 FROM audit WHERE action = ? AND cluster = ? AND service = ? AND instance = ?
      AND time_ms BETWEEN ? AND ? AND id <= ?`,
   );
-  const isCarried = ([timeMs, action, cluster, service, instance, cell]: AuditRow): boolean => {
+  const isCarried = ([timeMs, action, site, service, instance, cell]: AuditRow): boolean => {
     if (timeMs < startMs) return true;
     const reason = readReason(cell);
     if ('by' in reason) return true;
     // These copies have left only the old registry. Here they would read as removed from the new one.
     if (action === 'removed' && reason.key === 'reason.withdrawn') return false;
-    if (cluster === to && absences.has(action)) return false;
+    if (site === to && absences.has(action)) return false;
     const near = [timeMs - sameEventMs, timeMs + sameEventMs];
-    return twin.get(action, cluster, service, instance, ...near, lastOwnId) === undefined;
+    return twin.get(action, site, service, instance, ...near, lastOwnId) === undefined;
   };
   const append = own.prepare(`INSERT INTO audit (${columns}) VALUES (?, ?, ?, ?, ?, ?)`);
   for (const row of old.rows<AuditRow>('audit', columns)) if (isCarried(row)) append.run(...row);

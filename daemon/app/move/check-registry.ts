@@ -16,7 +16,7 @@ import {
 import { withDefaultPort } from '../../../proto/text/typed-text.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
-import { likenessOf, sampleOf } from '../../model/registry-sample.ts';
+import { compareSamples, sampleOf } from '../../model/registry-sample.ts';
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { probeRegistryOnce } from '../../monitor/diagnostics/context.ts';
@@ -150,12 +150,12 @@ export async function isSameRegistry(
     return [namespace, datacenter, kubeconfig, context, tenants];
   };
   if (!isDeepStrictEqual(partOf(left), partOf(right))) return false;
-  if (likenessOf(one.sample, other.sample) === 'same') return true;
-  const [here, there] = await Promise.all([serversOf(left), serversOf(right)]);
+  if (compareSamples(one.sample, other.sample) === 'same') return true;
+  const [here, there] = await Promise.all([resolveServers(left), resolveServers(right)]);
   return here.some((server) => there.includes(server));
 }
 
-async function serversOf({ addresses }: Registry): Promise<readonly string[]> {
+async function resolveServers({ addresses }: Registry): Promise<readonly string[]> {
   const servers = addresses.map(async (address) => {
     const { hostname, port, pathname } = new URL(address);
     const hosts = await lookup(hostname, { all: true }).catch(() => [{ address: hostname }]);

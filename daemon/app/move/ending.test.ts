@@ -18,19 +18,23 @@ const reportWith = (state: string) => () =>
   Promise.resolve(MoveReport.create({ verdict: 'yes', from: { state: 'current' }, to: { state } }));
 
 /** The first or the second daemon of a running move. The registry has two copies from the new site. */
-function runOf(cluster: 'old' | 'new') {
+function runOf(site: 'old' | 'new') {
   const first = mkdtempSync(join(tmpdir(), 'syncer-ending-'));
   onTestFinished(() => rmSync(first, { recursive: true }));
   mkdirSync(secondDirectory(first));
   const sites = { from: { name: 'old', kind: 'eureka' }, to: { name: 'new', kind: 'nacos' } };
   updateMoveRecord(first, { current: { ...sites, hasSecond: true, phase: 'running' } });
-  const dataDir = cluster === 'old' ? first : secondDirectory(first);
+  const dataDir = site === 'old' ? first : secondDirectory(first);
   const peers = [{ cluster: 'new', link: 'connected', copies: 2 }];
-  const status = { cluster, move, moves: [move], peers, condition: { state: 'answering' } };
+  const status = { cluster: site, move, moves: [move], peers, condition: { state: 'answering' } };
   const closeSite = vi.fn();
   const run = new MoveRun(
     { config: { dataDir }, loggerOf: vi.fn() } as unknown as StartContext,
-    { site: { cluster }, engine: { status: () => status }, closeSite } as unknown as ControlParts,
+    {
+      site: { cluster: site },
+      engine: { status: () => status },
+      closeSite,
+    } as unknown as ControlParts,
   );
   return { run, closeSite };
 }

@@ -7,7 +7,7 @@ import type { StartContext } from '../start-context.ts';
 import { cancelMove, goBack } from './cancel.ts';
 import { finishMove, retireOldSite } from './finish.ts';
 import { secondSettingsFile } from './record.ts';
-import { retirementOf } from './retirement.ts';
+import { assessRetirement } from './retirement.ts';
 import { MoveRun } from './run.ts';
 import { startMove } from './start.ts';
 import { whileMoving } from './while-moving.ts';
@@ -70,7 +70,7 @@ function watchRetirements(run: MoveRun): void {
   let hasAnnounced = false;
   const check = (): void => {
     const status = parts.engine.status();
-    const { close, leaves, move } = retirementOf(status, (site) =>
+    const { close, leaves, move } = assessRetirement(status, (site) =>
       parts.site.directory.successors.successorsOf(site),
     );
     for (const site of close) {

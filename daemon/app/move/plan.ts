@@ -69,10 +69,10 @@ export function finishPlan(facts: FinishFacts): Plan {
     ...(backup !== undefined ? [step('switch', { from, to, backup })] : []),
     ...(backup === undefined && own === from ? [step('stop', { from })] : []),
   ];
-  return { steps, refusal: refusalOf(facts, lost) };
+  return { steps, refusal: findRefusal(facts, lost) };
 }
 
-function refusalOf(facts: FinishFacts, lost: number): SyncerError | undefined {
+function findRefusal(facts: FinishFacts, lost: number): SyncerError | undefined {
   const { from, to, report, unreached, lostRules = [] } = facts;
   if (lostRules.length > 0) {
     return new SyncerError('move.rules-differ', { to, rules: lostRules.slice(0, 5).join('; ') });

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { Move } from '../../model/move.ts';
-import { retirementOf, type RetirementFacts } from './retirement.ts';
+import { assessRetirement, type RetirementFacts } from './retirement.ts';
 
 type Peer = RetirementFacts['peers'][number];
 
 const running: Move = { from: 'old', to: 'new' };
 const finished: Move = { ...running, retired: 'old' };
-const peer = (cluster: string, link: Peer['link'], move?: Move): Peer => ({
-  cluster,
+const peer = (site: string, link: Peer['link'], move?: Move): Peer => ({
+  cluster: site,
   link,
   move,
   isWhole: true,
@@ -52,7 +52,7 @@ it.each<[string, Peer[], string[]]>([
   ],
   ['it was never known here', [peer('new', 'connected', finished)], []],
 ])('decides about the old site at a third one if %s', (_, peers, close) => {
-  expect(retirementOf({ cluster: 'far', peers })).toEqual({
+  expect(assessRetirement({ cluster: 'far', peers })).toEqual({
     close,
     leaves: false,
     move: undefined,
@@ -61,7 +61,7 @@ it.each<[string, Peer[], string[]]>([
 
 it('lets the retired site leave', () => {
   const peers = [peer('new', 'connected')];
-  expect(retirementOf({ cluster: 'old', move: finished, peers })).toEqual({
+  expect(assessRetirement({ cluster: 'old', move: finished, peers })).toEqual({
     close: [],
     leaves: true,
     move: finished,
@@ -69,7 +69,8 @@ it('lets the retired site leave', () => {
 });
 
 it('ends the move at the new site, and forgets it once the old name is in use again', () => {
-  const at = (move: Move, old: Peer) => retirementOf({ cluster: 'new', move, peers: [old] }).move;
+  const at = (move: Move, old: Peer) =>
+    assessRetirement({ cluster: 'new', move, peers: [old] }).move;
   expect(at(running, peer('old', 'left', finished))).toEqual(finished);
   expect(at(finished, peer('old', 'connected', finished))).toBe(finished);
   expect(at(finished, peer('old', 'connected'))).toBeUndefined();
@@ -77,5 +78,5 @@ it('ends the move at the new site, and forgets it once the old name is in use ag
 
 it('takes the word of a successor at a site that has missed the whole move', () => {
   const peers = [peer('old', 'silent'), peer('new', 'connected', finished)];
-  expect(retirementOf({ cluster: 'far', peers }, () => ['new']).close).toEqual(['old']);
+  expect(assessRetirement({ cluster: 'far', peers }, () => ['new']).close).toEqual(['old']);
 });

@@ -22,7 +22,7 @@ export interface Retirement {
   readonly move: Move | undefined;
 }
 
-export function retirementOf(
+export function assessRetirement(
   { cluster: own, move, peers }: RetirementFacts,
   successorsOf: (site: string) => readonly string[] = () => [],
 ): Retirement {

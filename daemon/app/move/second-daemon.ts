@@ -35,7 +35,7 @@ export class SecondDaemon {
   #isAnswering = false;
   #isLeaving = false;
   #problem: string | undefined;
-  #trouble: Condition | undefined;
+  #worstCondition: Condition | undefined;
 
   /** `joinAddress` is that of the first daemon. It may differ after each start, so it is no setting. */
   constructor(
@@ -71,7 +71,13 @@ export class SecondDaemon {
   get health(): SecondDaemonHealth & { readonly isAnswering: boolean } {
     const { site, directory } = this;
     const isAnswering = this.#isAnswering;
-    return { site, directory, isAnswering, problem: this.#problem, trouble: this.#trouble };
+    return {
+      site,
+      directory,
+      isAnswering,
+      problem: this.#problem,
+      worstCondition: this.#worstCondition,
+    };
   }
 
   /** Connects for one piece of work. Rejects with `control.…`. */
@@ -90,12 +96,12 @@ export class SecondDaemon {
       this.#answeredMs = clock.monotonicMs();
       this.#isAnswering = true;
       this.#problem = undefined;
-      this.#trouble = state.summary?.conditions.find(({ severity }) => severity !== 'info');
+      this.#worstCondition = state.summary?.conditions.find(({ severity }) => severity !== 'info');
       this.#waits.reset();
       return state;
     } catch (error) {
       this.#isAnswering = false;
-      this.#trouble = undefined;
+      this.#worstCondition = undefined;
       if (clock.monotonicMs() - this.#answeredMs > silenceMs) this.#problem ??= errorMessage(error);
       return undefined;
     }
@@ -142,7 +148,7 @@ export class SecondDaemon {
     if (this.#interrupt.signal.aborted || this.#isLeaving) return undefined;
     const lastWords = code === 0 || code === 1 ? [] : stderr.trim().split('\n').slice(-2);
     this.#isAnswering = false;
-    this.#trouble = undefined;
+    this.#worstCondition = undefined;
     this.#problem = lastWords.join(' ').slice(0, 1_000) || `exit code ${code}`;
     this.#context
       .loggerOf('move')

@@ -19,7 +19,7 @@ import { joinPool } from '../../mesh/trust/join.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import { registryIdentity } from '../../model/registry-identity.ts';
-import { likenessOf } from '../../model/registry-sample.ts';
+import { compareSamples } from '../../model/registry-sample.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
@@ -98,7 +98,7 @@ async function setUp(
   if (config.mode === 'cluster') throw new SyncerError('move.replicas');
   const { standing, expelledBy } = run.parts.poolAdmin.view();
   if (standing === 'waiting' || expelledBy !== '') throw new SyncerError('move.no-pool');
-  const to = nameOf(run, request.to, sites);
+  const to = chooseName(run, request.to, sites);
   const sharedRules = run.context.rules?.values;
   const { text, config: second } = await settingsFor(run, request, to);
   await requireOtherRegistry(run, second);
@@ -137,7 +137,7 @@ async function setUp(
   return { move: { from, to, sinceMs }, steps };
 }
 
-function nameOf({ parts }: MoveRun, wanted: string, sites: readonly string[]): string {
+function chooseName({ parts }: MoveRun, wanted: string, sites: readonly string[]): string {
   const own = parts.site.cluster;
   const { retired = [] } = parts.engine.status();
   const active = sites.filter((name) => !retired.includes(name));
@@ -199,7 +199,7 @@ async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void>
   const served = parts.site.directory.syncers().flatMap((member) => {
     const tags = member.info;
     if (member.status !== 'alive' || tags.cluster === config.clusterName) return [];
-    if (likenessOf(tags.holds ?? '', sample) === 'same') return [tags.cluster];
+    if (compareSamples(tags.holds ?? '', sample) === 'same') return [tags.cluster];
     // An identity does not say which namespace a site uses, and has another host in place of loopback.
     const hosts = isOwnAddress(member.address) ? [hostname(), member.address] : [hostname()];
     const isAtAddress = hosts.some(
@@ -239,7 +239,7 @@ async function pair(run: MoveRun, to: string): Promise<void> {
     return hearsUs && run.isConnected(to);
   }, pairingTimeoutMs);
   if (isPaired) return;
-  const text = second.health.trouble?.text;
+  const text = second.health.worstCondition?.text;
   const reason = text && renderText(text, createTranslator('en'), run.context.clock.nowMs());
   const linkReason = run.peer(to)?.linkReason ?? '';
   throw fail(reason ?? (linkReason === '' ? 'ETIMEDOUT' : linkReason));

@@ -30,7 +30,7 @@ export function printCalls(
   const megabytes = (bytes = 0) => formatNumber(Math.ceil(bytes / 1e4) / 100, locale);
   const right = { align: 'right' } as const;
   session.table(
-    sites.flatMap((site) => rowsOf(session, site)),
+    sites.flatMap((site) => buildRows(session, site)),
     [
       { title: t('cli.column.calls'), cell: ({ way }) => way },
       { title: t('cli.column.state'), cell: ({ state }) => state },
@@ -70,7 +70,7 @@ export function printCalls(
   }
 }
 
-function rowsOf({ t }: Session, { site, outgoing, incoming, relayed }: SiteCalls): Row[] {
+function buildRows({ t }: Session, { site, outgoing, incoming, relayed }: SiteCalls): Row[] {
   const rows: Row[] = [];
   if (outgoing !== undefined) {
     const { consent, path, relays, counts } = outgoing;

@@ -43,7 +43,7 @@ export const migrateCommand: CommandSpec = {
     const bar = progressBar(session);
     try {
       const { etcd, sqlite } = places;
-      const single = toEtcd && !planOnly ? await singleOf(config.dataDir, session) : undefined;
+      const single = toEtcd && !planOnly ? await findSingle(config.dataDir, session) : undefined;
       // Keeps replicas from taking the lead while the single syncer runs, even if they never saw it
       // in the pool.
       if (single !== undefined) await places.announceSingle(single);
@@ -86,7 +86,7 @@ export const migrateCommand: CommandSpec = {
 };
 
 /** The single syncer running with this data directory, or `undefined` if none or a replica runs. */
-async function singleOf(dataDir: string, { version }: Session): Promise<string | undefined> {
+async function findSingle(dataDir: string, { version }: Session): Promise<string | undefined> {
   try {
     const client = await connectControl(controlAddress(dataDir), { version });
     try {

@@ -42,7 +42,7 @@ const operations: ClusterOperations = {
     etcd: { state: 'answering', detail: '', version: '3.6.1', members: 3, bytes: 1 },
     encryption: { encrypted: true, reason: 'none', nodes: [] },
     mapping: { state: 'following', detail: '', revision: 12, waiting: 0, unreadable: [] },
-    trouble: undefined,
+    problem: undefined,
     spare,
     leaderlessMs: undefined,
   }),

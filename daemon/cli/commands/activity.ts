@@ -76,7 +76,7 @@ async function showIncidents(session: Session, options: OptionValues): Promise<v
     cluster: textOption(options, 'site') ?? '',
     limit: numberOption(options, 'limit', 1_000) ?? 0,
     troubles: false,
-    // A script may take every entry for trouble. It has `--changes`.
+    // A script may take every entry for a problem. It has `--changes`.
     allKinds: !session.json,
   });
   warnOfMissing(session, missingReplicas);

@@ -9,7 +9,7 @@ import type { CommandSpec } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { printEffects } from '../rule-effects.ts';
-import { verdictOf } from '../running-config.ts';
+import { fetchChangeVerdict } from '../running-config.ts';
 import type { Session } from '../session.ts';
 import { applyConfirmed } from '../config/config-change.ts';
 
@@ -45,7 +45,7 @@ export const compatibilityCommand: CommandSpec = {
       return end(exitCodes.ok, level === target ? '' : t('compatibility.how', { target }));
     }
     const edits = [{ key: levelKey, value: target }];
-    let { problems } = await verdictOf(session, client, edits);
+    let { problems } = await fetchChangeVerdict(session, client, edits);
     if (problems.length === 0) {
       const isAgreed =
         options.yes === true ||

@@ -20,7 +20,12 @@ import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { problemsJson, printNotices, printConfigProblems, refused } from '../problem-list.ts';
-import { runningConfig, runningValue, verdictOf, type RunningConfig } from '../running-config.ts';
+import {
+  runningConfig,
+  runningValue,
+  fetchChangeVerdict,
+  type RunningConfig,
+} from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
 import { accessTo, applyCommand, backCommand, setCommand } from '../config/config-change.ts';
@@ -35,10 +40,10 @@ const checkCommand: CommandSpec = {
   async run(session, _args, given) {
     const running = await runningConfig(session, given);
     const loaded = loadedOf(session, running);
-    const problems = await problemsOf(session, running, loaded);
+    const problems = await fetchProblems(session, running, loaded);
     const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
     // First, because `idleRules` closes the connection.
-    const ofSite = await notesOf(session, running);
+    const ofSite = await fetchNotes(session, running);
     const notes = [...(await idleRules(session, running, loaded)), ...ofSite];
     if (session.json) {
       session.printJson({
@@ -57,7 +62,7 @@ const checkCommand: CommandSpec = {
   },
 };
 
-async function notesOf(session: Session, { daemon }: RunningConfig): Promise<readonly string[]> {
+async function fetchNotes(session: Session, { daemon }: RunningConfig): Promise<readonly string[]> {
   return daemon === undefined ? [] : rulesNotes(session, daemon.client);
 }
 
@@ -113,7 +118,7 @@ const showCommand: CommandSpec = {
   async run(session, _args, given) {
     const running = await runningConfig(session, given);
     const loaded = loadedOf(session, running);
-    const problems = await problemsOf(session, running, loaded).catch(hiddenFromViewers);
+    const problems = await fetchProblems(session, running, loaded).catch(hiddenFromViewers);
     const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
     const entries = loaded.entries.map((entry) => {
       const ofDaemon = running.daemon?.entries.get(entry.key);
@@ -128,7 +133,7 @@ const showCommand: CommandSpec = {
     const notices = entries.some(({ effective }) => effective !== undefined)
       ? [...loaded.notices, loopbackOnlyNotice]
       : loaded.notices;
-    const notes = await notesOf(session, running);
+    const notes = await fetchNotes(session, running);
     if (session.json) {
       const { values, ...view } = viewOf(session, running);
       const known = new Map(values.map((value) => [value.key, value]));
@@ -223,13 +228,13 @@ function hiddenFromViewers(error: unknown): readonly ConfigProblem[] {
 }
 
 /** The daemon knows best whether its configuration is right. */
-async function problemsOf(
+async function fetchProblems(
   session: Session,
   { daemon }: RunningConfig,
   { problems }: LoadedConfig,
 ): Promise<readonly ConfigProblem[]> {
   if (daemon === undefined) return problems;
-  return (await verdictOf(session, daemon.client, [])).problems;
+  return (await fetchChangeVerdict(session, daemon.client, [])).problems;
 }
 
 function viewOf(session: Session, { options, daemon }: RunningConfig): ConfigView {

@@ -25,11 +25,11 @@ export const diffCommand: CommandSpec = {
   ],
   list: true,
   exits: ['failure', 'notFound', 'temporary'],
-  async run(session, [cluster = ''], options) {
+  async run(session, [site = ''], options) {
     const except = (textOption(options, 'except') ?? '').split(',').map((kind) => kind.trim());
     const client = await session.connect();
     const answer = await client.call('listDifferences', {
-      cluster,
+      cluster: site,
       except: except.filter((kind) => kind !== ''),
       limit: numberOption(options, 'limit', 10_000) ?? 0,
     });

@@ -67,11 +67,11 @@ export async function localResults(
   if (config === undefined) throw refused(session, problems);
   // Loaded here, so that the other commands start without the daemon's parts.
   const { runChecks } = await import('../../monitor/diagnostics/run-checks.ts');
-  const { checkContextOf } = await import('../../monitor/diagnostics/context.ts');
+  const { createCheckContext } = await import('../../monitor/diagnostics/context.ts');
   const set = entries.filter(({ source }) => !['default', 'derived'].includes(source.kind));
   const file = configFileOf(configInput(given, session.io));
   const keys = set.map(({ key }) => key);
-  const context = checkContextOf(config, session.io.clock, undefined, keys, file);
+  const context = createCheckContext(config, session.io.clock, undefined, keys, file);
   return runChecks(context, checks, session.io.interrupt);
 }
 

@@ -3,9 +3,15 @@
 import type { HeldSelection } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
-import { durationFrom, endOf } from '../duration.ts';
+import { durationFrom, fetchEndTime } from '../duration.ts';
 import { printEmpty, unknownSite } from '../empty-list.ts';
-import { groupOf, maxServices, printElsewhere, printReview, reviewOf } from '../held-review.ts';
+import {
+  fetchGroup,
+  maxServices,
+  printElsewhere,
+  printReview,
+  fetchReview,
+} from '../held-review.ts';
 import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
@@ -29,14 +35,14 @@ const reviewCommand: CommandSpec = {
   list: true,
   async run(session, _args, options) {
     const client = await session.connect();
-    const cluster = textOption(options, 'site') ?? '';
+    const site = textOption(options, 'site') ?? '';
     const limit =
       numberOption(options, 'limit', maxServices) ?? (session.json ? maxServices : shownServices);
-    const review = await reviewOf(session, { cluster, limit });
+    const review = await fetchReview(session, { cluster: site, limit });
     // A daemon of an earlier version knows only the list.
     if (review === undefined) await listCommand.run?.(session, _args, options);
     else if (session.json)
-      session.printJson({ ...(await client.call('listHeld', { cluster })), ...review });
+      session.printJson({ ...(await client.call('listHeld', { cluster: site })), ...review });
     else {
       if (review.sites.length === 0) await printEmpty(session, 'cli.empty.held', options);
       printReview(session, review);
@@ -112,7 +118,7 @@ const keepCommand: CommandSpec = {
     const text = textOption(options, 'for');
     const forMs = text === undefined ? undefined : durationFrom('--for', text);
     const client = await session.connect();
-    const untilMs = await endOf(client, forMs);
+    const untilMs = await fetchEndTime(client, forMs);
     const selection = await selectionFrom(session, ids, options);
     const { count } = await client.call('keep', { selection, untilMs });
     if (session.json) session.printJson({ count });
@@ -141,23 +147,23 @@ async function selectionFrom(
   ids: readonly string[],
   options: OptionValues,
 ): Promise<HeldSelection> {
-  const cluster = textOption(options, 'site');
-  const given = [ids.length > 0, cluster !== undefined, options.all === true].filter(Boolean);
+  const site = textOption(options, 'site');
+  const given = [ids.length > 0, site !== undefined, options.all === true].filter(Boolean);
   if (given.length !== 1) {
     throw wrongArgument('[ids...]', ids.join(' '), '[ids...] | --site | --all');
   }
   const service = textOption(options, 'service');
-  if (service !== undefined && cluster === undefined) {
+  if (service !== undefined && site === undefined) {
     throw wrongArgument('--service', service, '--site <name> --service <name>');
   }
-  if (cluster !== undefined) {
+  if (site !== undefined) {
     if ((await unknownSite(session, options)) !== undefined) {
-      throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+      throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     }
     if (service !== undefined) {
-      return { which: { $case: 'group', group: await groupOf(session, cluster, service) } };
+      return { which: { $case: 'group', group: await fetchGroup(session, site, service) } };
     }
-    return { which: { $case: 'cluster', cluster } };
+    return { which: { $case: 'cluster', cluster: site } };
   }
   if (options.all === true) return { which: { $case: 'all', all: true } };
   const { held } = await (await session.connect()).call('listHeld', { cluster: '' });

@@ -7,7 +7,7 @@ import type { MoveReport, MoveService } from '../../../proto/gen/syncer/control/
 import { callersText, moveColumns } from '../../../proto/text/move-columns.ts';
 import {
   asksText,
-  blindSpotText,
+  unseenCallersText,
   moveChecks,
   moveStates,
   moveStateText,
@@ -133,11 +133,11 @@ function printServices(session: Session, report: MoveReport): void {
   const { t, words } = session;
   const { services } = report;
   if (services.length === 0) return;
-  const hasNamesakes = new Set(services.map(({ name }) => name)).size < services.length;
+  const hasSameNames = new Set(services.map(({ name }) => name)).size < services.length;
   session.line();
   session.table(services, [
     { title: t('cli.column.service'), cell: ({ name }) => name },
-    { title: t('cli.column.app'), wide: !hasNamesakes, cell: ({ app }) => app },
+    { title: t('cli.column.app'), wide: !hasSameNames, cell: ({ app }) => app },
     { title: t('cli.column.environment'), wide: true, cell: ({ environment }) => environment },
     {
       title: t('cli.column.move-new-name'),
@@ -170,7 +170,7 @@ function printNotes(session: Session, report: MoveReport): void {
   }
   if (report.leftOut.length > 0)
     session.paragraph(t('move.left-out', { names: list(report.leftOut) }));
-  session.paragraph(blindSpotText(report, t));
+  session.paragraph(unseenCallersText(report, t));
   if (!report.recorded) session.paragraph(t('cli.say.move-unrecorded'));
 }
 

@@ -3,7 +3,7 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import { timeOfDay } from '../../../proto/status/health.ts';
 import { textOption, type CommandSpec } from '../command.ts';
-import { durationFrom, endOf } from '../duration.ts';
+import { durationFrom, fetchEndTime } from '../duration.ts';
 import type { Session } from '../session.ts';
 
 export const pauseCommand: CommandSpec = {
@@ -44,7 +44,7 @@ async function change(
   direction?: string,
 ): Promise<void> {
   const client = await session.connect();
-  const untilMs = await endOf(client, forMs);
+  const untilMs = await fetchEndTime(client, forMs);
   const { pausedAll, pausedClusters, exportPaused } = await client.call(method, {
     cluster,
     untilMs,

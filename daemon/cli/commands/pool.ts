@@ -138,7 +138,7 @@ export const expelCommand: CommandSpec = {
     const client = await session.connect();
     const removeCopies = options.removeCopies === true;
     if (canAsk(session) && options.yes !== true) {
-      if (removeCopies) printLosses(session, await copiesOf(client, site));
+      if (removeCopies) printLosses(session, await countCopies(client, site));
       if (!(await isConfirmed(session, t('cli.say.expel-ask', { site })))) return;
     }
     const outcome = await client.call('expel', { site, removeCopies });
@@ -158,7 +158,7 @@ export const expelCommand: CommandSpec = {
 };
 
 /** Returns how many copies of a site each service has, most first. */
-async function copiesOf(client: ControlClient, site: string): Promise<readonly RuleLoss[]> {
+async function countCopies(client: ControlClient, site: string): Promise<readonly RuleLoss[]> {
   const page = { offset: 0, limit: maxServices, sortBy: 'foreign', descending: true };
   const { rows } = await client.call('listServices', { page, text: '', cluster: site });
   return rows.map(({ key, foreignInstances }) => ({

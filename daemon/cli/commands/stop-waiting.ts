@@ -1,7 +1,7 @@
 // `syncer stop-waiting`: ends the wait for applications after the registry has lost instances.
 
 import type { CommandSpec } from '../command.ts';
-import { printMissing, reviewOf } from '../held-review.ts';
+import { printMissing, fetchReview } from '../held-review.ts';
 
 export const stopWaitingCommand: CommandSpec = {
   name: 'stop-waiting',
@@ -9,7 +9,7 @@ export const stopWaitingCommand: CommandSpec = {
   examples: ['syncer stop-waiting'],
   async run(session) {
     const client = await session.connect();
-    const review = session.json ? undefined : await reviewOf(session, { cluster: '', limit: 1 });
+    const review = session.json ? undefined : await fetchReview(session, { cluster: '', limit: 1 });
     if (review !== undefined) printMissing(session, review);
     const { ended } = await client.call('stopWaiting', {});
     if (session.json) session.printJson({ ended });

@@ -32,7 +32,7 @@ import { printLosses } from '../losses.ts';
 import { planUndo } from './plan-undo.ts';
 import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
-import { changesOf, errorsFrom, runningConfig, verdictOf } from '../running-config.ts';
+import { changesOf, errorsFrom, runningConfig, fetchChangeVerdict } from '../running-config.ts';
 import type { Session } from '../session.ts';
 import { warnOfUnusedParameters } from '../unused-parameters.ts';
 import { loadChecked } from '../../app/load-checked.ts';
@@ -85,7 +85,7 @@ export const setCommand: CommandSpec = {
       const entry = entries.get(key);
       return entry?.locked === true ? [lockedKeyError(key, entry.source)] : [];
     });
-    const verdict = await verdictOf(session, client, edits);
+    const verdict = await fetchChangeVerdict(session, client, edits);
     const { losses = [] } = verdict;
     const problems = locked.length > 0 ? locked : verdict.problems;
     if (problems.length > 0 || given.dryRun === true) {
@@ -151,7 +151,8 @@ export const backCommand: CommandSpec = {
       });
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
-    const validateRemotely = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
+    const validateRemotely =
+      daemon && ((edits: Edits) => fetchChangeVerdict(session, daemon.client, edits));
     if (daemon !== undefined && (session.isElsewhere || daemon.state.sharesRules)) {
       const { client, state } = daemon;
       const back = client.call('rollBackConfig', { expectedVersion: expected ?? state.version });
@@ -202,7 +203,7 @@ export async function applyConfirmed(
   if (session.isElsewhere) return outcomeOf(session, await asked);
   const outcome = await viaDaemon(client, asked, async () => {
     const { options, daemon } = await runningConfig(session, {});
-    const access = accessTo(session, options, (each) => verdictOf(session, client, each));
+    const access = accessTo(session, options, (each) => fetchChangeVerdict(session, client, each));
     await writeRules(access, daemon?.entries ?? new Map(), edits);
     return request;
   });

@@ -1,7 +1,7 @@
 // The plan of `syncer config rollback --change`.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import { reversed, undoOf } from '../../../proto/rules/undo.ts';
+import { reversed, deriveUndo } from '../../../proto/rules/undo.ts';
 import { printLosses } from '../losses.ts';
 import { printValues, warnOfMissing } from '../recorded-change.ts';
 import { printEffects } from '../rule-effects.ts';
@@ -25,7 +25,7 @@ export async function planUndo(session: Session, id: string) {
   }
   const config = await client.call('getConfig', {});
   const { identity } = await client.call('getState', {});
-  const { changes, rules, rollsBack } = undoOf(
+  const { changes, rules, rollsBack } = deriveUndo(
     change,
     config,
     node === identity?.node ? undefined : node,

@@ -8,7 +8,7 @@ import { describeOption } from '../../registry/plugin/definition.ts';
 import type { Session } from '../session.ts';
 import { wrap } from '../width.ts';
 import { keyOfNote, type Setup, type Site } from './setup.ts';
-import { exportRulesOf, importRulesOf, inactiveRulesOf } from './site-rules.ts';
+import { exportRulesOf, buildImportRules, inactiveRulesOf } from './site-rules.ts';
 
 /** Apart from the default ports, which a syncer that already runs on this machine may use. */
 const firstPort = 30_290;
@@ -24,7 +24,7 @@ export function configText(site: Site, setup: Setup, language: Language): string
   const todos = notes
     .filter(({ kind, subject }) => kind === 'todo' && subject === site.name)
     .map((note) => `TODO: ${t(keyOfNote(note), note.parameters)}`);
-  const imports = importRulesOf(site, transfers);
+  const imports = buildImportRules(site, transfers);
   const inactive = ruleLines(inactiveRulesOf(site, transfers), t).map((line) => `# ${line}`);
   const lines = [
     ...say('cli.import.comment.head'),

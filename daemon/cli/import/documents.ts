@@ -3,7 +3,7 @@
 
 import { LineCounter, parseAllDocuments } from 'yaml';
 import { SyncerError } from '../../../proto/errors.ts';
-import { asTyped, plainOf, withPlainBlanks } from '../../config/yaml-document.ts';
+import { asTyped, toPlainData, withPlainBlanks } from '../../config/yaml-document.ts';
 import { yamlCause } from '../../support/yaml-cause.ts';
 import { checkValueCount } from './size-limit.ts';
 
@@ -25,7 +25,7 @@ export function documentsIn(text: string, source: string): readonly unknown[] {
       line = lineCounter.linePos(error?.pos[0] ?? document.range[0]).line;
       if (error !== undefined) throw error;
       asTyped(document);
-      return plainOf(document.contents, document, lineCounter, source);
+      return toPlainData(document.contents, document, lineCounter, source);
     });
   } catch (thrown) {
     if (thrown instanceof SyncerError) throw thrown;

@@ -7,7 +7,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { fieldsOf, listOf, textOf, type Fields } from './documents.ts';
 import { dataOfModels, type NacosSyncData } from './nacos-sync-data.ts';
-import { bytesOf } from './size-limit.ts';
+import { readLimited } from './size-limit.ts';
 
 const timeoutMs = 30_000;
 const pageSize = 200;
@@ -28,7 +28,7 @@ export async function download(url: URL, interrupt: AbortSignal): Promise<Uint8A
       dispatcher: internetAgent({ route: 'direct-first', pipelining: 0 }),
       signal: AbortSignal.any([interrupt, AbortSignal.timeout(timeoutMs)]),
     });
-    const body = answer.body === null ? new Uint8Array() : await bytesOf(answer.body, source);
+    const body = answer.body === null ? new Uint8Array() : await readLimited(answer.body, source);
     if (!answer.ok) throw new SyncerError('import.refused', { source, status: answer.status });
     return body;
   } catch (thrown) {

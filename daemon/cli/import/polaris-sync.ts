@@ -63,7 +63,7 @@ function kindOf(end: Fields) {
   return kindsWithDriver.find((kind) => kind === typeOf(end));
 }
 
-function siteOf(end: Fields, namespace: string, builder: SetupBuilder): Site | undefined {
+function buildSite(end: Fields, namespace: string, builder: SetupBuilder): Site | undefined {
   const kind = kindOf(end);
   if (kind === undefined) return undefined;
   const common = { name: textOf(end.name), kind, addresses: listOf(end.addresses).map(textOf) };
@@ -91,7 +91,10 @@ function siteOf(end: Fields, namespace: string, builder: SetupBuilder): Site | u
 function addMatch(source: Fields, destination: Fields, match: Fields, builder: SetupBuilder): void {
   const { notes } = builder;
   const [namespace, label] = [textOf(match.namespace), textOf(match.service)];
-  const [from, to] = [siteOf(source, namespace, builder), siteOf(destination, namespace, builder)];
+  const [from, to] = [
+    buildSite(source, namespace, builder),
+    buildSite(destination, namespace, builder),
+  ];
   const subject = subjectOf(
     label,
     from?.name ?? textOf(source.name),

@@ -16,7 +16,7 @@ import { dataOfDump, dataOfModels } from './nacos-sync-data.ts';
 import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import { differs, type ImportOptions, type Setup } from './setup.ts';
-import { bytesOf, checkLineCount, maxBytes, tooLarge } from './size-limit.ts';
+import { readLimited, checkLineCount, maxBytes, tooLarge } from './size-limit.ts';
 
 /**
  * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.
@@ -55,7 +55,7 @@ export async function loadSource(
 async function readFile(file: string, interrupt: AbortSignal): Promise<Uint8Array> {
   try {
     const stream = file === '-' ? process.stdin : createReadStream(file);
-    return await bytesOf(addAbortSignal(interrupt, stream) as AsyncIterable<Buffer>, file);
+    return await readLimited(addAbortSignal(interrupt, stream) as AsyncIterable<Buffer>, file);
   } catch (thrown) {
     if (thrown instanceof SyncerError) throw thrown;
     if (interrupt.aborted) throw new SyncerError('request.cancelled');

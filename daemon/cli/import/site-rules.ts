@@ -46,7 +46,7 @@ function keyOf({ app, service }: { app?: string | undefined; service?: string | 
 }
 
 /** Empty if the copies of all offered instances keep their names. */
-export function importRulesOf(site: Site, all: readonly Transfer[]): readonly Rule[] {
+export function buildImportRules(site: Site, all: readonly Transfer[]): readonly Rule[] {
   const byOrigin = Map.groupBy(
     all.filter(({ to }) => to === site),
     ({ from }) => from.name,

@@ -13,7 +13,7 @@ export function tooLarge(source: string): SyncerError {
 }
 
 /** Returns all bytes of a stream. Stops reading at the limit, and throws `import.too-large`. */
-export async function bytesOf(
+export async function readLimited(
   stream: AsyncIterable<Uint8Array>,
   source: string,
 ): Promise<Uint8Array> {

@@ -7,13 +7,13 @@ import { rawValue, type Layer, type RawValue } from '../layers.ts';
 import { sourceName, type ConfigProblem, type Message, type ValueSource } from '../problems.ts';
 import { originalName } from '../site-name.ts';
 import { parseHostPort } from '../values.ts';
-import { defaultFile, type GoSyncerFile, type Surroundings } from './file.ts';
+import { defaultFile, type GoSyncerFile, type GoFileContext } from './file.ts';
 import { goSyncerFlags } from './keys.ts';
 import type { GoSyncerFinding, GoVersion, ReplacedSyncer } from './types.ts';
 
 type Values = Map<string, RawValue>;
 
-interface Replacement extends Surroundings {
+interface Replacement extends GoFileContext {
   /** As they were typed, the highest last. */
   readonly layers: readonly Layer[];
   readonly notices: Message[];
@@ -168,7 +168,7 @@ function* registryTlsDefaults(
 function sharedDirectoryProblems(
   { directory }: ReplacedSyncer,
   dataDir: RawValue | undefined,
-  { machine }: Surroundings,
+  { machine }: GoFileContext,
 ): readonly ConfigProblem[] {
   if (dataDir === undefined) return [];
   const own = path.resolve(machine.goSyncer?.workingDirectory ?? '', String(dataDir.value));

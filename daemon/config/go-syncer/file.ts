@@ -19,7 +19,7 @@ export interface GoSyncerFile {
   readonly notices: readonly Message[];
 }
 
-export interface Surroundings {
+export interface GoFileContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly machine: { readonly goSyncer?: GoSyncerMachine | undefined };
 }
@@ -36,13 +36,13 @@ const maxLength = 65_536;
 export function readGoSyncerFile(
   text: string,
   file: string,
-  surroundings: Surroundings,
+  context: GoFileContext,
 ): GoSyncerFile | undefined {
   if (text.length > maxLength) return undefined;
   const ours = readYaml(text, file);
   if ([...ours.values.keys()].some((key) => !sharedKeys.includes(key))) return undefined;
   const hasOldKeys = ours.problems.some(({ code }) => code === 'config.old-key');
-  if (!hasOldKeys && !isBesideItsData(ours, surroundings.machine.goSyncer)) return undefined;
+  if (!hasOldKeys && !isBesideItsData(ours, context.machine.goSyncer)) return undefined;
   const reading = readYamlText(text, file);
   if (
     !reading.ok ||
@@ -59,7 +59,7 @@ export function readGoSyncerFile(
     return undefined;
   const is13 = sections.some(isKeyOf13);
   const directory = is13 ? undefined : directoryOf(take(keys, 'dataDir')?.value);
-  const values = new Map(is13 ? valuesOf13(keys, surroundings) : valuesOf14(keys));
+  const values = new Map(is13 ? valuesOf13(keys, context) : valuesOf14(keys));
   const version = is13 ? '1.3' : '1.4';
   return {
     layer: { values, problems: [] },
@@ -142,16 +142,13 @@ function* valuesOf14(keys: Keys): Generator<readonly [string, RawValue]> {
   }
 }
 
-function* valuesOf13(
-  keys: Keys,
-  surroundings: Surroundings,
-): Generator<readonly [string, RawValue]> {
+function* valuesOf13(keys: Keys, context: GoFileContext): Generator<readonly [string, RawValue]> {
   const pool = tlsSection(keys, 'tls_config');
   if (pool !== undefined) {
     // Its server never asked for a certificate.
     yield ['tls.verify', rawValue(pool.verifies ? 'server' : 'none', pool.source)];
     for (const [name, file] of pool.files) {
-      yield [`tls.${name}`, file ?? rawValue(defaultFile('', name, surroundings), pool.source)];
+      yield [`tls.${name}`, file ?? rawValue(defaultFile('', name, context), pool.source)];
     }
   }
   const registry = tlsSection(keys, 'servicecenter.tls_config');
@@ -184,7 +181,7 @@ const defaultFiles = { ca: 'trust.cer', cert: 'server.cer', key: 'server_key.pem
 export function defaultFile(
   folder: string,
   name: keyof typeof defaultFiles,
-  { environment, machine }: Surroundings,
+  { environment, machine }: GoFileContext,
 ): string {
   const root = (environment.SSL_ROOT ?? '') === '' ? 'certs' : String(environment.SSL_ROOT);
   return path.resolve(machine.goSyncer?.workingDirectory ?? '', root, folder, defaultFiles[name]);

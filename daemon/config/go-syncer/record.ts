@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import type { GoSyncerData } from '../../store/go-syncer/data.ts';
-import { fieldsOf } from '../../store/go-syncer/fields.ts';
+import { decodeFields } from '../../store/go-syncer/fields.ts';
 import { openGoSyncerData } from '../../store/go-syncer/saved-data.ts';
 import type { Config } from '../schema.ts';
 import { rememberName } from '../site-name.ts';
@@ -48,7 +48,7 @@ export function takeOverGoSyncer(config: Config): GoSyncerData | undefined {
 export function contentsOf({ mappings, exported }: GoSyncerData, before?: Contents): Contents {
   const tenants = [
     ...mappings.map(({ domainProject }) => domainProject),
-    ...[...exported.services.values()].map((service) => fieldsOf(Buffer.from(service)).text(6)),
+    ...[...exported.services.values()].map((service) => decodeFields(Buffer.from(service)).text(6)),
   ];
   const eurekaSites = mappings
     .filter(({ serviceId, originServiceId }) => serviceId === eurekaServiceId(originServiceId))

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { changeClauses } from '../../../proto/rules/change-text.ts';
-import { undoOf } from '../../../proto/rules/undo.ts';
+import { deriveUndo } from '../../../proto/rules/undo.ts';
 import { renderSentence } from '../../../proto/status/health.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { editsOf, viewConfig } from '../../api/control/config-view.ts';
@@ -68,7 +68,7 @@ function machine() {
       request: (...edits: ConfigEdit[]) =>
         access.apply(access.view().version, edits, { requester }),
       undo: (index: number, node?: string) =>
-        undoOf(entries[index]!.change!, viewConfig(access.view()), node),
+        deriveUndo(entries[index]!.change!, viewConfig(access.view()), node),
     };
   };
   const command = (name: string, edit: ConfigEdit) => {

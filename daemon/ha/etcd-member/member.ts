@@ -97,7 +97,7 @@ export async function startEtcdMember(
     logStart = boundLog(logFile);
     const run = spawnEtcd(
       settings.program(),
-      [...argumentsOf(settings, cluster, clientUrl), ...(settings.tlsFlags?.() ?? [])],
+      [...buildArguments(settings, cluster, clientUrl), ...(settings.tlsFlags?.() ?? [])],
       { log: logFile, pid: path.join(settings.directory, 'etcd.pid') },
     );
     running = run;
@@ -162,7 +162,7 @@ export async function startEtcdMember(
   };
 }
 
-function argumentsOf(
+function buildArguments(
   settings: EtcdMemberSettings,
   {
     initialCluster,

@@ -21,7 +21,7 @@ import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
 import { restartSoon, type GuideParts } from './parts.ts';
-import { callMachine, createProbe, machinesOf } from './probe.ts';
+import { callMachine, createProbe, findMachines } from './probe.ts';
 import { ruleSettingsOf, siteSettingsOf, withRulesInForce } from './site-settings.ts';
 
 export interface ReplicaGuide {
@@ -92,12 +92,12 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   const isStranded = (): boolean =>
     parts.cluster?.view().etcd.state === 'forming' &&
     parts.coordinator.preferredHost === undefined &&
-    machinesOf(parts).length === 0 &&
+    findMachines(parts).length === 0 &&
     closedPool?.neighbours.some(({ site }) => site === config.clusterName) !== true;
 
   const setup = async (): Promise<ReplicaSetup> => {
     const facts = {
-      machines: machinesOf(parts),
+      machines: findMachines(parts),
       openInvitations: closedPool?.inviter.replicaInvitations.open ?? [],
       checks: [],
       failure: modeSwitch.failure,
@@ -144,7 +144,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   /** A waiting machine leads as soon as this syncer has left the pool, at the switch as at any other stop. */
   const stop = async (): Promise<void> => {
     watch?.cancel();
-    const machines = isSingle ? machinesOf(parts) : [];
+    const machines = isSingle ? findMachines(parts) : [];
     if (machines.length === 0) return;
     const waiting = machines.filter(({ state }) => state === 'arrived');
     for (const outcome of await Promise.allSettled(waiting.map(handOver))) {
@@ -157,7 +157,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
     setup,
 
     async invite(request) {
-      const missing = newMachines - machinesOf(parts).length;
+      const missing = newMachines - findMachines(parts).length;
       if (missing <= 0) throw new SyncerError('replicas.complete', { site: config.clusterName });
       if (obstacle() === 'open' && closedPool !== undefined) {
         throw new SyncerError('pool.others-are-open', { sites: poolAdmin.view().waiting.join() });
@@ -206,7 +206,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
     },
 
     async cancel() {
-      const machines = machinesOf(parts);
+      const machines = findMachines(parts);
       if (isSwitching) throw new SyncerError('replicas.switched');
       if (!isSingle) {
         const isStuck = isStranded();

@@ -24,7 +24,7 @@ const changeTimeoutMs = 20_000;
 const attempts = 3;
 
 /** Returns the other machines of this site: those in the pool, and those that have used an invitation. */
-export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts): NewMachine[] {
+export function findMachines({ config, closedPool, gossip, syncers }: GuideParts): NewMachine[] {
   const members = syncers().filter(({ name }) => name !== gossip.node);
   const present = members.filter((one) => one.status !== 'left').map(({ name }) => name);
   // After the switch, `syncer replicas forget` decides who is gone.
@@ -92,7 +92,7 @@ export function createProbe(parts: GuideParts): () => Promise<SwitchFacts> {
       sites: importedSites(parts),
     };
     const ask = (etcdPort: number): Promise<MachineFacts[]> =>
-      Promise.all(machinesOf(parts).map((machine) => askMachine(parts, machine, etcdPort)));
+      Promise.all(findMachines(parts).map((machine) => askMachine(parts, machine, etcdPort)));
     if (config.cluster.etcd.length > 0) return { ...own, etcd: undefined, machines: await ask(0) };
 
     const { port, etcdBinary } = config.cluster;

@@ -85,8 +85,8 @@ export class ModeSwitch {
     let completeMs = startedMs;
     const timer = every(clock, pollIntervalMs, () => {
       const nowMs = clock.monotonicMs();
-      const { leader, trouble, etcd, replicas = [] } = view() ?? {};
-      if (leader !== undefined && trouble === undefined && etcd?.state === 'answering') {
+      const { leader, problem, etcd, replicas = [] } = view() ?? {};
+      if (leader !== undefined && problem === undefined && etcd?.state === 'answering') {
         timer.cancel();
         this.forget();
         logger.info({ leader: leader.node }, 'the switch to cluster mode is complete');

@@ -6,13 +6,13 @@ import { silentLogger } from '../../support/logger.ts';
 import type { PoolEvent, PoolMember } from '../gossip/pool.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { Directory, type DirectoryOptions } from './directory.ts';
-import type { ImportPath, LinksStatus } from './types.ts';
+import type { ImportPath, RoutingStatus } from './types.ts';
 
 export interface Sources extends Partial<DirectoryOptions> {
   readonly members?: () => readonly PoolMember[];
   /** The sites of a closed pool. */
   readonly admitted?: readonly string[] | undefined;
-  readonly links?: LinksStatus | undefined;
+  readonly links?: RoutingStatus | undefined;
   readonly imports?: readonly (ImportPath & { readonly cluster: string })[] | undefined;
 }
 

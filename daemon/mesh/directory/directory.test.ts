@@ -3,8 +3,15 @@ import type { PoolMember } from '../gossip/pool.ts';
 import { directoryWith } from './directory.fixture.ts';
 import { withDialsOut, writeTags } from './tags.ts';
 
-const member = (cluster: string, address: string): PoolMember => {
-  const tags = writeTags({ cluster, rpcPort: 1, tls: false, clusterPort: 0, api: 1, registry: '' });
+const member = (site: string, address: string): PoolMember => {
+  const tags = writeTags({
+    cluster: site,
+    rpcPort: 1,
+    tls: false,
+    clusterPort: 0,
+    api: 1,
+    registry: '',
+  });
   return { name: address, address, tags } as PoolMember;
 };
 

@@ -18,7 +18,7 @@ import { Successors } from './successors.ts';
 import type {
   Admission,
   ImportPath,
-  LinksStatus,
+  RoutingStatus,
   Member,
   Routes,
   SiteEntry,
@@ -61,7 +61,7 @@ export class Directory {
   readonly #admissionChanges = new Emitter();
   readonly onAdmissions = this.#admissionChanges.on;
   #gossiped: () => readonly PoolMember[] = () => [];
-  #links: LinksStatus | undefined;
+  #links: RoutingStatus | undefined;
   /** Asked for every endpoint that might be probed, so it is kept until a member changes. */
   #hosts: ReadonlyMap<string, readonly string[]> | undefined;
 
@@ -205,12 +205,12 @@ export class Directory {
   }
 
   /** Takes a running member that has our name. */
-  reportNamesake(member: MemberRecord): void {
+  reportNameConflict(member: MemberRecord): void {
     const other = asPoolMember({ member, status: 'alive', sinceMs: this.#options.clock.nowMs() });
-    this.#events.emit({ type: 'namesake', other });
+    this.#events.emit({ type: 'name-conflict', other });
   }
 
-  reportLinks(links: LinksStatus): void {
+  reportLinks(links: RoutingStatus): void {
     this.#links = links;
     // Whether we dial out is a part of our own entry.
     this.#announce(this.node);
@@ -248,7 +248,7 @@ export class Directory {
   }
 
   #receive(event: PoolEvent): void {
-    if (event.type === 'namesake') this.#events.emit(event);
+    if (event.type === 'name-conflict') this.#events.emit(event);
     if (!('member' in event)) return;
     const { name } = event.member;
     if (event.type === 'member-reaped' && this.#linked.get(name)?.status !== 'alive') {

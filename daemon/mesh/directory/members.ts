@@ -6,7 +6,7 @@ import { runIdTag, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
 import { readTags, withDialsOut } from './tags.ts';
 import type { Member } from './types.ts';
 
-export type MemberEvent = Extract<PoolEvent, { member: unknown } | { type: 'namesake' }>;
+export type MemberEvent = Extract<PoolEvent, { member: unknown } | { type: 'name-conflict' }>;
 
 /** A member that is or was announced over a link. */
 export interface LinkedMember {

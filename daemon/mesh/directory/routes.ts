@@ -1,11 +1,11 @@
 // Which way leads to a site, from its syncers, the links and its stream.
 
-import type { ImportPath, LinksStatus, Routes, SiteRoute, Syncer } from './types.ts';
+import type { ImportPath, RoutingStatus, Routes, SiteRoute, Syncer } from './types.ts';
 
 export const noRoutes: Routes = { dialsOut: undefined, uplink: undefined, sites: new Map() };
 
 /** Returns the function that describes the route from the site `own` to another one. */
-export function routesFrom(own: string, links: LinksStatus | undefined) {
+export function routesFrom(own: string, links: RoutingStatus | undefined) {
   const open = Map.groupBy(links?.links ?? [], ({ site }) => site);
   const failures = Map.groupBy(links?.failures ?? [], ({ site }) => site);
   return (site: string, syncers: readonly Syncer[], stream: ImportPath | undefined): SiteRoute => {

@@ -22,7 +22,7 @@ const keys = {
   etcdTls: 'syncer-etcd-tls',
   /** The version of the syncer. */
   version: 'syncer-version',
-  /** Its claim to the cluster name (claim.ts). */
+  /** Its claim to the site name (claim.ts). */
   claim: 'syncer-claim',
   /** `host:port` at which other sites reach its RPC port, if that is not its own address (`rpc.advertise`). */
   rpcAddress: 'syncer-rpc-address',
@@ -34,7 +34,7 @@ const keys = {
   dialsOut: 'syncer-dials-out',
 } as const;
 
-/** `duplicate`: it has given way to another syncer with its cluster name, and nobody may follow it. */
+/** `duplicate`: it has given way to another syncer with its site name, and nobody may follow it. */
 export type ClaimTag = 'duplicate' | { readonly rank: number; readonly startedMs: number };
 
 /** What a syncer publishes about itself in the pool. */
@@ -69,7 +69,7 @@ export interface SyncerTags {
   readonly runId?: string;
 }
 
-/** Returns the tags of a member, ≤ 512 bytes encoded for any sane cluster name. */
+/** Returns the tags of a member, ≤ 512 bytes encoded for any sane site name. */
 export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
   return {
     [keys.cluster]: tags.cluster,
@@ -92,15 +92,15 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
 /** Reads the tags of a member; `undefined` if it is not a syncer but a plain serf agent. */
 export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefined {
   const { tags } = member;
-  const cluster = tags[keys.cluster];
+  const site = tags[keys.cluster];
   const rpcPort = portOf(tags[keys.rpcPort]);
-  if (cluster === undefined || cluster === '' || rpcPort === 0) return undefined;
+  if (site === undefined || site === '' || rpcPort === 0) return undefined;
   const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
   const [rpcAddress] =
     /^(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}$/i.exec(tags[keys.rpcAddress] ?? '') ?? [];
   const awayForMs = Math.min(Number(tags[keys.awayFor]), longestAbsenceMs);
   return {
-    cluster,
+    cluster: site,
     rpcPort,
     tls: tags[keys.tls] === 'true',
     clusterPort: portOf(tags[keys.clusterPort]),
@@ -118,9 +118,9 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
   };
 }
 
-/** Returns whether a member has this cluster name, without the cost of reading all its tags. */
-export function hasCluster({ tags }: Pick<PoolMember, 'tags'>, cluster: string): boolean {
-  return tags[keys.cluster] === cluster;
+/** Returns whether a member has this site name, without the cost of reading all its tags. */
+export function belongsToSite({ tags }: Pick<PoolMember, 'tags'>, site: string): boolean {
+  return tags[keys.cluster] === site;
 }
 
 export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {

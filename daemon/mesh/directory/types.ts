@@ -65,7 +65,7 @@ export interface SiteRoute {
 /** How the export of a site comes here. */
 export type ImportPath = Pick<StreamStatus, 'relay' | 'via' | 'isTunnelled'>;
 
-export interface LinksStatus {
+export interface RoutingStatus {
   /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
   readonly dialsOut: boolean;
   readonly refusesRelay?: boolean;

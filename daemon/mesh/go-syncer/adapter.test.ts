@@ -169,7 +169,7 @@ describe('announcements', () => {
   it('that no pull follows are reported', async () => {
     const { adapter, answer, pull } = await connected();
     for (let round = 0; round < 3; round++) await answer(answerWith('a'));
-    expect(adapter.sites()).toMatchObject([{ trouble: 'not-pulling' }]);
+    expect(adapter.sites()).toMatchObject([{ problem: 'not-pulling' }]);
     await pull();
     expect(adapter.streams().map(({ state }) => state)).toEqual(['connected', 'connected']);
   });

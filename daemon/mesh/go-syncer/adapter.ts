@@ -7,7 +7,7 @@ import type { ImportSink } from '../../model/records.ts';
 import { every, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { GossipPool } from '../gossip/pool.ts';
-import type { PeerCluster } from '../membership/peers.ts';
+import type { PeerSite } from '../membership/peers.ts';
 import { readTags } from '../directory/tags.ts';
 import type { StreamStatus } from '../replication/stream-status.ts';
 import { Announcer } from './announcer.ts';
@@ -16,7 +16,7 @@ import { inheritedIds, type InheritedIds, type StoredExport } from './inherited.
 import { announceEveryMs } from './limits.ts';
 import { Responder, type ResponderOptions } from './responder.ts';
 import type { Caller, GoClient, Reply } from './rpc.ts';
-import { exportLinkOf, goSiteOf, pullExpectedMs } from './site-status.ts';
+import { exportStreamOf, goSiteOf, pullExpectedMs } from './site-status.ts';
 
 const discoveredEvent = 'discovered';
 /** How often importers confirm to the engine that gossip hears their site. */
@@ -27,8 +27,8 @@ type Pool = Pick<GossipPool, 'members' | 'onEvent' | 'sendEvent'>;
 export interface GoAdapterOptions extends Omit<ResponderOptions, 'sites' | 'inherited'> {
   /** Of the Go syncer that this syncer has replaced. */
   readonly storedExport: StoredExport | undefined;
-  sinkFor(cluster: string): ImportSink;
-  connect(cluster: string, address: string, tls: boolean): GoClient;
+  sinkFor(site: string): ImportSink;
+  connect(site: string, address: string, tls: boolean): GoClient;
   /** False in a closed pool, and at a compatibility level without the exchange. */
   isOffered(): boolean;
   isLeader(): boolean;
@@ -67,12 +67,12 @@ export class GoAdapter {
   }
 
   /** Takes all sites of Go syncers. A site that is no longer among them has a syncer of ours now. */
-  follow(sites: readonly PeerCluster[]): void {
+  follow(sites: readonly PeerSite[]): void {
     const isOffered = this.#options.isOffered();
     const offered = isOffered ? sites : [];
-    for (const cluster of this.#importers.keys()) {
-      if (offered.some((site) => site.cluster === cluster)) continue;
-      this.#remove(cluster, isOffered ? undefined : 'a closed pool has no Go syncers');
+    for (const siteName of this.#importers.keys()) {
+      if (offered.some((site) => site.cluster === siteName)) continue;
+      this.#remove(siteName, isOffered ? undefined : 'a closed pool has no Go syncers');
     }
     const members = offered.length === 0 ? [] : (this.#pool?.members() ?? []);
     const { cluster: own } = this.#options;
@@ -108,14 +108,14 @@ export class GoAdapter {
 
   streams(): readonly StreamStatus[] {
     return [...this.#importers.values()].flatMap((importer) => [
-      importer.link,
-      exportLinkOf(importer, this.#siteOf(importer)),
+      importer.status,
+      exportStreamOf(importer, this.#siteOf(importer)),
     ]);
   }
 
   stop(): void {
     this.#stopListening?.();
-    for (const cluster of this.#importers.keys()) this.#remove(cluster);
+    for (const site of this.#importers.keys()) this.#remove(site);
     this.#rest();
   }
 
@@ -137,7 +137,7 @@ export class GoAdapter {
     });
   }
 
-  #add(site: PeerCluster): void {
+  #add(site: PeerSite): void {
     const options = this.#options;
     const { cluster } = site;
     const importer = new GoImporter(site, {
@@ -150,10 +150,10 @@ export class GoAdapter {
     this.#importers.set(cluster, importer);
   }
 
-  #remove(cluster: string, reason?: string): void {
-    this.#importers.get(cluster)?.stop(reason);
-    this.#importers.delete(cluster);
-    this.#responder.forget(cluster);
+  #remove(site: string, reason?: string): void {
+    this.#importers.get(site)?.stop(reason);
+    this.#importers.delete(site);
+    this.#responder.forget(site);
   }
 
   #run(): { readonly announcer: Announcer; readonly timer: Timer } {

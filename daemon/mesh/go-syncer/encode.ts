@@ -50,7 +50,11 @@ const up = 1;
 const down = 2;
 
 /** Like a Go syncer, it lists only instances that are up, and only their services. */
-export function answerOf(records: readonly ExportRecord[], format: Format, origin: Origin): Answer {
+export function buildAnswer(
+  records: readonly ExportRecord[],
+  format: Format,
+  origin: Origin,
+): Answer {
   const services = new Map(
     records
       .filter(({ kind }) => kind === 'service')

@@ -11,7 +11,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { nullStore, OfferingLog } from '../../sync/export/offers.ts';
 import { PeerState } from '../../sync/peers/peer-state.ts';
 import type { PoolEvent } from '../gossip/pool.ts';
-import type { PeerCluster } from '../membership/peers.ts';
+import type { PeerSite } from '../membership/peers.ts';
 import { GoAdapter, type GoAdapterOptions } from './adapter.ts';
 import { nativesIn } from './decode.ts';
 import type { Dialect } from './dialect.ts';
@@ -27,13 +27,9 @@ export function recorded(dialect: Dialect): SyncData {
 /** The service `orders` of the recordings, and its instance. */
 export const orders = nativesIn(recorded('1.4'))[1] ?? assert.fail('the recording lacks orders');
 
-export function goSite(
-  cluster: string,
-  host: string,
-  more: Partial<PeerCluster> = {},
-): PeerCluster {
+export function goSite(site: string, host: string, more: Partial<PeerSite> = {}): PeerSite {
   const fixed = { registry: '', tls: false, presence: 'live', replicates: false } as const;
-  return { cluster, addresses: [`${host}:30191`], ...fixed, ...more };
+  return { cluster: site, addresses: [`${host}:30191`], ...fixed, ...more };
 }
 
 export function playedPool(more: Partial<GoAdapterOptions> = {}) {

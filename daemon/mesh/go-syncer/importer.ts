@@ -6,7 +6,7 @@ import type { ImportSink, StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { PeerCluster } from '../membership/peers.ts';
+import type { PeerSite } from '../membership/peers.ts';
 import type { StreamStatus } from '../replication/stream-status.ts';
 import { newFigures } from '../replication/stream-figures.ts';
 import { AnswerFeed } from './answer-feed.ts';
@@ -43,7 +43,7 @@ export class GoImporter {
   readonly #options: ImporterOptions;
   readonly #feed: AnswerFeed;
   readonly #figures = newFigures();
-  #site: PeerCluster;
+  #site: PeerSite;
   #state: StreamState = 'connecting';
   #reason = '';
   #sinceMs: number;
@@ -54,16 +54,16 @@ export class GoImporter {
   #isPulling = false;
   #isStopped = false;
 
-  constructor(site: PeerCluster, options: ImporterOptions) {
+  constructor(site: PeerSite, options: ImporterOptions) {
     this.#options = options;
     this.#feed = new AnswerFeed(options.sink, options.clock);
     this.#site = { ...site, presence: 'silent' };
     this.#sinceMs = options.clock.nowMs();
-    options.sink.link('connecting', '');
+    options.sink.setStreamState('connecting', '');
     this.update(site);
   }
 
-  get site(): PeerCluster {
+  get site(): PeerSite {
     return this.#site;
   }
   /** Since when gossip has heard the site, monotonic. */
@@ -71,7 +71,7 @@ export class GoImporter {
     return this.#liveSinceMs;
   }
 
-  get link(): StreamStatus {
+  get status(): StreamStatus {
     return {
       ...this.#figures,
       direction: 'import',
@@ -87,7 +87,7 @@ export class GoImporter {
   }
 
   /** Takes what gossip says about the site. */
-  update(site: PeerCluster): void {
+  update(site: PeerSite): void {
     const wasLive = this.#site.presence === 'live';
     this.#site = site;
     if (site.presence === 'left') this.#set('left', 'its Go syncer has stopped');
@@ -180,7 +180,7 @@ export class GoImporter {
     if (state === 'silent' || state === 'left') this.#feed.restart();
     this.#state = state;
     this.#reason = reason;
-    sink.link(state, reason);
+    sink.setStreamState(state, reason);
     this.#options.onChange();
   }
 }

@@ -152,7 +152,7 @@ describe('no answer is given', () => {
     expect(adapter.sites()[0]?.answerBytes).toBeGreaterThan(0.95 * maxAnswerBytes);
     grow('e');
     expect(await pull()).toMatch(/larger than/);
-    expect(adapter.sites()).toMatchObject([{ trouble: 'too-large' }]);
+    expect(adapter.sites()).toMatchObject([{ problem: 'too-large' }]);
   });
 
   it('in a closed pool, or to version 2.0', async () => {
@@ -183,8 +183,8 @@ describe('with a service that is offered to one site', () => {
   it('two sites at one address get nothing, and the status says so', async () => {
     const { pull, adapter } = limited('192.0.2.1');
     expect(await pull()).toMatch(/rules differ/);
-    const trouble = { trouble: 'ambiguous', callerHost: '192.0.2.1' };
-    expect(adapter.sites()).toMatchObject([trouble, trouble]);
+    const problem = { problem: 'ambiguous', callerHost: '192.0.2.1' };
+    expect(adapter.sites()).toMatchObject([problem, problem]);
   });
 
   it('everybody gets the rest if that site has no Go syncer', async () => {

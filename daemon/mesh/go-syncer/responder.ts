@@ -9,7 +9,7 @@ import type { Clock } from '../../support/clock.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
 import { CompleteExport } from './complete-export.ts';
 import { dialectOfAgent, type Format } from './dialect.ts';
-import { answerOf, type Answer, type Origin } from './encode.ts';
+import { buildAnswer, type Answer, type Origin } from './encode.ts';
 import type { GoImporter } from './importer.ts';
 import type { Caller, Reply } from './rpc.ts';
 
@@ -59,14 +59,14 @@ export class Responder {
     this.#options = options;
   }
 
-  lastPull(cluster: string): LastPull | undefined {
-    return this.#pulls.get(cluster);
+  lastPull(site: string): LastPull | undefined {
+    return this.#pulls.get(site);
   }
 
   /** Forgets a site that no longer has a Go syncer. */
-  forget(cluster: string): void {
-    this.#exports.delete(cluster);
-    this.#pulls.delete(cluster);
+  forget(site: string): void {
+    this.#exports.delete(site);
+    this.#pulls.delete(site);
     this.#answers.clear();
   }
 
@@ -108,11 +108,10 @@ export class Responder {
     return bytes;
   }
 
-  #exportFor(cluster: string): CompleteExport {
+  #exportFor(site: string): CompleteExport {
     const { source } = this.#options;
-    const offer =
-      this.#exports.get(cluster) ?? new CompleteExport(source.offerFor?.(cluster) ?? source);
-    this.#exports.set(cluster, offer);
+    const offer = this.#exports.get(site) ?? new CompleteExport(source.offerFor?.(site) ?? source);
+    this.#exports.set(site, offer);
     return offer;
   }
 
@@ -120,7 +119,7 @@ export class Responder {
     const key = `${format.dialect} ${format.plugin}`;
     let answer = this.#answers.get(key);
     if (answer?.checksum !== checksum) {
-      answer = { ...answerOf(records, format, this.#options), checksum };
+      answer = { ...buildAnswer(records, format, this.#options), checksum };
       this.#answers.set(key, answer);
     }
     return answer;

@@ -10,7 +10,7 @@ import { announceEveryMs } from './limits.ts';
 import type { LastPull } from './responder.ts';
 
 /**
- * Returns after how long a missing pull means trouble. A Go syncer asks one of our `syncers` by chance, so with several
+ * Returns after how long a missing pull is a problem. A Go syncer asks one of our `syncers` by chance, so with several
  * it takes many announcements until each was asked.
  */
 export function pullExpectedMs(syncers: number): number {
@@ -28,13 +28,13 @@ export function goSiteOf(
   return {
     cluster: importer.site.cluster,
     version: importer.isVersion2 === true ? '2.0' : importer.format?.dialect,
-    trouble: isLate ? 'not-pulling' : pull?.refusal,
+    problem: isLate ? 'not-pulling' : pull?.refusal,
     callerHost: pull?.host ?? '',
     answerBytes: pull?.size,
   };
 }
 
-const reasons: Readonly<Record<NonNullable<GoSite['trouble']>, string>> = {
+const reasons: Readonly<Record<NonNullable<GoSite['problem']>, string>> = {
   'not-pulling': 'its Go syncer does not pull from here',
   ambiguous: 'its address does not tell which export rules apply',
   'too-large': 'the export is too large for a Go syncer',
@@ -42,19 +42,19 @@ const reasons: Readonly<Record<NonNullable<GoSite['trouble']>, string>> = {
 };
 
 /** A Go syncer reports nothing about its copies, so the link has no figures. */
-export function exportLinkOf(importer: GoImporter, site: GoSite): StreamStatus {
+export function exportStreamOf(importer: GoImporter, site: GoSite): StreamStatus {
   const { presence } = importer.site;
-  const { trouble, answerBytes } = site;
+  const { problem, answerBytes } = site;
   const isWaiting =
-    trouble === 'incomplete' || (trouble === undefined && answerBytes === undefined);
-  const whileLive: StreamState = isWaiting ? 'connecting' : trouble ? 'silent' : 'connected';
+    problem === 'incomplete' || (problem === undefined && answerBytes === undefined);
+  const whileLive: StreamState = isWaiting ? 'connecting' : problem ? 'silent' : 'connected';
   return {
-    ...importer.link,
+    ...importer.status,
     ...newFigures(),
     direction: 'export',
     registryKind: '',
     address: site.callerHost,
     state: presence === 'live' ? whileLive : presence,
-    reason: trouble === undefined || presence !== 'live' ? '' : reasons[trouble],
+    reason: problem === undefined || presence !== 'live' ? '' : reasons[problem],
   };
 }

@@ -149,7 +149,7 @@ export type PoolEvent =
    */
   | { readonly type: 'problem'; readonly problem: PoolProblem }
   /** A member at another address has our name, or had it before it crashed. `members()` does not list it. */
-  | { readonly type: 'namesake'; readonly other: PoolMember }
+  | { readonly type: 'name-conflict'; readonly other: PoolMember }
   /** Another member with our name won the vote, so this one has shut down. */
   | { readonly type: 'evicted'; readonly detail: string };
 

@@ -8,7 +8,7 @@ import type { Hop } from '../transport/types.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { isGenuineMember } from './member-record.ts';
 import { unknownService, type MemberLink, type MemberRoute, type Network } from './network.ts';
-import { asAnnounced, asTunnelRoute, failureOf } from './tunnel-services.ts';
+import { asAnnounced, asTunnelRoute, awaitFailure } from './tunnel-services.ts';
 import type { TunnelStream } from './tunnels.ts';
 
 export class Hops {
@@ -51,7 +51,7 @@ export class Hops {
   async askToDial(member: string): Promise<boolean> {
     const route = this.#network.routes.best.get(member);
     if (route === undefined) throw new Error('the link has ended');
-    const failure = await failureOf(this.#network.openTunnel(route, 'dial'), handshakeTimeoutMs);
+    const failure = await awaitFailure(this.#network.openTunnel(route, 'dial'), handshakeTimeoutMs);
     if (failure?.endsWith(unknownService) === false) throw new Error(failure);
     return failure === undefined;
   }

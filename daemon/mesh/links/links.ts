@@ -10,7 +10,7 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Directory } from '../directory/directory.ts';
 import { readTags, rpcAddressOf, withAbsence } from '../directory/tags.ts';
-import type { LinksStatus } from '../directory/types.ts';
+import type { RoutingStatus } from '../directory/types.ts';
 import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
 import { withHandshakeTimeout } from '../transport/tls-client.ts';
 import { NotAMemberError, type Transport } from '../transport/transport.ts';
@@ -28,7 +28,7 @@ import { LinkDialer } from './link-dialer.ts';
 import { signMember } from './member-record.ts';
 import { Network, type MemberRoute } from './network.ts';
 import { shareStatements } from './statements.ts';
-import { statusOf } from './status.ts';
+import { buildRoutingStatus } from './status.ts';
 import { chooseTargets, findSpareLink, isWorthLinking } from './targets.ts';
 import { answersPing, asAnnounced, asTunnelRoute, serveTunnel } from './tunnel-services.ts';
 
@@ -147,8 +147,8 @@ export class Links {
     this.#schedule();
   }
 
-  status(): LinksStatus {
-    return statusOf(this.#network, this.#dialer.failures);
+  status(): RoutingStatus {
+    return buildRoutingStatus(this.#network, this.#dialer.failures);
   }
 
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
@@ -192,9 +192,9 @@ export class Links {
     const { directory } = this.#options;
     if (member.node !== directory.node) directory.reportMember(member, route !== undefined);
     else if (route !== undefined && this.#isApart(route)) {
-      // Unless it answers, it is this syncer before a crash. Gossip finds the namesakes that can be dialled.
+      // Unless it answers, it is this syncer before a crash. Gossip finds the others of its name that can be dialled.
       void answersPing(this.#network, route, pingTimeoutMs).then((answers) => {
-        if (answers) directory.reportNamesake(member);
+        if (answers) directory.reportNameConflict(member);
       });
     }
   }

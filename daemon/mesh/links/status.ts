@@ -1,12 +1,12 @@
 // What the links of this syncer show about who can connect to whom, for the directory.
 
-import type { DialFailure, LinksStatus } from '../directory/types.ts';
+import type { DialFailure, RoutingStatus } from '../directory/types.ts';
 import type { Network } from './network.ts';
 
-export function statusOf(
+export function buildRoutingStatus(
   { self, links, routes }: Pick<Network, 'self' | 'links' | 'routes'>,
   failures: readonly DialFailure[],
-): LinksStatus {
+): RoutingStatus {
   const others = [...routes.best.values()].filter(({ member }) => member.site !== self.site);
   const sites = [...Map.groupBy(others, ({ member }) => member.site)].map(([site, all]) => {
     const [shortest = []] = all.map(({ relays }) => relays).sort((a, b) => a.length - b.length);

@@ -4,7 +4,7 @@ import type { Endpoint } from '../transport/types.ts';
 import type { MemberLink, Network } from './network.ts';
 import type { WantedTarget } from './link-dialer.ts';
 
-export interface Surroundings {
+export interface DialContext {
   /** The sites of the pool. All members list them in nearly the same order, the founder first, and so meet at one relay. */
   readonly sites: readonly string[];
   /** The only sites to dial, if any. */
@@ -18,7 +18,7 @@ export interface Surroundings {
 /** Returns the members without a route, the one to dial first at the top. */
 export function chooseTargets(
   { self, links, routes }: Pick<Network, 'self' | 'links' | 'routes'>,
-  { sites, pinned, stored, alive }: Surroundings,
+  { sites, pinned, stored, alive }: DialContext,
 ): readonly WantedTarget[] {
   const routed = [...routes.best.values()].flatMap(({ member, link }) =>
     link.isOpen ? member : [],

@@ -34,11 +34,11 @@ export async function answersPing(
   route: MemberRoute,
   timeoutMs: number,
 ): Promise<boolean> {
-  return (await failureOf(network.openTunnel(route, 'ping'), timeoutMs)) === undefined;
+  return (await awaitFailure(network.openTunnel(route, 'ping'), timeoutMs)) === undefined;
 }
 
 /** Waits for the end of a tunnel that carries no data. Returns `undefined` if the member at its end has served it. */
-export async function failureOf(
+export async function awaitFailure(
   stream: TunnelStream,
   timeoutMs: number,
 ): Promise<string | undefined> {

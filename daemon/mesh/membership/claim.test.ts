@@ -85,7 +85,7 @@ describe('a syncer becomes a duplicate', () => {
 
   it('if the original has the same node name', async () => {
     const { world, claim, pass, emit } = syncer({ others: [], sample: test });
-    emit({ type: 'namesake', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
+    emit({ type: 'name-conflict', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
     await pass(2);
     expect([world.isDuplicate, claim.tag]).toEqual([true, 'duplicate']);
   });
@@ -154,7 +154,7 @@ describe('a syncer represents its site', () => {
 
   it('if its registry changes long after a member with its node name had the same one', async () => {
     const { world, pass, emit } = syncer({ others: [], sample: real });
-    emit({ type: 'namesake', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
+    emit({ type: 'name-conflict', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
     await pass(5);
     world.sample = test;
     await pass(60);

@@ -3,11 +3,11 @@
 // also holds at sites that restart, or that never saw both machines.
 
 import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
-import { hashesIn, likenessOf } from '../../model/registry-sample.ts';
+import { hashesIn, compareSamples } from '../../model/registry-sample.ts';
 import { hostPort } from '../../support/address.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { hasCluster, readTags, type ClaimTag, type SyncerTags } from '../directory/tags.ts';
+import { belongsToSite, readTags, type ClaimTag, type SyncerTags } from '../directory/tags.ts';
 
 /** What the data directory remembers (claim-file.ts). Writes may throw. */
 export interface ClaimStore {
@@ -72,7 +72,7 @@ export class Claim {
   readonly #startedMs: number;
   readonly #rivals = new Map<string, Rival>();
   /** Members with our node name. The pool lists only one member per name. */
-  readonly #namesakes = new Map<string, PoolMember>();
+  readonly #nameConflicts = new Map<string, PoolMember>();
   #pool: ClaimPool | undefined;
   #hasMoved = true;
   #isDuplicate: boolean;
@@ -100,10 +100,10 @@ export class Claim {
     if (this.#isDuplicate) return false;
     this.#findRivals();
     return [...this.#rivals.values()].every((rival) => {
-      const likeness = this.#likeness(rival);
+      const similarity = this.#similarity(rival);
       // A replica passes on the export of its leader, also while its own registry does not answer.
       const isUnread = this.#isSingle && this.#options.registrySample() === '';
-      return rival.seen.wasSame || (likeness !== 'other' && !isUnread);
+      return rival.seen.wasSame || (similarity !== 'other' && !isUnread);
     });
   }
 
@@ -123,11 +123,12 @@ export class Claim {
       changed();
     };
     this.#stopListening = pool.onEvent((event: PoolEvent) => {
-      if (event.type === 'namesake') this.#namesakes.set(describeMember(event.other), event.other);
+      if (event.type === 'name-conflict')
+        this.#nameConflicts.set(describeMember(event.other), event.other);
       const member = event.type === 'member-joined' ? event.member : undefined;
       const isOurSite =
         member !== undefined && readTags(member)?.cluster === this.#options.own.cluster;
-      if (event.type === 'namesake' || isOurSite) this.#findRivals();
+      if (event.type === 'name-conflict' || isOurSite) this.#findRivals();
     });
     this.#timer = every(clock, checkIntervalMs, check);
     check();
@@ -160,10 +161,10 @@ export class Claim {
         return;
       }
       // A rival that has gone is judged once, as soon as our registry can be compared with its last sample. So is a
-      // namesake, whose tags are not kept up to date.
+      // member with our name, whose tags are not kept up to date.
       if (this.#options.registrySample() === '') continue;
       if (!isListed) this.#rivals.delete(key);
-      if (rival.seen.differsSinceMs === undefined) this.#namesakes.delete(key);
+      if (rival.seen.differsSinceMs === undefined) this.#nameConflicts.delete(key);
     }
     this.#establish(pool);
   }
@@ -194,8 +195,8 @@ export class Claim {
     if (pool === undefined) return [];
     const others = pool
       .members()
-      .filter((member) => member.name !== pool.node && hasCluster(member, own.cluster));
-    return [...others, ...this.#namesakes.values()].flatMap((member) => {
+      .filter((member) => member.name !== pool.node && belongsToSite(member, own.cluster));
+    return [...others, ...this.#nameConflicts.values()].flatMap((member) => {
       const tags = readTags(member);
       const isOurSite = tags?.cluster === own.cluster && tags.api > 0 && isAlive(member);
       return isOurSite && outranks(tags.claim, this.tag) ? [{ member, tags }] : [];
@@ -227,8 +228,8 @@ export class Claim {
     }
     const take = (answered: boolean): void => {
       if (answered) seen.answeredMs = clock.monotonicMs();
-      // No event reports that a namesake has failed.
-      else this.#namesakes.delete(describeMember(member));
+      // No event reports that a member with our name has failed.
+      else this.#nameConflicts.delete(describeMember(member));
     };
     const address = { host: member.address, port: member.port };
     this.#pool?.ping(member.name, address, pingTimeoutMs).then(
@@ -238,26 +239,27 @@ export class Claim {
   }
 
   /** The contents of two registries count more than their addresses. */
-  #likeness({ tags, seen }: Rival): 'same' | 'other' | undefined {
+  #similarity({ tags, seen }: Rival): 'same' | 'other' | undefined {
     const { own, registrySample } = this.#options;
     const sample = registrySample();
     const hasOtherAddress = this.#isSingle && sample !== '' && tags.registry !== own.registry;
     return (
-      likenessOf(sample, seen.sample) ?? (hasOtherAddress && !seen.wasSame ? 'other' : undefined)
+      compareSamples(sample, seen.sample) ??
+      (hasOtherAddress && !seen.wasSame ? 'other' : undefined)
     );
   }
 
   #judge(rival: Rival, isListed: boolean): 'same' | 'other' | undefined {
     const { seen } = rival;
-    const likeness = this.#likeness(rival);
+    const similarity = this.#similarity(rival);
     const nowMs = this.#options.clock.monotonicMs();
-    seen.wasSame ||= likeness === 'same';
-    seen.differsSinceMs = likeness === 'other' ? (seen.differsSinceMs ?? nowMs) : undefined;
-    if (seen.differsSinceMs === undefined) return isListed ? likeness : undefined;
+    seen.wasSame ||= similarity === 'same';
+    seen.differsSinceMs = similarity === 'other' ? (seen.differsSinceMs ?? nowMs) : undefined;
+    if (seen.differsSinceMs === undefined) return isListed ? similarity : undefined;
     const isClear =
       !seen.wasSame &&
       hashesIn(seen.sample).length > 0 &&
-      likenessOf(this.#options.registrySample(), seen.sample) === 'other';
+      compareSamples(this.#options.registrySample(), seen.sample) === 'other';
     if (isClear) return 'other';
     // The sample of a syncer that has crashed stays as it was, while the registry changes.
     const dueMs = seen.differsSinceMs + sampleDelayMs;

@@ -79,7 +79,7 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     joinAddresses: [],
     connector: {
       connect: () => undefined,
-      disconnect: (cluster) => ended.push(cluster),
+      disconnect: (site) => ended.push(site),
     },
     followGoSites: () => undefined,
     claim,

@@ -1,4 +1,4 @@
-// Turns the members of the pool into the clusters to replicate with: joins, and tells replication where to connect.
+// Turns the members of the pool into the sites to replicate with: joins, and tells replication where to connect.
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Directory } from '../directory/directory.ts';
@@ -13,7 +13,7 @@ import type { Random } from '../../support/random.ts';
 import type { Claim } from './claim.ts';
 import { createJoinLoop, type JoinState } from './join-loop.ts';
 import { viewPool } from './peers.ts';
-import type { IdentityConflict, PeerCluster, PoolView, SharedRegistry } from './peers.ts';
+import type { IdentityConflict, PeerSite, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
 
@@ -26,8 +26,8 @@ interface PeerConnector {
     readonly registry: string;
     readonly liveNodes: readonly string[];
   }): void;
-  /** `left` is true if the cluster has announced its departure. */
-  disconnect(cluster: string, left: boolean, awayForMs?: number): void;
+  /** `left` is true if the site has announced its departure. */
+  disconnect(site: string, left: boolean, awayForMs?: number): void;
 }
 
 export interface MembershipOptions {
@@ -43,7 +43,7 @@ export interface MembershipOptions {
   readonly askGossipAddress: AskGossipAddress;
   readonly connector: PeerConnector;
   /** Gets all sites of Go syncers after every change. */
-  readonly followGoSites: (sites: readonly PeerCluster[]) => void;
+  readonly followGoSites: (sites: readonly PeerSite[]) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -79,11 +79,11 @@ export function createMembership(options: MembershipOptions): Membership {
   const { node, members: listMembers, onEvent } = directory;
   const pins = new Map<string, string>();
   const changes = new Emitter();
-  /** The clusters that replication connects to, with the names of their syncers. */
+  /** The sites that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
   const problems = boundedMap<string, RecentProblem>(maxProblems);
   const named = new Set<string>();
-  const likeness = new RegistryComparer(clock);
+  const comparer = new RegistryComparer(clock);
   const self = { cluster: own.cluster, registry: own.registry, node };
   /** Our published sample. */
   let holds = '';
@@ -104,15 +104,15 @@ export function createMembership(options: MembershipOptions): Membership {
   const refresh = (): void => {
     const members = listMembers();
     lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
-    likeness.see(members);
-    view = viewPool(members, self, pins, likeness);
+    comparer.see(members);
+    view = viewPool(members, self, pins, comparer);
     const present = new Set<string>();
-    const clusterOf = new Map(members.map((member) => [member.name, member.info?.cluster]));
-    const clusters = new Set(clusterOf.values());
+    const siteOf = new Map(members.map((member) => [member.name, member.info?.cluster]));
+    const sites = new Set(siteOf.values());
     for (const { cluster, addresses, tls, registry, presence, replicates } of view.peers) {
       if (!replicates || presence === 'left' || !directory.admits(cluster)) continue;
       present.add(cluster);
-      const syncers = members.filter(({ name }) => clusterOf.get(name) === cluster);
+      const syncers = members.filter(({ name }) => siteOf.get(name) === cluster);
       connected.set(
         cluster,
         syncers.map(({ name }) => name),
@@ -120,24 +120,24 @@ export function createMembership(options: MembershipOptions): Membership {
       const liveNodes = syncers.filter(({ status }) => status === 'alive').map(({ name }) => name);
       connector.connect({ cluster, addresses, tls, registry, liveNodes });
     }
-    for (const [cluster, syncers] of connected) {
-      if (present.has(cluster)) continue;
-      const isRenamed = !clusters.has(cluster) && syncers.some((name) => clusterOf.has(name));
+    for (const [site, syncers] of connected) {
+      if (present.has(site)) continue;
+      const isRenamed = !sites.has(site) && syncers.some((name) => siteOf.has(name));
       // An expelled site is treated as if it had left: nobody waits for it.
-      const isGone = isRenamed || !directory.admits(cluster);
+      const isGone = isRenamed || !directory.admits(site);
       // Gossip forgets a member that it has not heard for a day. If only gossip is blocked, its stream still works,
       // and if the site was away, it may come back to its address.
-      if (!clusters.has(cluster) && !isGone) continue;
-      connected.delete(cluster);
-      const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
+      if (!sites.has(site) && !isGone) continue;
+      connected.delete(site);
+      const left = view.peers.some((peer) => peer.cluster === site && peer.presence === 'left');
       const [last] = members
-        .filter(({ info }) => info?.cluster === cluster)
+        .filter(({ info }) => info?.cluster === site)
         .sort((a, b) => b.sinceMs - a.sinceMs);
-      connector.disconnect(cluster, left || isGone, left ? last?.info?.awayForMs : undefined);
+      connector.disconnect(site, left || isGone, left ? last?.info?.awayForMs : undefined);
     }
     options.followGoSites(view.peers.filter(({ replicates }) => !replicates));
     for (const conflict of view.conflicts) nameConflict(conflict);
-    for (const double of view.doubles ?? []) nameDouble(double);
+    for (const shared of view.sharedRegistries ?? []) logSharedRegistry(shared);
     changed();
   };
 
@@ -152,7 +152,7 @@ export function createMembership(options: MembershipOptions): Membership {
     );
   };
 
-  const nameDouble = ({ cluster, beside, members }: SharedRegistry): void => {
+  const logSharedRegistry = ({ cluster, beside, members }: SharedRegistry): void => {
     const key = `${beside} ${cluster} ${members.join(' ')}`;
     if (named.has(key)) return;
     named.add(key);
@@ -185,11 +185,11 @@ export function createMembership(options: MembershipOptions): Membership {
     // While our registry is unknown, an outdated sample would look like that of another registry.
     if (hasDrifted(holds, now)) holds = now;
     publish();
-    if (likeness.isDue) refresh();
+    if (comparer.isDue) refresh();
   };
 
   const takeMember = (event: MemberEvent): void => {
-    if (event.type === 'namesake') return;
+    if (event.type === 'name-conflict') return;
     const { name: member, address, status } = event.member;
     const from = lastAddresses.get(member) ?? address;
     if (event.type !== 'member-updated') {

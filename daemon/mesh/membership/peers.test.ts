@@ -9,7 +9,7 @@ const own = { cluster: 'beijing', registry: 'aaa' };
 
 function member(
   name: string,
-  cluster: string,
+  site: string,
   more: Partial<{ status: MemberStatus; registry: string; api: number; address: string }> = {},
 ): PoolMember {
   return {
@@ -18,7 +18,7 @@ function member(
     port: 30190,
     status: more.status ?? 'alive',
     tags: writeTags({
-      cluster,
+      cluster: site,
       rpcPort: 30191,
       tls: false,
       clusterPort: 30192,
@@ -31,7 +31,7 @@ function member(
 }
 
 describe('viewPool', () => {
-  it('lists each other cluster once, live members first, without plain serf agents', () => {
+  it('lists each other site once, live members first, without plain serf agents', () => {
     const view = viewPool(
       [
         member('b2', 'shanghai', { address: '10.0.0.3' }),
@@ -135,7 +135,7 @@ describe('viewPool', () => {
     });
   });
 
-  it('never depends on the order of the members, and never lists a cluster twice', () => {
+  it('never depends on the order of the members, and never lists a site twice', () => {
     const arbitrary = fc.array(
       fc.tuple(
         fc.constantFrom('beijing', 'shanghai', 'lab'),
@@ -146,8 +146,8 @@ describe('viewPool', () => {
     );
     fc.assert(
       fc.property(arbitrary, fc.infiniteStream(fc.nat()), (rows, shuffle) => {
-        const members = rows.map(([cluster, status, registry], index) =>
-          member(`n${index}`, cluster, { status, registry }),
+        const members = rows.map(([site, status, registry], index) =>
+          member(`n${index}`, site, { status, registry }),
         );
         const keys = new Map(members.map((entry) => [entry.name, shuffle.next().value]));
         const shuffled = [...members].sort(

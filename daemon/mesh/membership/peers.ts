@@ -1,4 +1,4 @@
-// Groups the members of the pool into clusters to replicate with: a pure function, run again on every change.
+// Groups the members of the pool into sites to replicate with: a pure function, run again on every change.
 
 import type { GoSite } from '../../model/go-site.ts';
 import type { PoolMember } from '../gossip/pool.ts';
@@ -7,8 +7,8 @@ import type { RegistryComparer } from './registry-comparer.ts';
 import { readTags, rpcAddressOf, type SyncerTags } from '../directory/tags.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
-/** A cluster as the pool shows it. */
-export interface PeerCluster {
+/** A site as the pool shows it. */
+export interface PeerSite {
   readonly cluster: string;
   readonly registry: string;
   /** RPC addresses (`host:port`) of the members to dial, live ones first; the order is stable. */
@@ -20,7 +20,7 @@ export interface PeerCluster {
   readonly replicates: boolean;
 }
 
-/** Two sites with the same cluster name. Replicating with both would mix their registries. */
+/** Two sites with the same site name. Replicating with both would mix their registries. */
 export interface IdentityConflict {
   readonly cluster: string;
   /** The registry identity that keeps the name, and the members that have it. */
@@ -33,19 +33,19 @@ export interface IdentityConflict {
 
 /** Syncers that use the registry of another syncer without being its replicas. */
 export interface SharedRegistry {
-  /** Their cluster. It equals `beside` if several single syncers use one registry. */
+  /** Their site. It equals `beside` if several single syncers use one registry. */
   readonly cluster: string;
-  /** The cluster whose registry they use: ours, or another one. */
+  /** The site whose registry they use: ours, or another one. */
   readonly beside: string;
   readonly members: readonly string[];
 }
 
 export interface PoolView {
-  readonly peers: readonly PeerCluster[];
+  readonly peers: readonly PeerSite[];
   readonly conflicts: readonly IdentityConflict[];
   /** Missing if there are none. */
-  readonly doubles?: readonly SharedRegistry[];
-  /** Replicas of our own cluster, including this one. */
+  readonly sharedRegistries?: readonly SharedRegistry[];
+  /** Replicas of our own site, including this one. */
   readonly replicas: readonly PoolMember[];
   /** Added for the status: what mesh/go-syncer knows of the Go sites that it exchanges instances with. */
   readonly goSites?: readonly GoSite[];
@@ -57,12 +57,12 @@ interface Candidate {
 }
 
 /** Compares the registries of members, by name. */
-export type CompareRegistries = Pick<RegistryComparer, 'compare' | 'akin'>;
+export type CompareRegistries = Pick<RegistryComparer, 'compare' | 'similarTo'>;
 
-const neverCompared: CompareRegistries = { compare: () => undefined, akin: () => new Set() };
+const neverCompared: CompareRegistries = { compare: () => undefined, similarTo: () => new Set() };
 
 /**
- * Groups the pool by cluster. `pins` keeps the registry identity that each cluster name was first seen with. A member
+ * Groups the pool by site. `pins` keeps the registry identity that each site name was first seen with. A member
  * that comes later with another registry is refused and reported. The contents of two registries count more than their
  * addresses. A member that calls itself a duplicate (claim.ts) is refused even if it is the only one.
  */
@@ -72,99 +72,103 @@ export function viewPool(
   pins: Map<string, string>,
   registries: CompareRegistries = neverCompared,
 ): PoolView {
-  const byCluster = new Map<string, Candidate[]>();
+  const bySite = new Map<string, Candidate[]>();
   for (const member of [...members].sort((a, b) => compareStrings(a.name, b.name))) {
     const tags = readTags(member);
     if (tags === undefined || member.status === 'none') continue;
-    const list = byCluster.get(tags.cluster);
-    if (list === undefined) byCluster.set(tags.cluster, [{ member, tags }]);
+    const list = bySite.get(tags.cluster);
+    if (list === undefined) bySite.set(tags.cluster, [{ member, tags }]);
     else list.push({ member, tags });
   }
-  const peers: PeerCluster[] = [];
+  const peers: PeerSite[] = [];
   const conflicts: IdentityConflict[] = [];
-  const doubles: SharedRegistry[] = [];
-  const isAlone = byCluster
+  const sharedRegistries: SharedRegistry[] = [];
+  const isAlone = bySite
     .get(own.cluster)
     ?.some(({ member, tags }) => member.name === own.node && tags.clusterPort === 0);
   const isDuplicate = members.some(
     (member) => member.name === own.node && readTags(member)?.claim === 'duplicate',
   );
   let replicas: readonly PoolMember[] = [];
-  for (const [cluster, all] of byCluster) {
+  for (const [site, all] of bySite) {
     const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
     // Others that use our name are refused, unless we are the duplicate.
-    const kept = cluster === own.cluster ? own.registry : pinFor(cluster, candidates, pins);
-    const owner = cluster === own.cluster ? own.node : ownerOf(cluster, kept, candidates, pins);
+    const kept = site === own.cluster ? own.registry : pinFor(site, candidates, pins);
+    const owner = site === own.cluster ? own.node : ownerOf(site, kept, candidates, pins);
     const belongs = ({ member, tags }: Candidate): boolean => {
       const isOwner = owner === undefined || member.name === owner;
-      const likeness = isOwner ? undefined : registries.compare(owner, member.name);
+      const similarity = isOwner ? undefined : registries.compare(owner, member.name);
       // The last sample of a member that is gone is out of date.
       const areLive = isLive(member) && candidates.some((one) => isNamed(one, owner));
-      if (likeness === 'other' && areLive) return false;
-      return likeness === 'same' || agrees(tags, kept);
+      if (similarity === 'other' && areLive) return false;
+      return similarity === 'same' || agrees(tags, kept);
     };
-    const accepted =
-      isDuplicate && cluster === own.cluster ? candidates : candidates.filter(belongs);
+    const accepted = isDuplicate && site === own.cluster ? candidates : candidates.filter(belongs);
     // Only live members can be in conflict.
     const refused = all.filter((one) => isLive(one.member) && !accepted.includes(one));
     if (refused.length > 0) {
       conflicts.push({
-        cluster,
+        cluster: site,
         kept,
         keptMembers: accepted.filter(({ member }) => isLive(member)).map(nameOf),
         refusedMembers: refused.map(nameOf),
-        own: cluster === own.cluster,
+        own: site === own.cluster,
       });
     }
-    if (cluster !== own.cluster) {
-      if (accepted.length > 0) peers.push(peerOf(cluster, kept, inCharge(accepted)));
+    if (site !== own.cluster) {
+      if (accepted.length > 0) peers.push(peerOf(site, kept, inCharge(accepted)));
     } else if (!isDuplicate) replicas = accepted.filter(isOurs).map(({ member }) => member);
     const { node } = own;
     const beside = accepted.filter(({ member, tags }) => {
       if (node === undefined || member.name === node || !isLive(member)) return false;
-      const isReplica = cluster === own.cluster && !(tags.clusterPort === 0 && isAlone === true);
+      const isReplica = site === own.cluster && !(tags.clusterPort === 0 && isAlone === true);
       return !isReplica && registries.compare(node, member.name) === 'same';
     });
     if (beside.length > 0) {
-      doubles.push({ cluster, beside: own.cluster, members: beside.map(nameOf) });
+      sharedRegistries.push({ cluster: site, beside: own.cluster, members: beside.map(nameOf) });
     }
   }
-  doubles.push(...sharedRegistriesElsewhere(byCluster, peers, registries));
-  return { peers, conflicts, replicas, ...(doubles.length === 0 ? {} : { doubles }) };
+  sharedRegistries.push(...sharedRegistriesElsewhere(bySite, peers, registries));
+  return {
+    peers,
+    conflicts,
+    replicas,
+    ...(sharedRegistries.length === 0 ? {} : { sharedRegistries }),
+  };
 }
 
-/** Returns other clusters that use the same registry. */
+/** Returns other sites that use the same registry. */
 function sharedRegistriesElsewhere(
-  byCluster: ReadonlyMap<string, readonly Candidate[]>,
-  peers: readonly PeerCluster[],
+  bySite: ReadonlyMap<string, readonly Candidate[]>,
+  peers: readonly PeerSite[],
   registries: CompareRegistries,
 ): readonly SharedRegistry[] {
   const speakers = peers.flatMap(({ cluster }) => {
-    const speaker = byCluster.get(cluster)?.find(({ member }) => isLive(member));
+    const speaker = bySite.get(cluster)?.find(({ member }) => isLive(member));
     return speaker === undefined ? [] : [{ cluster, speaker }];
   });
   return speakers.flatMap(({ cluster, speaker }, index) => {
     const { name } = speaker.member;
-    const akin = registries.akin(name);
-    if (akin.size === 0) return [];
+    const similar = registries.similarTo(name);
+    if (similar.size === 0) return [];
     const first = speakers
       .slice(0, index)
       .map((other) => ({ cluster: other.cluster, name: other.speaker.member.name }))
-      .find((other) => akin.has(other.name) && registries.compare(other.name, name) === 'same');
+      .find((other) => similar.has(other.name) && registries.compare(other.name, name) === 'same');
     return first === undefined
       ? []
       : [{ cluster, beside: first.cluster, members: [nameOf(speaker)] }];
   });
 }
 
-/** Returns the member whose registry owns the cluster name. It stays the same as long as it is present. */
+/** Returns the member whose registry owns the site name. It stays the same as long as it is present. */
 function ownerOf(
-  cluster: string,
+  site: string,
   kept: string,
   candidates: readonly Candidate[],
   pins: Map<string, string>,
 ): string | undefined {
-  const key = `${cluster}\n`;
+  const key = `${site}\n`;
   const present = candidates.filter(
     ({ member, tags }) => member.status !== 'left' && agrees(tags, kept),
   );
@@ -189,13 +193,13 @@ function isOurs({ tags }: Candidate): boolean {
   return tags.api > 0;
 }
 
-function peerOf(cluster: string, registry: string, candidates: readonly Candidate[]): PeerCluster {
+function peerOf(site: string, registry: string, candidates: readonly Candidate[]): PeerSite {
   const live = candidates.filter(({ member }) => isLive(member));
   const silent = candidates.filter(({ member }) => member.status === 'failed');
   const dialled = [...live, ...silent];
   const speaker = live[0] ?? silent[0] ?? candidates[0];
   return {
-    cluster,
+    cluster: site,
     registry,
     addresses: [...new Set(dialled.map(({ member, tags }) => rpcAddressOf(member, tags)))],
     tls: speaker?.tags.tls ?? false,
@@ -205,16 +209,12 @@ function peerOf(cluster: string, registry: string, candidates: readonly Candidat
 }
 
 /**
- * Returns the registry identity that owns a cluster name: the one first seen, otherwise that of the first live member.
+ * Returns the registry identity that owns a site name: the one first seen, otherwise that of the first live member.
  * Another one can take over only when all members of the first have left. A failed site keeps its name: otherwise a
  * site with an empty registry could pass for it.
  */
-function pinFor(
-  cluster: string,
-  candidates: readonly Candidate[],
-  pins: Map<string, string>,
-): string {
-  const pinned = pins.get(cluster);
+function pinFor(site: string, candidates: readonly Candidate[], pins: Map<string, string>): string {
+  const pinned = pins.get(site);
   const present = candidates.filter(({ member }) => member.status !== 'left');
   if (
     pinned !== undefined &&
@@ -224,7 +224,7 @@ function pinFor(
   }
   const first = present.find(({ member }) => isLive(member)) ?? candidates[0];
   const chosen = first?.tags.registry ?? '';
-  if (chosen !== '') pins.set(cluster, chosen);
+  if (chosen !== '') pins.set(site, chosen);
   return chosen;
 }
 

@@ -3,7 +3,7 @@
 // contents in its tags (model/registry-sample.ts).
 
 import type { PoolMember } from '../gossip/pool.ts';
-import { hashesIn, likenessOf, type Likeness } from '../../model/registry-sample.ts';
+import { hashesIn, compareSamples, type Similarity } from '../../model/registry-sample.ts';
 import type { Clock } from '../../support/clock.ts';
 import { readTags } from '../directory/tags.ts';
 
@@ -20,7 +20,7 @@ export class RegistryComparer {
   /** The members whose samples have a hash. */
   #holders = new Map<number, string[]>();
   /** The last conclusive finding about two members, under the names of both. */
-  readonly #verdicts = new Map<string, Map<string, Likeness>>();
+  readonly #verdicts = new Map<string, Map<string, Similarity>>();
   #comparedMs = 0;
 
   constructor(clock: Clock) {
@@ -53,14 +53,14 @@ export class RegistryComparer {
    * Returns the members that may use the same registry as the given member: their samples have a hash in common, or were alike
    * before. In a large pool, comparing each member with all others would take too long.
    */
-  akin(name: string): ReadonlySet<string> {
+  similarTo(name: string): ReadonlySet<string> {
     const hashes = hashesIn(this.#samples.get(name)?.sample ?? '');
-    const akin = new Set(hashes.flatMap((hash) => this.#holders.get(hash) ?? []));
+    const similar = new Set(hashes.flatMap((hash) => this.#holders.get(hash) ?? []));
     for (const [other, verdict] of this.#verdicts.get(name) ?? []) {
-      if (verdict === 'same') akin.add(other);
+      if (verdict === 'same') similar.add(other);
     }
-    akin.delete(name);
-    return akin;
+    similar.delete(name);
+    return similar;
   }
 
   /** Whether a sample has settled since `see`, so that another comparison may find more. */
@@ -72,7 +72,7 @@ export class RegistryComparer {
   }
 
   /** Compares the registries of two members, by name. */
-  compare(one: string, other: string): Likeness {
+  compare(one: string, other: string): Similarity {
     const found = this.#evaluate(one, other);
     if (found === undefined) return this.#verdicts.get(one)?.get(other);
     this.#keep(one, other, found);
@@ -80,16 +80,16 @@ export class RegistryComparer {
     return found;
   }
 
-  #keep(one: string, other: string, verdict: Likeness): void {
-    const known = this.#verdicts.get(one) ?? new Map<string, Likeness>();
+  #keep(one: string, other: string, verdict: Similarity): void {
+    const known = this.#verdicts.get(one) ?? new Map<string, Similarity>();
     this.#verdicts.set(one, known.set(other, verdict));
   }
 
-  #evaluate(one: string, other: string): Likeness {
+  #evaluate(one: string, other: string): Similarity {
     const [left, right] = [this.#samples.get(one), this.#samples.get(other)];
     if (left === undefined || right === undefined) return undefined;
-    const likeness = likenessOf(left.sample, right.sample);
+    const similarity = compareSamples(left.sample, right.sample);
     const isSteady = Math.max(left.sinceMs, right.sinceMs) + steadyMs <= this.#clock.monotonicMs();
-    return likeness === 'other' && !isSteady ? undefined : likeness;
+    return similarity === 'other' && !isSteady ? undefined : similarity;
   }
 }

@@ -35,7 +35,7 @@ it('tries a dead peer about every ten seconds', async () => {
 it('tries at once when the peer shows that it runs, and then with short pauses again', async () => {
   const { clock, dialer, attempts } = await failing();
   const nowMs = clock.monotonicMs();
-  dialer.hurry();
+  dialer.retryNow();
   await clock.advanceAsync(130);
   expect(attempts).toEqual([nowMs, expect.any(Number)]);
 });
@@ -43,7 +43,7 @@ it('tries at once when the peer shows that it runs, and then with short pauses a
 it('keeps pausing if the peer calls all the time', async () => {
   const { clock, dialer, attempts } = await failing();
   for (let call = 0; call < 400; call += 1) {
-    dialer.hurry();
+    dialer.retryNow();
     await clock.advanceAsync(10);
   }
   // After 0, 0.1, 0.3, 0.7, 1.5 and 3.1 s.

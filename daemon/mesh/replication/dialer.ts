@@ -39,7 +39,7 @@ export class Dialer {
   #next = 0;
   #wake = new AbortController();
   #lastReason = '';
-  #hurriedMs = -Infinity;
+  #retriedMs = -Infinity;
   /** Set while the dialer rests, monotonic. */
   #restingSinceMs: number | undefined;
 
@@ -68,11 +68,11 @@ export class Dialer {
   }
 
   /** Skips the back-off, because the peer has shown that it is running. */
-  hurry(): void {
+  retryNow(): void {
     const nowMs = this.#options.clock.monotonicMs();
     // Otherwise two sites whose streams break right away would wake each other without a pause.
-    if (nowMs - this.#hurriedMs < provenMs) return;
-    this.#hurriedMs = nowMs;
+    if (nowMs - this.#retriedMs < provenMs) return;
+    this.#retriedMs = nowMs;
     this.#backoff.reset();
     this.#wake.abort();
   }

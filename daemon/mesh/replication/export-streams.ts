@@ -34,16 +34,16 @@ export interface ExportStreamsOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
-  /** False while another syncer may own our cluster name. Default: true. */
+  /** False while another syncer may own our site name. Default: true. */
   readonly mayExport?: (() => boolean) | undefined;
   /** How many streams share the heartbeats of this syncer. */
   readonly streams: () => number;
   /** Set if other sites can be followed through us. */
   readonly mirror?: Mirror | undefined;
-  /** Called when a member of `cluster` begins to receive the export. */
-  onImporter?(cluster: string): void;
-  /** Called when a member of `cluster` no longer receives it. */
-  onEnded?(cluster: string): void;
+  /** Called when a member of `site` begins to receive the export. */
+  onImporter?(site: string): void;
+  /** Called when a member of `site` no longer receives it. */
+  onEnded?(site: string): void;
   onChange(): void;
 }
 
@@ -68,7 +68,7 @@ export class ExportStreams {
   readonly #options: ExportStreamsOptions;
   readonly #sessions = new Set<ExporterSession>();
   readonly #streams = new Map<string, Stream>();
-  /** The clusters at the other ends of the sessions without a tunnel; `undefined` after a change. */
+  /** The sites at the other ends of the sessions without a tunnel; `undefined` after a change. */
   #importers: ReadonlySet<string> | undefined;
 
   constructor(options: ExportStreamsOptions) {
@@ -106,22 +106,22 @@ export class ExportStreams {
       ]);
   }
 
-  /** Returns whether a member of `cluster` receives our export now without a tunnel, from us or through another site. */
-  isImportedBy(cluster: string): boolean {
-    return this.hasStreamTo(cluster) || this.#followers.includes(cluster);
+  /** Returns whether a member of `site` receives our export now without a tunnel, from us or through another site. */
+  isImportedBy(site: string): boolean {
+    return this.hasStreamTo(site) || this.#followers.includes(site);
   }
 
-  /** Returns whether a member of `cluster` receives our export from us, without a tunnel. */
-  hasStreamTo(cluster: string): boolean {
+  /** Returns whether a member of `site` receives our export from us, without a tunnel. */
+  hasStreamTo(site: string): boolean {
     this.#importers ??= new Set(
       [...this.#streams.values()].flatMap(({ cluster: name, session, isTunnelled }) =>
         session === undefined || isTunnelled ? [] : name,
       ),
     );
-    return this.#importers.has(cluster);
+    return this.#importers.has(site);
   }
 
-  /** The clusters that receive our export through another site. */
+  /** The sites that receive our export through another site. */
   get #followers(): readonly string[] {
     return [...this.#streams.values()].flatMap((stream) =>
       stream.session === undefined || this.#isReplica(stream)
@@ -189,10 +189,10 @@ export class ExportStreams {
     for (const session of [...this.#sessions]) session.stop(leaving, reason, awayForMs);
   }
 
-  /** Removes a cluster that has left. */
-  forget(cluster: string): void {
+  /** Removes a site that has left. */
+  forget(site: string): void {
     for (const [key, stream] of this.#streams) {
-      if (stream.cluster !== cluster) continue;
+      if (stream.cluster !== site) continue;
       stream.session?.abort({ code: 'stopped', reason: 'no longer replicated with' });
       this.#streams.delete(key);
     }

@@ -12,7 +12,7 @@ import type {
   ImporterFrame,
   ImporterHello,
   PredecessorDirectory,
-  Relayed,
+  MirroredPart,
   StreamEnd,
 } from './frames.ts';
 import type { HeartbeatPolicy } from './heartbeat-policy.ts';
@@ -127,7 +127,7 @@ export class ExporterSession {
       case 'echo':
         this.#heartbeats?.receive(frame);
         break;
-      case 'relayed':
+      case 'mirrored':
         this.#options.mirrored?.receive(frame);
         return;
     }
@@ -148,7 +148,7 @@ export class ExporterSession {
   }
 
   /** Sends a part of a stream inside this one. Returns false if the transport is full. */
-  mirror(part: Relayed): boolean {
+  mirror(part: MirroredPart): boolean {
     this.#send(part, 0);
     return !this.#isFull;
   }
@@ -159,7 +159,7 @@ export class ExporterSession {
   }
 
   /**
-   * Sends a goodbye and ends. `leaving` means that the cluster leaves the pool, for `awayForMs` if
+   * Sends a goodbye and ends. `leaving` means that the site leaves the pool, for `awayForMs` if
    * that is known.
    */
   stop(leaving: boolean, reason: string, awayForMs?: number): void {
@@ -292,7 +292,7 @@ export class ExporterSession {
       figures.recordsOut += content.records.length + content.removals.length;
     }
     const sequence =
-      content.type === 'heartbeat' || content.type === 'relayed'
+      content.type === 'heartbeat' || content.type === 'mirrored'
         ? 0
         : this.#window.sent(bytes + frameOverheadBytes, revisionAfter(content));
     if (sequence !== 0) this.#heartbeats?.sentContent();

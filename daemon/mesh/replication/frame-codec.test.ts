@@ -77,8 +77,8 @@ const recordFrame = fc.oneof(
     revision: count,
   }),
 );
-const relayed = fc.record({
-  type: type('relayed'),
+const mirrored = fc.record({
+  type: type('mirrored'),
   stream: count,
   content: fc.oneof(
     bytes.map((content) => Buffer.from(content)),
@@ -100,7 +100,7 @@ const exporterFrame: fc.Arbitrary<ExporterFrame> = fc.oneof(
     position,
     relays: fc.boolean(),
   }),
-  relayed.map((part) => ({ sequence: 0, ...part })),
+  mirrored.map((part) => ({ sequence: 0, ...part })),
   fc.record({ sequence: count, type: type('snapshot-begin'), position, records: count }),
   fc.record({ sequence: count, type: type('snapshot-end'), position, digests, health }),
   fc.record({
@@ -184,7 +184,7 @@ const importerFrame: fc.Arbitrary<ImporterFrame> = fc.oneof(
       { maxLength: 3 },
     ),
   }),
-  relayed,
+  mirrored,
 );
 
 describe('exporter frames', () => {

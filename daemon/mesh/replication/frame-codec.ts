@@ -10,7 +10,7 @@ import type {
   ExporterFrame as ExporterUnion,
   Heartbeat as HeartbeatMessage,
   Predecessors,
-  Relayed as RelayedMessage,
+  Relayed as MirroredMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
 import { maxPredecessors } from '../../model/succession.ts';
@@ -21,13 +21,13 @@ import type {
   ExporterFrame,
   HeartbeatContent,
   ImporterFrame,
-  Relayed,
+  MirroredPart,
 } from './frames.ts';
 import { endCode } from './grpc-service.ts';
 import { quietGridMs } from './limits.ts';
 import { decodeRecordFrame } from './record-decoding.ts';
 import { encodeRecordFrame } from './record-encoding.ts';
-import { follower, healthMessage, healthOf, importReport, maxSites } from './report-codec.ts';
+import { follower, healthMessage, decodeHealth, importReport, maxSites } from './report-codec.ts';
 
 export function encodeExporterFrame(frame: ExporterFrame): Buffer {
   if (frame.type === 'records' || frame.type === 'bucket-content') return encodeRecordFrame(frame);
@@ -99,21 +99,21 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
         ...intervalOf(frame.echo),
       };
     case 'relayed':
-      return relayedPart(frame.relayed);
+      return mirroredPart(frame.relayed);
     case undefined:
       throw new FrameError('importer frame without a content that is known');
   }
 }
 
-function relayedMessage({ stream, content }: Relayed): RelayedMessage {
+function mirroredMessage({ stream, content }: MirroredPart): MirroredMessage {
   return 'code' in content
     ? { stream, frame: Buffer.alloc(0), endCode: content.code, endReason: content.reason }
     : { stream, frame: content, endCode: '', endReason: '' };
 }
 
-function relayedPart({ stream, frame, endCode: code, endReason }: RelayedMessage): Relayed {
+function mirroredPart({ stream, frame, endCode: code, endReason }: MirroredMessage): MirroredPart {
   const end = { code: endCode(code) ?? 'lost', reason: shorten(endReason) };
-  return { type: 'relayed', stream, content: code === '' ? frame : end };
+  return { type: 'mirrored', stream, content: code === '' ? frame : end };
 }
 
 type Plain = Exclude<ExporterContent, { type: 'records' | 'bucket-content' }>;
@@ -160,8 +160,8 @@ function exporterUnion(frame: Plain): ExporterUnion['frame'] {
         $case: 'goodbye',
         goodbye: { leaving: frame.leaving, reason: frame.reason, awayForMs: frame.awayForMs },
       };
-    case 'relayed':
-      return { $case: 'relayed', relayed: relayedMessage(frame) };
+    case 'mirrored':
+      return { $case: 'relayed', relayed: mirroredMessage(frame) };
   }
 }
 
@@ -198,7 +198,7 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
         type: 'snapshot-end',
         position: { epoch: name('epoch', epoch), revision },
         digests: digestList(digests),
-        health: healthOf(health),
+        health: decodeHealth(health),
       };
     }
     case 'heartbeat':
@@ -211,7 +211,7 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
         ...awayOf(frame.goodbye.awayForMs),
       };
     case 'relayed':
-      return relayedPart(frame.relayed);
+      return mirroredPart(frame.relayed);
     case 'records':
     case 'bucketContent':
     case undefined:
@@ -234,7 +234,7 @@ function heartbeatContent(beat: HeartbeatMessage): HeartbeatContent {
     // Empty until the exporter has read its log.
     position: { epoch: optionalName('epoch', beat.epoch), revision: beat.revision },
     senderTimeMs: time('sender_time_ms', beat.senderTimeMs),
-    health: healthOf(beat.health),
+    health: decodeHealth(beat.health),
     digests: beat.digests.length === 0 ? undefined : digestList(beat.digests),
     ...(beat.checksum === undefined ? {} : { checksum: beat.checksum }),
     ...intervalOf(beat),
@@ -277,8 +277,8 @@ function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
       const { type: _, followers, ...echo } = frame;
       return { $case: 'echo', echo: { ...echo, followers: [...followers] } };
     }
-    case 'relayed':
-      return { $case: 'relayed', relayed: relayedMessage(frame) };
+    case 'mirrored':
+      return { $case: 'relayed', relayed: mirroredMessage(frame) };
   }
 }
 

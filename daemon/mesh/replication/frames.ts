@@ -12,7 +12,7 @@ export type ImporterFrame =
   | { readonly type: 'bucket-request'; readonly buckets: readonly number[] }
   | { readonly type: 'snapshot-request'; readonly reason: string }
   | Echo
-  | Relayed;
+  | MirroredPart;
 
 export interface ImporterHello {
   readonly type: 'hello';
@@ -31,7 +31,7 @@ export interface ImporterHello {
 
 /** Where the predecessors in a Hello come from and go to. */
 export interface PredecessorDirectory {
-  predecessorsOf(cluster: string): readonly string[];
+  predecessorsOf(site: string): readonly string[];
   /** Called before any record is exchanged. */
   greeted(hello: Pick<ImporterHello, 'cluster' | 'predecessors'>): void;
 }
@@ -69,15 +69,15 @@ export interface Follower {
 }
 
 /** A part of another stream, which runs inside this one (mirrored-streams.ts). */
-export interface Relayed {
-  readonly type: 'relayed';
+export interface MirroredPart {
+  readonly type: 'mirrored';
   readonly stream: number;
   /** An encoded frame of that stream, or its end. */
   readonly content: Buffer | StreamEnd;
 }
 
 /**
- * Frames of the exporting side. `sequence` grows by one with each frame, and is 0 in heartbeats and relayed frames.
+ * Frames of the exporting side. `sequence` grows by one with each frame, and is 0 in heartbeats and mirrored frames.
  */
 export type ExporterFrame = { readonly sequence: number } & ExporterContent;
 
@@ -93,12 +93,12 @@ export type ExporterContent =
     }
   | HeartbeatContent
   | BucketContent
-  | Relayed
+  | MirroredPart
   | {
       readonly type: 'goodbye';
       readonly leaving: boolean;
       readonly reason: string;
-      /** How long the cluster has announced to be away. */
+      /** How long the site has announced to be away. */
       readonly awayForMs?: number;
     };
 
@@ -170,7 +170,7 @@ export interface StreamEnd {
     | 'duplicate'
     /** There is no common replication version. */
     | 'version'
-    /** Another cluster answered than the wanted one, or two registries use the same name. */
+    /** Another site answered than the wanted one, or two registries use the same name. */
     | 'wrong-cluster'
     /** The peer is no member of the pool. */
     | 'unknown-cluster'
@@ -183,6 +183,6 @@ export interface StreamEnd {
     /** This syncer stops. */
     | 'stopped';
   readonly reason: string;
-  /** How long a cluster that has left has announced to be away. */
+  /** How long a site that has left has announced to be away. */
   readonly awayForMs?: number;
 }

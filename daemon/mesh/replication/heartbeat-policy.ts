@@ -56,7 +56,7 @@ export class HeartbeatPolicy {
 
   /** After this long, a heartbeat is answered even if the answer contains nothing new. */
   get echoMs(): number {
-    return this.#isLargePool ? Math.min(this.#shareMs, this.limits.deafAfterMs / 3) : 0;
+    return this.#isLargePool ? Math.min(this.#shareMs, this.limits.idleTimeoutMs / 3) : 0;
   }
 
   /**
@@ -142,6 +142,6 @@ function mirrored(limits: ReplicationLimits): ReplicationLimits {
     beatsPerSecond: 10,
     digestEveryBeats: 1,
     silentAfterMs: 15 * heartbeatMs,
-    deafAfterMs: 30 * heartbeatMs,
+    idleTimeoutMs: 30 * heartbeatMs,
   };
 }

@@ -24,7 +24,7 @@ import type { VersionRange } from './versions.ts';
 
 export interface ImportStreamOptions {
   readonly sink: ImportSink;
-  /** The name of our own cluster. */
+  /** The name of our own site. */
   readonly cluster: string;
   readonly node: string;
   readonly registry: string;
@@ -82,7 +82,7 @@ export class ImportStream {
     this.#sinceMs = options.clock.nowMs();
     this.#heardMs = options.clock.monotonicMs();
     this.#unsureTimeoutMs = options.limits.unsureAfterMs;
-    options.sink.link('connecting', '');
+    options.sink.setStreamState('connecting', '');
     this.#watchSilence();
   }
 
@@ -296,7 +296,7 @@ export class ImportStream {
     }
     this.#state = state;
     this.#reason = reason;
-    this.#options.sink.link(state, reason);
+    this.#options.sink.setStreamState(state, reason);
     this.#options.onChange();
   }
 }

@@ -15,7 +15,7 @@ import type {
   HeartbeatContent,
   ImporterFrame,
   PredecessorDirectory,
-  Relayed,
+  MirroredPart,
   StreamEnd,
 } from './frames.ts';
 import type { HeartbeatPolicy } from './heartbeat-policy.ts';
@@ -36,11 +36,11 @@ export interface ImporterPort {
 
 export interface ImporterSessionOptions {
   readonly sink: ImportSink;
-  /** The name of our own cluster. */
+  /** The name of our own site. */
   readonly cluster: string;
   readonly node: string;
   readonly registry: string;
-  /** Identity of the registry that the wanted cluster is known to serve. Empty if unknown. */
+  /** Identity of the registry that the wanted site is known to serve. Empty if unknown. */
   readonly wantedRegistry: string;
   /** `push` if the peer opened the stream. Then it announces itself first. */
   readonly via: 'pull' | 'push';
@@ -62,7 +62,7 @@ export interface ImporterSessionOptions {
   /** Called when the sink has no memory for the export. */
   onRefused?(): void;
   /** Called with the parts of streams inside this one. */
-  onMirrored?(part: Relayed): void;
+  onMirrored?(part: MirroredPart): void;
   /** Returns the sites that follow the peer through us. */
   followers?(): readonly Follower[];
 }
@@ -109,7 +109,7 @@ export class ImporterSession {
 
   /**
    * When the last frame arrived, or until when a quiet stream needed none, monotonic. `undefined` before the peer was accepted, because
-   * neither our own attempt to connect nor the answer of another cluster shows that it is alive.
+   * neither our own attempt to connect nor the answer of another site shows that it is alive.
    */
   get heardMs(): number | undefined {
     if (!this.#isAccepted) return undefined;
@@ -173,7 +173,7 @@ export class ImporterSession {
       this.#receiveHeartbeat(frame);
       return;
     }
-    if (frame.type === 'relayed') {
+    if (frame.type === 'mirrored') {
       this.#options.onMirrored?.(frame);
       return;
     }

@@ -47,7 +47,7 @@ export interface ReplicationLimits {
    * After this long without a frame, the stream of an importer is closed. A higher value keeps dead
    * streams for longer.
    */
-  readonly deafAfterMs: number;
+  readonly idleTimeoutMs: number;
   /** How long to wait for a Hello before a stream is closed. */
   readonly helloTimeoutMs: number;
   /**
@@ -71,7 +71,7 @@ export const defaultLimits: ReplicationLimits = {
   digestEveryBeats: 5,
   silentAfterMs: 5_000,
   unsureAfterMs: 20_000,
-  deafAfterMs: 30_000,
+  idleTimeoutMs: 30_000,
   helloTimeoutMs: 5_000,
   refusedForMs: 30_000,
   badSnapshots: 3,
@@ -114,6 +114,6 @@ export function onGrid(delayMs: number, gridMs: number, nowMs: number): number {
   return delayMs <= gridMs ? delayMs : delayMs - ((nowMs + delayMs) % gridMs);
 }
 
-/** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */
+/** Longest name of a site, node, epoch or registry, and longest reason, in characters. */
 export const maxNameLength = 256;
 export const maxReasonLength = 1_024;

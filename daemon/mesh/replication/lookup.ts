@@ -1,4 +1,4 @@
-// Looks up the records that a cluster exports under a name, page by page. Used for queries whose
+// Looks up the records that a site exports under a name, page by page. Used for queries whose
 // answers do not fit into gossip.
 
 import type {
@@ -28,9 +28,9 @@ export interface LookupAnswer {
 
 /** Answers lookups from the export log. */
 export interface LookupSource {
-  /** Returns the matching records of this cluster's export. */
+  /** Returns the matching records of this site's export. */
   find(query: LookupQuery): readonly ExportRecord[];
-  /** Returns whether a rule keeps a service with exactly this name from other clusters. */
+  /** Returns whether a rule keeps a service with exactly this name from other sites. */
   withholds(service: string): boolean;
 }
 

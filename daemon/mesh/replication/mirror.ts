@@ -31,7 +31,7 @@ export interface MirrorOptions {
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
   /** Returns the export of a site, or why we do not pass it on. */
-  followed(cluster: string): Followed | StreamEnd;
+  followed(site: string): Followed | StreamEnd;
 }
 
 export class Mirror {
@@ -85,8 +85,8 @@ export class Mirror {
   }
 
   /** Returns who follows a site through us. */
-  followersOf(cluster: string): readonly Follower[] {
-    return [...(this.#streams.get(cluster) ?? [])].flatMap(({ session: { peer }, figures }) => {
+  followersOf(site: string): readonly Follower[] {
+    return [...(this.#streams.get(site) ?? [])].flatMap(({ session: { peer }, figures }) => {
       const { report, provenEqualMs } = figures;
       return peer === undefined
         ? []
@@ -95,16 +95,16 @@ export class Mirror {
   }
 
   /** Ends all streams with the export of a site, because ours has ended. */
-  lost(cluster: string, { code, reason, awayForMs }: StreamEnd): void {
-    for (const { session } of [...(this.#streams.get(cluster) ?? [])]) {
+  lost(site: string, { code, reason, awayForMs }: StreamEnd): void {
+    for (const { session } of [...(this.#streams.get(site) ?? [])]) {
       if (code === 'left') session.stop(true, reason, awayForMs);
-      else session.abort({ code: 'lost', reason: `'${cluster}' is not heard: ${reason}` });
+      else session.abort({ code: 'lost', reason: `'${site}' is not heard: ${reason}` });
     }
   }
 }
 
 /** Why nobody may pass on the export of a site that offers parts of it to some sites only. */
-export function limitedEnd(cluster: string): StreamEnd {
-  const reason = `'${cluster}' offers some services to some sites only, so nobody may relay it`;
+export function limitedEnd(site: string): StreamEnd {
+  const reason = `'${site}' offers some services to some sites only, so nobody may relay it`;
   return { code: 'unknown-cluster', reason };
 }

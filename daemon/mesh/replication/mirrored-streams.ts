@@ -3,7 +3,7 @@
 
 import type { Buffer } from 'node:buffer';
 import { EventEmitter } from 'node:events';
-import type { Relayed, StreamEnd } from './frames.ts';
+import type { MirroredPart, StreamEnd } from './frames.ts';
 import { bind } from './stream-binding.ts';
 import type { BindingOptions, OpenedSession, Pipe, Port } from './stream-binding.ts';
 
@@ -11,7 +11,7 @@ export interface MirroredStreamsOptions<In, Out> {
   readonly encode: (frame: Out) => Buffer;
   readonly decode: (bytes: Uint8Array) => In;
   /** Sends a part of a stream to the other side. Returns false if the transport is full. */
-  readonly send: (part: Relayed) => boolean;
+  readonly send: (part: MirroredPart) => boolean;
   /** Opens the session of a stream that the other side has begun with this frame, or returns why not. */
   readonly accept?: (first: In, port: Port<Out>) => OpenedSession<In> | StreamEnd;
 }
@@ -43,7 +43,7 @@ export class MirroredStreams<In, Out> {
     return new Promise((resolve) => this.#begin(this.#newest + 1, open, resolve));
   }
 
-  receive({ stream, content }: Relayed): void {
+  receive({ stream, content }: MirroredPart): void {
     const { accept, decode } = this.#options;
     if ('code' in content) {
       this.#parts.get(stream)?.opened?.session.abort(content);
@@ -80,12 +80,12 @@ export class MirroredStreams<In, Out> {
     ended: (end: StreamEnd) => void,
   ): void {
     const { encode, decode, send } = this.#options;
-    const part = new Part((bytes) => send({ type: 'relayed', stream, content: bytes }));
+    const part = new Part((bytes) => send({ type: 'mirrored', stream, content: bytes }));
     this.#newest = stream;
     this.#parts.set(stream, part);
     part.opened = bind(part, { open, encode, decode }, (end) => {
       this.#parts.delete(stream);
-      send({ type: 'relayed', stream, content: end });
+      send({ type: 'mirrored', stream, content: end });
       ended(end);
     });
     part.opened?.session.start();

@@ -28,7 +28,7 @@ interface OutgoingHeartbeatsOptions {
 
 /** What the heartbeats need of their session. */
 interface HeartbeatStream {
-  /** The cluster of the importer. */
+  /** The site of the importer. */
   readonly peer: string;
   /** When the last frame of the importer arrived, monotonic. */
   heardMs(): number;
@@ -185,7 +185,7 @@ export class OutgoingHeartbeats {
     const intervalMs = this.#quiet?.rhythm?.intervalMs ?? 0;
     this.#beat = undefined;
     if (!policy.detectsSilence) figures.report = this.#quiet?.aged(figures.report);
-    else if (unheardMs > Math.max(policy.limits.deafAfterMs, 1.5 * intervalMs)) {
+    else if (unheardMs > Math.max(policy.limits.idleTimeoutMs, 1.5 * intervalMs)) {
       this.#stream.end({
         code: 'silent',
         reason: `nothing heard for ${Math.round(unheardMs / 1_000)} s`,

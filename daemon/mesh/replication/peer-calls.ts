@@ -21,7 +21,7 @@ export interface ReplicationPeer {
   readonly registry?: string;
   /** The names of its members that gossip lists as alive. Missing if it is in no pool. */
   readonly liveNodes?: readonly string[];
-  /** Set for the leader of our own cluster, because followers only pull. */
+  /** Set for the leader of our own site, because followers only pull. */
   readonly push?: 'never';
 }
 

@@ -5,7 +5,7 @@ import type { Clock } from '../../support/clock.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
 import { replicationService } from './grpc-service.ts';
 
-const clusterHeader = 'syncer-cluster-bin';
+const siteHeader = 'syncer-cluster-bin';
 const timeHeader = 'syncer-time-ms';
 
 export type RpcAnswer =
@@ -21,9 +21,9 @@ export interface ClockOffset {
 }
 
 /** The headers with which a syncer answers a lookup. */
-export function probeHeaders(cluster: string, nowMs: number): Metadata {
+export function probeHeaders(site: string, nowMs: number): Metadata {
   const headers = new Metadata();
-  headers.set(clusterHeader, Buffer.from(cluster));
+  headers.set(siteHeader, Buffer.from(site));
   headers.set(timeHeader, String(Math.round(nowMs)));
   return headers;
 }
@@ -50,12 +50,12 @@ export function probeRpc(
         else resolve({ kind: 'refused', detail: detailOf(error) });
       })
       .on('metadata', (headers) => {
-        const [cluster] = headers.get(clusterHeader);
+        const [site] = headers.get(siteHeader);
         const timeMs = Number(headers.get(timeHeader)[0]);
-        if (cluster === undefined || !Number.isFinite(timeMs)) return;
+        if (site === undefined || !Number.isFinite(timeMs)) return;
         const errorMs = (clock.nowMs() - sentMs) / 2;
         const offset = { offsetMs: timeMs - sentMs - errorMs, errorMs };
-        answered = { kind: 'answered', cluster: cluster.toString(), clock: offset };
+        answered = { kind: 'answered', cluster: site.toString(), clock: offset };
       });
   });
 }

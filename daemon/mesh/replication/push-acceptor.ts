@@ -13,8 +13,8 @@ export interface PushAcceptorOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly port: ImporterPort;
-  /** Opens the importer session of the announced cluster, or returns why not. */
-  open(cluster: string, port: ImporterPort): OpenedSession<ExporterFrame> | StreamEnd;
+  /** Opens the importer session of the announced site, or returns why not. */
+  open(site: string, port: ImporterPort): OpenedSession<ExporterFrame> | StreamEnd;
 }
 
 export class PushAcceptor {

@@ -68,9 +68,9 @@ export class QuietHeartbeats {
         this.#canaryPassedMs = nowMs;
       }
     }
-    for (const cluster of unmeasured) this.#askedMs.set(cluster, nowMs);
-    for (const [cluster, atMs] of this.#askedMs) {
-      if (nowMs - atMs > canaryQuietMs) this.#askedMs.delete(cluster);
+    for (const site of unmeasured) this.#askedMs.set(site, nowMs);
+    for (const [site, atMs] of this.#askedMs) {
+      if (nowMs - atMs > canaryQuietMs) this.#askedMs.delete(site);
     }
     return { ...health, canary: this.#canary, unmeasured: [...this.#askedMs.keys()] };
   }

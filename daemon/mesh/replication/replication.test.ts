@@ -12,10 +12,10 @@ const digests = (): number[] => Array.from({ length: 256 }, () => 0);
 const ignore = (): void => undefined;
 
 /** Starts a site. `intervals` gets the agreed interval of each heartbeat that it receives: 0 on a regular stream. */
-async function startSite(cluster: string, leads: () => boolean) {
+async function startSite(site: string, leads: () => boolean) {
   const intervals: number[] = [];
   const source: ExportSource = {
-    cluster,
+    cluster: site,
     epoch: 'first',
     revision: 0,
     health: { state: 'healthy', reason: '' },
@@ -36,14 +36,14 @@ async function startSite(cluster: string, leads: () => boolean) {
     remove: ignore,
     advance: ignore,
     heartbeat: ({ intervalMs }) => void intervals.push(intervalMs ?? 0),
-    link: ignore,
+    setStreamState: ignore,
     digests,
     bucket: () => new Map(),
     report: () => undefined,
   });
   const replication = createReplication({
-    cluster,
-    node: `${cluster}-1`,
+    cluster: site,
+    node: `${site}-1`,
     source,
     sinkFor,
     leads,

@@ -1,4 +1,4 @@
-// Replication between clusters. Connects the server, the dialers and the streams.
+// Replication between sites. Connects the server, the dialers and the streams.
 
 import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../proto/system/emitter.ts';
@@ -39,12 +39,12 @@ import type { VersionRange } from './versions.ts';
 export interface ReplicationOptions {
   readonly cluster: string;
   readonly node: string;
-  /** Identity of the registry that our cluster serves. Empty if not given. */
+  /** Identity of the registry that our site serves. Empty if not given. */
   readonly registry?: string;
   /** The kind of that registry, which peers display. Empty if not given. */
   readonly registryKind?: string;
   readonly source: ExportSource;
-  /** False while another syncer may own our cluster name. Default: true. */
+  /** False while another syncer may own our site name. Default: true. */
   readonly mayExport?: () => boolean;
   /**
    * False while another replica may write. Then we ask for no quiet streams: if one stalled unnoticed and we took over, we
@@ -52,10 +52,10 @@ export interface ReplicationOptions {
    */
   readonly leads?: () => boolean;
   /** Returns the sink for a peer. Called once per new peer. */
-  sinkFor(cluster: string): ImportSink;
+  sinkFor(site: string): ImportSink;
   /** Returns the export of a peer as we pass it on. Missing if other sites cannot be followed through us. */
-  readonly mirrored?: ((cluster: string) => ExportSource | undefined) | undefined;
-  /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
+  readonly mirrored?: ((site: string) => ExportSource | undefined) | undefined;
+  /** Sites through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: () => readonly string[];
   readonly lookup: LookupSource;
   readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
@@ -87,31 +87,26 @@ export interface Replication {
   /** Starts pulling from a peer, or changes its addresses. */
   connect(peer: ReplicationPeer): void;
   /** Ends replication with a peer. `left` means that it has announced leaving. */
-  disconnect(cluster: string, left: boolean, awayForMs?: number): void;
+  disconnect(site: string, left: boolean, awayForMs?: number): void;
   /** Skips the back-off of a peer that is not connected, because there is a new path to it. */
-  hurry(cluster: string): void;
+  retryNow(site: string): void;
   /** Notes that the health of the export or a report of a sink may have changed. Quiet streams then pass that on. */
   readonly review: () => void;
   streams(): readonly StreamStatus[];
   /** Returns up to `limit` records of a peer's export. Rejects if no address answers. */
-  lookup(
-    cluster: string,
-    query: LookupQuery,
-    limit: number,
-    timeoutMs: number,
-  ): Promise<LookupAnswer>;
+  lookup(site: string, query: LookupQuery, limit: number, timeoutMs: number): Promise<LookupAnswer>;
   /** Returns a peer's part of the report of a move. Rejects like `lookup`. */
-  moveFacts(cluster: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
+  moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;
   /** Returns the names that consumers at a peer ask for. Rejects like `lookup`. */
   consumerNames(
-    cluster: string,
+    site: string,
     request: ConsumerNamesRequest,
     timeoutMs: number,
   ): Promise<ConsumerNames>;
   /** Calls `listener` when a stream's state changes. Returns a function that stops this. */
   onChange(listener: () => void): () => void;
   /**
-   * Says goodbye to all peers and closes. `leaving` means that the cluster leaves the pool, for `awayForMs` if that
+   * Says goodbye to all peers and closes. `leaving` means that the site leaves the pool, for `awayForMs` if that
    * is known.
    */
   stop(leaving: boolean, awayForMs?: number): Promise<void>;
@@ -134,16 +129,16 @@ export function createReplication(options: ReplicationOptions): Replication {
   const own = { node, registry, registryKind, successors };
   const common = { ...own, clock, limits, streams, onChange, ...versions };
   const mirror = mirrored && new Mirror({ ...common, followed: (name) => followed(name) });
-  const hurry = (name: string): void => {
+  const retryNow = (name: string): void => {
     const known = peers.get(name);
-    if (known?.stream.isConnected === false) known.puller.hurry();
+    if (known?.stream.isConnected === false) known.puller.retryNow();
   };
   const exports = new ExportStreams({
     ...common,
     source,
     mayExport,
     mirror,
-    onImporter: hurry,
+    onImporter: retryNow,
     onEnded: (name) => peers.get(name)?.pusher?.resume(),
   });
   const peers = new Map<string, Peer>();
@@ -322,7 +317,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       exports.forget(name);
     },
 
-    hurry,
+    retryNow,
 
     review,
 

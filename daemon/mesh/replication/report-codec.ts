@@ -26,7 +26,7 @@ import { name, optionalTime, shorten, time } from './frame-fields.ts';
 import type { Follower } from './frames.ts';
 import { unexportedMessage, unexportedOf } from './unexported.ts';
 
-/** More links than a page can draw. Further ones are ignored. */
+/** More streams than a page can draw. Further ones are ignored. */
 const maxLinks = 64;
 /** The most sites of a pool. */
 export const maxSites = 1_000;
@@ -113,7 +113,7 @@ export function healthMessage(health: ExportHealth): HealthMessage {
 }
 
 /** A peer that does not report its health is `unknown`. */
-export function healthOf(message: HealthMessage | undefined): ExportHealth {
+export function decodeHealth(message: HealthMessage | undefined): ExportHealth {
   if (message === undefined) return { state: 'unknown', reason: 'the peer does not say' };
   const { healthy, reason, withheld, links, unmeasured, canary, limited, registryVersion } =
     message;
@@ -122,7 +122,7 @@ export function healthOf(message: HealthMessage | undefined): ExportHealth {
     state: healthy ? 'healthy' : 'unknown',
     reason: shorten(reason),
     ...(withheld === undefined ? {} : { withheld }),
-    ...(links.length === 0 ? {} : { links: links.slice(0, maxLinks).flatMap(linkOf) }),
+    ...(links.length === 0 ? {} : { links: links.slice(0, maxLinks).flatMap(decodeImport) }),
     ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, maxSites).map(shorten) }),
     ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
     ...(limited ? { limited } : {}),
@@ -152,7 +152,7 @@ function moveIn({ from, to, sinceMs, retired }: Move): Move {
 
 function heldOf(waiting: Readonly<Record<string, number>>): Record<string, number> {
   const counts = Object.entries(waiting).slice(0, maxSites);
-  return Object.fromEntries(counts.map(([cluster, count]) => [shorten(cluster), count]));
+  return Object.fromEntries(counts.map(([site, count]) => [shorten(site), count]));
 }
 
 function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
@@ -163,7 +163,12 @@ function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
 }
 
 /** Ignores states that a later version may have added. */
-function linkOf({ cluster, state, sinceMs, absence }: SiteLinkMessage): readonly ReportedImport[] {
+function decodeImport({
+  cluster,
+  state,
+  sinceMs,
+  absence,
+}: SiteLinkMessage): readonly ReportedImport[] {
   const known = streamStates.find((each) => each === state);
   return known === undefined || ![sinceMs, ...Object.values({ ...absence })].every(Number.isFinite)
     ? []

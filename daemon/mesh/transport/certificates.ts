@@ -47,10 +47,10 @@ interface CertificateFacts {
 export interface Certificates {
   readonly server: ServerCredentials;
   /**
-   * Returns the credentials for connecting to `host` of `cluster`. `tls` is what that peer
-   * announces in the pool. Without `cluster`, any trusted certificate is accepted.
+   * Returns the credentials for connecting to `host` of `site`. `tls` is what that peer
+   * announces in the pool. Without `site`, any trusted certificate is accepted.
    */
-  client(tls: boolean, host: string, cluster: string | undefined): ChannelCredentials;
+  client(tls: boolean, host: string, site: string | undefined): ChannelCredentials;
   readonly facts: CertificateFacts | undefined;
   close(): void;
 }
@@ -64,7 +64,7 @@ const reloadIntervalMs = 5_000;
 export function plainCertificates(): Certificates {
   return {
     server: ServerCredentials.createInsecure(),
-    client: (tls, host, cluster) => (tls ? dial({}, host, cluster) : insecure()),
+    client: (tls, host, site) => (tls ? dial({}, host, site) : insecure()),
     facts: undefined,
     close: () => undefined,
   };
@@ -128,9 +128,9 @@ export function watchCertificates(
   const timer = every(clock, intervalMs, reload);
   return {
     server: server ?? ServerCredentials.createInsecure(),
-    client(tls, host, cluster) {
+    client(tls, host, site) {
       if (!tls) return insecure();
-      return verify === 'none' ? dialUnchecked(material) : dial(material, host, cluster);
+      return verify === 'none' ? dialUnchecked(material) : dial(material, host, site);
     },
     get facts() {
       const { subject, validTo } = material;
@@ -181,17 +181,17 @@ function insecure(): ChannelCredentials {
 
 /**
  * Returns the credentials for a connection. We connect to the address that gossip reports, which
- * few certificates contain. So a certificate with the name of the cluster is accepted, too.
+ * few certificates contain. So a certificate with the name of the site is accepted, too.
  */
-function dial(material: Material, host: string, cluster: string | undefined): ChannelCredentials {
+function dial(material: Material, host: string, site: string | undefined): ChannelCredentials {
   if (material.ca === undefined) trustSystemCas();
   return ChannelCredentials.createFromSecureContext(createSecureContext(contextOf(material)), {
     checkServerIdentity(_name, certificate) {
       const failure = checkServerIdentity(host, certificate);
-      if (failure === undefined || cluster === undefined) return undefined;
-      if (checkServerIdentity(cluster, certificate) === undefined) return undefined;
+      if (failure === undefined || site === undefined) return undefined;
+      if (checkServerIdentity(site, certificate) === undefined) return undefined;
       return new Error(
-        `its certificate names neither the address '${host}' nor the cluster '${cluster}' ` +
+        `its certificate names neither the address '${host}' nor the cluster '${site}' ` +
           `(it names: ${certificate.subjectaltname ?? 'nothing'})`,
       );
     },

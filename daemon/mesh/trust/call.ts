@@ -16,7 +16,7 @@ import {
   type HandOverResponse,
   type JoinRequest,
   type JoinResponse,
-  type Knowledge,
+  type Knowledge as PoolState,
   type PreviewRequest,
   type PreviewResponse,
   type QueryRequest,
@@ -32,7 +32,7 @@ import { forwardLocally, type LocalForward } from '../transport/local-forward.ts
 interface Methods {
   readonly join: readonly [JoinRequest, JoinResponse];
   readonly preview: readonly [PreviewRequest, PreviewResponse];
-  readonly exchange: readonly [Knowledge, Knowledge];
+  readonly exchange: readonly [PoolState, PoolState];
   readonly query: readonly [QueryRequest, QueryResponse];
   readonly shareTokens: readonly [SiteTokens, SiteTokens];
   readonly reportReadiness: readonly [ReadinessRequest, Readiness];

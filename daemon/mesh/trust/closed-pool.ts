@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
 import { Invitations } from './invitations.ts';
@@ -91,7 +91,7 @@ export class ClosedPool {
         invitations: this.#invitations,
         siteService: () => this.siteService,
         welcome: () => ({
-          knowledge: this.knowledge,
+          knowledge: this.sharedState,
           founder: roster.founder,
           site: this.site,
           neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
@@ -184,7 +184,7 @@ export class ClosedPool {
     return { minVersion: 'TLSv1.3', cert: chain, key, ca, secureOptions: withoutCaNames };
   }
 
-  get knowledge(): Knowledge {
+  get sharedState(): PoolState {
     const { digest } = this;
     return { statements: [...this.roster.texts], keys: [...this.#keys], digest };
   }
@@ -196,7 +196,7 @@ export class ClosedPool {
   }
 
   /** Takes in what another member knows. */
-  learn({ statements, keys }: Pick<Knowledge, 'statements' | 'keys'>): void {
+  learn({ statements, keys }: Pick<PoolState, 'statements' | 'keys'>): void {
     const added = this.roster.merge(statements);
     const before = JSON.stringify(this.#keys);
     this.#keys = newestOf([...this.#keys, ...keys]);

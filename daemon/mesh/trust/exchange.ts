@@ -3,7 +3,7 @@
 
 import { ChannelCredentials, Metadata } from '@grpc/grpc-js';
 import { createSecureContext } from 'node:tls';
-import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
@@ -49,7 +49,7 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   const members = pool.neighbours.filter(({ site }) => pool.roster.has(site));
   // The only other member would not report its own expulsion, but it knows whether the pool has been closed since.
   if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
-  const answers: Knowledge[] = [];
+  const answers: PoolState[] = [];
   const answered = new Set<string>();
   const enough = Promise.withResolvers<undefined>();
   const asking = members.slice(0, catchUpPeers).map(async ({ site, rpc: address }) => {
@@ -71,7 +71,7 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
 }
 
 /** Asks for new statements. The proof is for a member that has missed our admission. */
-function inquiry(pool: ClosedPool): Knowledge {
+function inquiry(pool: ClosedPool): PoolState {
   return { statements: ownProof(pool), keys: [], digest: pool.digest };
 }
 
@@ -118,7 +118,7 @@ export function startExchange(
   const ask = async (peer: Endpoint, isPush: boolean): Promise<boolean> => {
     const { site, address } = peer;
     try {
-      const call = (question: Knowledge): Promise<Knowledge> =>
+      const call = (question: PoolState): Promise<PoolState> =>
         paths.use(peer, (path) =>
           callPool('exchange', question, {
             ...path,
@@ -126,11 +126,11 @@ export function startExchange(
             timeoutMs,
           }),
         );
-      const answer = await call(isPush ? pool.knowledge : inquiry(pool));
+      const answer = await call(isPush ? pool.sharedState : inquiry(pool));
       pool.learn(answer);
       pool.inviter.caughtUp();
       // It does not know yet what only we know. The credentials are made anew, in case it was just expelled.
-      if (answer.digest !== pool.digest) await call(pool.knowledge);
+      if (answer.digest !== pool.digest) await call(pool.sharedState);
       return true;
     } catch (error) {
       pool.learn({ statements: expulsionIn(error), keys: [] });

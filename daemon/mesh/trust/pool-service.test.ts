@@ -147,7 +147,7 @@ it('a member is identified by its certificate, and locked out once it is expelle
   const dataDir = await enter(invite(), 'xian');
   const member = new ClosedPool(dataDir, systemClock);
   const ask = (): Promise<unknown> =>
-    callPool('exchange', member.knowledge, {
+    callPool('exchange', member.sharedState, {
       address,
       credentials: credentialsFor(member, 'beijing'),
       timeoutMs: 60_000,

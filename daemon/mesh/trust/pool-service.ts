@@ -9,7 +9,7 @@ import {
   type HandOverRequest,
   type JoinRequest,
   type JoinResponse,
-  type Knowledge,
+  type Knowledge as PoolState,
   type PreviewRequest,
   type PreviewResponse,
   type ReadinessRequest,
@@ -70,7 +70,7 @@ function serveOutsiders(server: Server, { pool, transport, logger }: PoolService
     exchange: ((call, callback) => {
       takeProof(pool, call.request.statements);
       callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
-    }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+    }) satisfies handleUnaryCall<PoolState, PoolState>,
     shareTokens: ((call, callback) => {
       callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
     }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
@@ -137,8 +137,8 @@ function serveMembers(server: Server, { pool, transport, tokens }: PoolServiceOp
       const { digest } = pool;
       const isSame = request.digest === digest;
       if (isSame) pool.inviter.caughtUp();
-      callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
-    }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+      callback(null, isSame ? { statements: [], keys: [], digest } : pool.sharedState);
+    }) satisfies handleUnaryCall<PoolState, PoolState>,
     shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
     reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
     handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),

@@ -46,15 +46,15 @@ const never = new Date('9999-12-31T23:59:59Z');
 /** Makes a new key. */
 export function makeSiteKey(): SiteKey {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  return keyOf(privateKey);
+  return buildSiteKey(privateKey);
 }
 
 /** Reads a key from its `secret`. Throws if it is invalid. */
 export function readSiteKey(secret: string): SiteKey {
-  return keyOf(createPrivateKey(secret));
+  return buildSiteKey(createPrivateKey(secret));
 }
 
-function keyOf(privateKey: KeyObject): SiteKey {
+function buildSiteKey(privateKey: KeyObject): SiteKey {
   const publicKey = createPublicKey(privateKey);
   const id = idOf(publicKey);
   const root = makeCertificate({

@@ -36,7 +36,7 @@ export interface OtherSite {
 }
 
 export interface SiteProbes {
-  rpc(cluster: string, syncer: SyncerAddress): Promise<RpcAnswer>;
+  rpc(site: string, syncer: SyncerAddress): Promise<RpcAnswer>;
   /** Missing without a running daemon, because a ping needs a member with the keys of the pool. */
   readonly ping?: (node: string, address: string) => Promise<PingResult>;
 }
@@ -120,7 +120,7 @@ export interface CheckContext {
         readonly through?: readonly string[];
         readonly members: readonly Member[];
         /** Absent if the daemon runs without a pool. */
-        readonly pool?: Pick<PoolView, 'conflicts' | 'doubles'>;
+        readonly pool?: Pick<PoolView, 'conflicts' | 'sharedRegistries'>;
         /** `undefined` outside cluster mode. */
         readonly etcd: EtcdSeen | undefined;
       }

@@ -6,7 +6,7 @@ import { thisMachine } from '../../config/machine.ts';
 import type { CheckResult } from './check.ts';
 import { runChecks } from './run-checks.ts';
 import { systemClock } from '../../support/clock.ts';
-import { checkContextOf } from './context.ts';
+import { createCheckContext } from './context.ts';
 
 it.each([
   ['nobody else', [], '127.0.0.1', 'open-ports-here'],
@@ -21,7 +21,7 @@ it.each([
     readFile: () => '',
     machine: thisMachine({}),
   });
-  const context = checkContextOf(config!, systemClock, undefined, set);
+  const context = createCheckContext(config!, systemClock, undefined, set);
   expect([context.bind.host, context.rpc.host]).toEqual([host, host]);
   const { signal } = new AbortController();
   const found: CheckResult[] = [];

@@ -25,7 +25,7 @@ import { rememberedSites } from './other-sites.ts';
  * Returns the context of a check run. If no daemon runs, `running` is `undefined`, and `set` has the keys that
  * somebody has set.
  */
-export function checkContextOf(
+export function createCheckContext(
   config: Config,
   clock: Clock,
   running: CheckContext['running'],
@@ -62,7 +62,7 @@ export function checkContextOf(
       config.registry.kind === 'servicecenter'
         ? undefined
         : (signal) => probeRegistryOnce(config, clock, signal),
-    etcd: config.mode === 'single' ? undefined : etcdOf(config.cluster),
+    etcd: config.mode === 'single' ? undefined : createEtcdContext(config.cluster),
     ...signInPart(config, clock),
     others: running === undefined ? rememberedSites(config, clock) : undefined,
     closedMarkers,
@@ -98,14 +98,14 @@ const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspiciou
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
 export async function probeRegistryOnce(
-  { registry, clusterName: cluster, dataDir, compatibility }: Config,
+  { registry, clusterName: site, dataDir, compatibility }: Config,
   clock: Clock,
   signal: AbortSignal,
   changed: RegistryObserver['changed'] = () => undefined,
 ): Promise<RegistryProbe> {
   const bare = createDriver(
     registry.kind,
-    { registry: registryAccess(registry, cluster), options: registry.options },
+    { registry: registryAccess(registry, site), options: registry.options },
     { clock, random: systemRandom, logger: silentLogger, compatibility },
   );
   const { driver } = requireSameRegistry(bare, registry, {
@@ -131,7 +131,7 @@ export async function probeRegistryOnce(
   }
 }
 
-function etcdOf(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
+function createEtcdContext(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
   const { etcd: endpoints, etcdBinary: binary } = cluster;
   if (endpoints.length === 0) {
     return { place: binary, own: true, probe: async () => (await findEtcd(binary)).version };

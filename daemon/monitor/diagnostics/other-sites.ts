@@ -24,11 +24,7 @@ import { grpcReason } from '../../support/grpc-reason.ts';
 import { silentLogger } from '../../support/logger.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 
-type Credentials = (
-  host: string,
-  tls: boolean,
-  cluster: string,
-) => ReturnType<Certificates['client']>;
+type Credentials = (host: string, tls: boolean, site: string) => ReturnType<Certificates['client']>;
 
 interface RunningDaemon extends Pick<MemberCalls, 'ping'> {
   readonly addresses: SiteAddresses;
@@ -39,7 +35,7 @@ interface RunningDaemon extends Pick<MemberCalls, 'ping'> {
 /** Returns the sites that a running daemon knows. */
 export function runningSites(config: Config, clock: Clock, daemon: RunningDaemon): OtherSites {
   return {
-    sites: sitesOf(config, daemon.addresses, daemon.peers),
+    sites: collectSites(config, daemon.addresses, daemon.peers),
     rpc: rpcProbe(daemon.credentials, clock),
     ping: (node, address) => daemon.ping(node, splitAddress(address), probeTimeoutMs),
   };
@@ -48,10 +44,10 @@ export function runningSites(config: Config, clock: Clock, daemon: RunningDaemon
 /** Returns the sites that the data directory of a stopped daemon remembers. */
 export function rememberedSites(config: Config, clock: Clock): OtherSites {
   let pool: ClosedPool | undefined;
-  const credentials: Credentials = (host, tls, cluster) => {
+  const credentials: Credentials = (host, tls, site) => {
     const { ca, cert, key } = config.tls;
     if (tls && cert === undefined && hasPool(config.dataDir)) {
-      return credentialsFor((pool ??= new ClosedPool(config.dataDir, clock)), cluster);
+      return credentialsFor((pool ??= new ClosedPool(config.dataDir, clock)), site);
     }
     const files = {
       ...(ca && { caFile: ca }),
@@ -60,18 +56,18 @@ export function rememberedSites(config: Config, clock: Clock): OtherSites {
     };
     const certificates = watchCertificates(files, clock, silentLogger);
     certificates.close();
-    return certificates.client(tls, host, cluster);
+    return certificates.client(tls, host, site);
   };
   return {
-    sites: sitesOf(config, storedAddresses(config.dataDir), []),
+    sites: collectSites(config, storedAddresses(config.dataDir), []),
     rpc: rpcProbe(credentials, clock),
   };
 }
 
 function rpcProbe(credentials: Credentials, clock: Clock): SiteProbes['rpc'] {
-  return async (cluster, { rpc, tls, isGoSyncer }) => {
+  return async (site, { rpc, tls, isGoSyncer }) => {
     try {
-      const given = credentials(splitAddress(rpc).host, tls, cluster);
+      const given = credentials(splitAddress(rpc).host, tls, site);
       if (isGoSyncer !== true) return await probeRpc(rpc, given, clock, probeTimeoutMs);
       await goClient(rpc, given, probeTimeoutMs).isVersion2();
       return { kind: 'answered' };
@@ -85,7 +81,7 @@ function rpcProbe(credentials: Credentials, clock: Clock): SiteProbes['rpc'] {
   };
 }
 
-function sitesOf(
+function collectSites(
   config: Config,
   known: SiteAddresses,
   peers: readonly PeerStatus[],
@@ -96,12 +92,12 @@ function sitesOf(
     addresses.set(cluster, [{ node: '', rpc, tls: config.tls.cert !== undefined }]);
   }
   const statuses = new Map(peers.map((peer) => [peer.cluster, peer]));
-  return [...addresses].map(([cluster, syncers]) => {
-    const peer = statuses.get(cluster);
+  return [...addresses].map(([site, syncers]) => {
+    const peer = statuses.get(site);
     if (peer?.link !== 'connected')
-      return { cluster, syncers, hasLeft: peer !== undefined && hasLeft(peer) };
+      return { cluster: site, syncers, hasLeft: peer !== undefined && hasLeft(peer) };
     const { clockOffsetMs: offsetMs, roundTripMs = 0 } = peer;
     const clock = offsetMs === undefined ? undefined : { offsetMs, errorMs: roundTripMs / 2 };
-    return { cluster, syncers, stream: { clock } };
+    return { cluster: site, syncers, stream: { clock } };
   });
 }

@@ -17,15 +17,22 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-function site(cluster: string, more: object = {}): OtherSite {
-  return { cluster, syncers: [{ node: cluster, gossip: open, rpc: open, tls: true, ...more }] };
+function site(siteName: string, more: object = {}): OtherSite {
+  return {
+    cluster: siteName,
+    syncers: [{ node: siteName, gossip: open, rpc: open, tls: true, ...more }],
+  };
 }
 
 /** Returns `status text` by check. */
 async function run(others: Partial<OtherSites>, clock = new VirtualClock(), shared?: SharedRuns) {
   const healthy: OtherSites = {
     sites: [site('b')],
-    rpc: async (cluster) => ({ kind: 'answered', cluster, clock: { offsetMs: 3, errorMs: 1 } }),
+    rpc: async (siteName) => ({
+      kind: 'answered',
+      cluster: siteName,
+      clock: { offsetMs: 3, errorMs: 1 },
+    }),
     ping: async () => ({ udp: true, tcp: true }),
   };
   const context = { clock, others: { ...healthy, ...others } } as unknown as CheckContext;

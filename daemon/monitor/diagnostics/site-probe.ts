@@ -53,7 +53,7 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   if (worst === undefined) {
     return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
   }
-  const texts = troubleTexts(failures);
+  const texts = problemTexts(failures);
   if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
   if (stream !== undefined && !found.some((one) => one.answers)) {
     texts.push(textOf('doctor.text.peer-indirect'));
@@ -67,7 +67,7 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
 }
 
 /** Ports that cannot be reached for the same reason share one sentence. */
-function troubleTexts(failures: SyncerFinding['failures']): Text[] {
+function problemTexts(failures: SyncerFinding['failures']): Text[] {
   const groups = Map.groupBy(failures, ({ kind, values }, index) =>
     kind === 'unreachable' || (kind === 'gossip-closed' && values.udp !== 'yes')
       ? values.detail

@@ -31,13 +31,13 @@ async function run(
       { ...usual, refusesRelay: false, syncers: 1, failures: [], ...route },
     ]),
   );
-  const others = [...routes].map(([cluster, route]): OtherSite => {
+  const others = [...routes].map(([site, route]): OtherSite => {
     const who = route.dialsOut === true ? 'there' : dialsOut ? 'here' : undefined;
-    const syncers = [{ node: cluster, rpc: '127.0.0.1:1', tls: true, dialsOut: who } as const];
-    return { cluster, syncers, ...(route.isLinked && { stream: { clock: undefined } }) };
+    const syncers = [{ node: site, rpc: '127.0.0.1:1', tls: true, dialsOut: who } as const];
+    return { cluster: site, syncers, ...(route.isLinked && { stream: { clock: undefined } }) };
   });
-  const peers = [...routes].map(([cluster, { isLinked }]) =>
-    peerStatus({ cluster, link: isLinked ? 'connected' : 'silent' }),
+  const peers = [...routes].map(([site, { isLinked }]) =>
+    peerStatus({ cluster: site, link: isLinked ? 'connected' : 'silent' }),
   );
   const running = {
     securityMode: 'closed',

@@ -67,16 +67,16 @@ export function withRoute(
   found: SiteFinding,
   site: OtherSite,
   routes: Routes | undefined,
-  standing: string | undefined,
+  securityMode: string | undefined,
 ): SiteFinding {
   const key = found.remedy?.key;
   const isAbsent = key === 'doctor.remedy.peer-unreachable' || key === 'doctor.remedy.peer-unknown';
   if (found.remedy === undefined || !isAbsent || site.hasLeft === true) return found;
   const values = { subject: shellWord(site.cluster) };
-  if (standing === 'open' && key === 'doctor.remedy.peer-unreachable' && !found.answers) {
+  if (securityMode === 'open' && key === 'doctor.remedy.peer-unreachable' && !found.answers) {
     return { ...found, remedy: joined([found.remedy, textOf('doctor.remedy.peer-open-pool')]) };
   }
-  if (standing !== 'closed' || found.answers === true) return found;
+  if (securityMode !== 'closed' || found.answers === true) return found;
   const route = routes?.sites.get(site.cluster);
   // The ports were tried just now, but not through a proxy.
   const isNews = ({ address, reason }: DialFailure): boolean =>

@@ -8,7 +8,7 @@ import { isLocalHost } from '../../sync/rules/address-scope.ts';
 import { namesOf } from '../../sync/rules/dubbo-names.ts';
 import type { KnownService } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
-import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
+import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 import { isNamed, isOfVersion } from './question.ts';
 
@@ -136,7 +136,7 @@ export function notFound(facts: WhyFacts): Answer {
     (site.link === 'connected' &&
       site.excess === undefined &&
       !isBeingRead(site) &&
-      registryTrouble(site) === undefined);
+      registryProblem(site) === undefined);
   if (name !== '' && sites.every(isKnown)) {
     const names = new Set(services.flatMap((each) => [...namesOf(each), each.app]));
     const bare = name.slice(name.lastIndexOf('/') + 1);
@@ -172,7 +172,7 @@ export function notFound(facts: WhyFacts): Answer {
   if (unread !== undefined)
     return answer('not-read', { name: asked, site: unread.cluster }, 'watch');
   for (const each of sites) {
-    const [site, how] = [each.cluster, registryTrouble(each)];
+    const [site, how] = [each.cluster, registryProblem(each)];
     if (how !== undefined)
       return answer('not-known-there', { name: asked, site, how }, 'show-site', site);
   }
@@ -194,9 +194,9 @@ function hasUnnamed({ unexported }: Site): boolean {
   );
 }
 
-/** The link is being opened, or the export has not arrived completely. */
+/** The stream is being opened, or the export has not arrived completely. */
 function isBeingRead(site: Site): boolean {
   const { link, linkReason, isWhole, isOverdue = false } = site;
-  if (registryTrouble(site) === 'paused') return false;
+  if (registryProblem(site) === 'paused') return false;
   return link === 'connecting' ? linkReason === '' && !isOverdue : link === 'connected' && !isWhole;
 }

@@ -26,7 +26,7 @@ export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {
 }
 
 /** Returns the most telling attempt to connect to one of these instances. */
-export function probeOf(rows: readonly InstanceRow[], nowMs: number): Probe | undefined {
+export function chooseProbe(rows: readonly InstanceRow[], nowMs: number): Probe | undefined {
   let best: { readonly row: InstanceRow; readonly rank: number } | undefined;
   for (const row of rows) {
     const { probe } = row;

@@ -52,14 +52,22 @@ export function found(
   };
 }
 
-export function known(cluster: string, more: Partial<KnownService> = {}): KnownService {
+export function known(siteName: string, more: Partial<KnownService> = {}): KnownService {
   const here = key(more);
-  return { ...here, cluster, origin: here, instances: 2, included: true, rule: '', ...more };
+  return {
+    ...here,
+    cluster: siteName,
+    origin: here,
+    instances: 2,
+    included: true,
+    rule: '',
+    ...more,
+  };
 }
 
-export function site(cluster: string, more: Partial<Site> = {}): Site {
+export function site(siteName: string, more: Partial<Site> = {}): Site {
   return {
-    cluster,
+    cluster: siteName,
     link: 'connected',
     linkReason: '',
     sinceMs: minutesAgo(90),

@@ -38,7 +38,7 @@ export interface WhyFacts extends SubjectFacts {
 }
 
 /** Returns why a connected site cannot vouch for what its registry has, if it cannot. */
-export function registryTrouble(site: Site | undefined): 'lost' | 'away' | 'paused' | undefined {
+export function registryProblem(site: Site | undefined): 'lost' | 'away' | 'paused' | undefined {
   if (site?.link !== 'connected' || site.originHealth !== 'unknown') return undefined;
   const { code = '' } = decodeHealthReason(site.originReason);
   if (code === 'paused') return code;

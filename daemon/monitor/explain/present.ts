@@ -9,7 +9,7 @@ import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
-import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
+import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { invisibleCopies } from './invisible.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
@@ -50,7 +50,7 @@ export function answerFromInstances(facts: WhyFacts): Answer | undefined {
 function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
   const by = groupsOf(instances, (each) =>
-    situationOf(each, sites.get(each.originCluster), facts.traces.get(each)),
+    assessSituation(each, sites.get(each.originCluster), facts.traces.get(each)),
   );
   const situation = situations.find((each) => by.has(each)) ?? 'down';
   return answerFor(facts, situation, by.get(situation) ?? [], sites);
@@ -71,7 +71,7 @@ function groupsOf<Key>(
   return groups;
 }
 
-function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation {
+function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situation {
   const { state, stateReason, instance, unreachable } = found;
   if (trace?.lostMs !== undefined) return 'lost';
   switch (state) {
@@ -98,7 +98,7 @@ function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation 
   if (kind === 'unusable' || kind === 'changed' || kind === 'merged') return kind;
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
-  const isUnconfirmed = trace?.mayBeLost === true || registryTrouble(site) !== undefined;
+  const isUnconfirmed = trace?.mayBeLost === true || registryProblem(site) !== undefined;
   if (reason === undefined && isPrivate(found, site)) return 'private-network';
   return unreachability(reason) ?? (isUnconfirmed ? 'unconfirmed' : 'here');
 }
@@ -162,7 +162,7 @@ function answerFor(
       return answer('lost', { service, count, time: { atMs: lastMs } }, 'show-site');
     }
     case 'unconfirmed': {
-      const how = registryTrouble(sites.get(site));
+      const how = registryProblem(sites.get(site));
       return how === undefined
         ? answer('may-be-lost', { service }, 'show-site')
         : answer('unconfirmed', { service, site, how }, 'show-site', site);

@@ -6,7 +6,7 @@ import { routeText } from '../../../proto/status/site-state.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { isCalled } from './absent.ts';
-import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
+import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
 export interface SiteLine {
@@ -84,7 +84,7 @@ function lineOf(site: Site, counts: Counts, blocked = 0): Text | undefined {
     return textOf('why.site.away', { link: site.link, since, count: counts.count });
   }
   if (site.excess !== undefined) return textOf('why.site.too-large');
-  const how = registryTrouble(site);
+  const how = registryProblem(site);
   if (site.isWhole === false && how !== 'paused') return textOf('why.site.not-read');
   if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;

@@ -15,7 +15,7 @@ import { assess } from './assess.ts';
 import { condition } from './condition.ts';
 import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
-import { overallOf, sentence } from './summary.ts';
+import { assessOverall, sentence } from './summary.ts';
 
 function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {
   return assess(input(sync, more)).map(({ code }) => code);
@@ -50,8 +50,8 @@ describe('conditions', () => {
   });
 
   it('report a broken link between two sites that we hear, without degrading this one', () => {
-    const links = ['b', 'gone'].map((cluster) => ({
-      cluster,
+    const links = ['b', 'gone'].map((site) => ({
+      cluster: site,
       state: 'silent' as const,
       sinceMs: nowMs - 20_000,
     }));
@@ -60,7 +60,7 @@ describe('conditions', () => {
     expect(conditions.map(({ text }) => renderText(text, english, nowMs))).toEqual([
       'a has not heard b for 20 s. This site hears all of them.',
     ]);
-    expect(overallOf(facts.sync, conditions, nowMs)).toBe('in-sync');
+    expect(assessOverall(facts.sync, conditions, nowMs)).toBe('in-sync');
   });
 
   it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
@@ -70,7 +70,7 @@ describe('conditions', () => {
       const facts = input({ peers: [peer({ link, linkReason, ...absent })] });
       const conditions = assess(facts);
       return [
-        overallOf(facts.sync, conditions, nowMs),
+        assessOverall(facts.sync, conditions, nowMs),
         conditions[0]?.code,
         conditions[0]?.sinceMs,
       ];
@@ -87,7 +87,7 @@ describe('conditions', () => {
   });
 
   it('name a site in a command as the shell wants it', () => {
-    const sites = ['b', 'lab one', '上海'].map((cluster) => peer({ cluster, paused: true }));
+    const sites = ['b', 'lab one', '上海'].map((site) => peer({ cluster: site, paused: true }));
     const remedies = assess(input({ peers: sites })).map(({ remedy }) =>
       renderText(remedy, english, nowMs),
     );
@@ -147,7 +147,7 @@ describe('conditions', () => {
         ],
       },
     ],
-    ['store-trouble', { storeTrouble: 'ENOSPC' }],
+    ['store-trouble', { storeProblem: 'ENOSPC' }],
   ])('%s', (code, sync) => {
     expect(codes(sync)).toEqual([code]);
   });
@@ -265,14 +265,14 @@ describe('conditions', () => {
     const view = { peers: [], conflicts: [conflict], replicas };
     expect(codes({}, { view })).toEqual(['name-taken', 'replica-failed']);
     // What is left out comes of that, and is not reported separately.
-    const doubles = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
-    const shared = { peers: [], conflicts: [], replicas: [], doubles };
+    const sharedRegistries = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
+    const shared = { peers: [], conflicts: [], replicas: [], sharedRegistries };
     expect(codes({ conflicts: 12 }, { view: shared })).toEqual(['same-registry']);
   });
 
   const electing = { code: 'no-leader', reason: { type: 'electing' } } as const;
   const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
-  const troubles: readonly (readonly [ClusterProblem, RegExp, RegExp])[] = [
+  const problems: readonly (readonly [ClusterProblem, RegExp, RegExp])[] = [
     [
       { code: 'no-leader', reason: quorum },
       /etcd has no quorum: 1 of 3 members answers\.$/,
@@ -312,11 +312,11 @@ describe('conditions', () => {
     [{ code: 'etcd-away', leader: 'bj-2', reason: quorum }, /^bj-2 was the leader when/, /bj-2/],
     [{ code: 'waits-for-single', single: 'bj-3' }, /^bj-3 of this site/, /bj-3/],
   ];
-  it.each(troubles)('say of the lead: %j', (trouble, words, chineseWords) => {
-    const lead = { cluster: 'beijing', trouble, leaderlessMs: 90_000 };
+  it.each(problems)('say of the lead: %j', (problem, words, chineseWords) => {
+    const lead = { cluster: 'beijing', problem, leaderlessMs: 90_000 };
     const [found, ...more] = assess(input({}, { lead }));
     expect(more).toEqual([]);
-    expect(found?.code).toBe(trouble.code);
+    expect(found?.code).toBe(problem.code);
     expect(renderText(found!.text, english, nowMs)).toMatch(words);
     expect(renderText(found!.text, chinese, nowMs)).toMatch(chineseWords);
     for (const part of [found!.text, found!.remedy, found!.clause!]) {
@@ -339,7 +339,7 @@ describe('conditions', () => {
   );
 
   it('say nothing of a change of the leader that is quick', () => {
-    const lead = { cluster: 'beijing', trouble: electing, leaderlessMs: 900 };
+    const lead = { cluster: 'beijing', problem: electing, leaderlessMs: 900 };
     expect(codes({}, { lead })).toEqual([]);
     expect(codes({}, { lead: { ...lead, leaderlessMs: 6_000 } })).toEqual(['no-leader']);
   });

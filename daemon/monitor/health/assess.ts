@@ -81,9 +81,9 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
     ...syncConditions(
       input.sync,
-      (input.view?.doubles ?? []).length > 0 || replication !== undefined,
+      (input.view?.sharedRegistries ?? []).length > 0 || replication !== undefined,
     ),
-    ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),
+    ...storageConditions(input.storage ?? {}, input.sync.storeProblem, input.nowMs),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),
@@ -135,18 +135,18 @@ function lossOf(missing: MissingData | undefined): Readonly<Record<string, TextV
 }
 
 /**
- * Returns the conditions of the synchronisation. `isShared` means that another cluster uses our
+ * Returns the conditions of the synchronisation. `isShared` means that another site uses our
  * registry, which causes all conflicts.
  */
 function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition[] {
   const found: Condition[] = [];
   const held = sync.peers.reduce((sum, peer) => sum + peer.held, 0);
   if (held > 0) {
-    const clusters = sync.peers.filter((peer) => peer.held > 0).map((peer) => peer.cluster);
+    const sites = sync.peers.filter((peer) => peer.held > 0).map((peer) => peer.cluster);
     found.push(
       condition('held-removals', {
-        subject: clusters.join(', '),
-        values: { count: held, clusters: clusters.join(', ') },
+        subject: sites.join(', '),
+        values: { count: held, clusters: sites.join(', ') },
       }),
     );
   }
@@ -182,8 +182,8 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   if (sync.conflicts > 0 && !isShared) {
     found.push(condition('service-conflicts', { subject: '', values: { count: sync.conflicts } }));
   }
-  if (sync.storeTrouble !== undefined) {
-    found.push(condition('store-trouble', { subject: '', values: { detail: sync.storeTrouble } }));
+  if (sync.storeProblem !== undefined) {
+    found.push(condition('store-trouble', { subject: '', values: { detail: sync.storeProblem } }));
   }
   return found;
 }

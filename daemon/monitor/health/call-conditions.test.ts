@@ -5,7 +5,7 @@ import { assess } from './assess.ts';
 import type { CallFacts } from './call-facts.ts';
 import { calledSite, importedCalls, requestFor, traffic } from './calls.fixture.ts';
 import { chinese, english, input, nowMs, peer } from './input.fixture.ts';
-import { overallOf } from './summary.ts';
+import { assessOverall } from './summary.ts';
 
 const called = (more: Partial<CallFacts['called'][number]> = {}) => ({
   called: [{ ...calledSite(), path: { state: 'unknown' } as const, ...more }],
@@ -44,7 +44,9 @@ it.each<[string, Partial<CallFacts>, string]>([
   const given = input({}, { calls: { ...working, ...more } });
   const found = assess(given);
   expect(found.map(({ code }) => code)).toEqual([`calls-${name}`]);
-  expect(overallOf(given.sync, found, nowMs)).toBe(name === 'requested' ? 'in-sync' : 'degraded');
+  expect(assessOverall(given.sync, found, nowMs)).toBe(
+    name === 'requested' ? 'in-sync' : 'degraded',
+  );
   for (const t of [english, chinese]) {
     const said = found
       .flatMap(({ text, remedy }) => [text, remedy])

@@ -9,7 +9,7 @@ import { condition, type Condition } from './condition.ts';
 /** The lead as a replica knows it. */
 export interface LeadView {
   readonly cluster: string;
-  readonly trouble: ClusterProblem | undefined;
+  readonly problem: ClusterProblem | undefined;
   /** How long there has been no leader, if known. */
   readonly leaderlessMs: number | undefined;
   readonly encryption?: EncryptionView;
@@ -20,32 +20,32 @@ const electionMs = 5_000;
 
 /** Returns the conditions of the leadership. A normal change of leader causes none. */
 export function leadConditions(view: LeadView, nowMs: number): readonly Condition[] {
-  const { trouble, leaderlessMs = Number.POSITIVE_INFINITY } = view;
-  if (trouble === undefined) return encryptionConditions(view.encryption);
-  const isChange = trouble.code === 'no-leader' && trouble.reason.type === 'electing';
+  const { problem, leaderlessMs = Number.POSITIVE_INFINITY } = view;
+  if (problem === undefined) return encryptionConditions(view.encryption);
+  const isChange = problem.code === 'no-leader' && problem.reason.type === 'electing';
   if (isChange && leaderlessMs < electionMs) return [];
-  return [leadCondition(view.cluster, trouble, view.leaderlessMs, nowMs)];
+  return [leadCondition(view.cluster, problem, view.leaderlessMs, nowMs)];
 }
 
 /** Returns the condition for a problem. */
 export function leadCondition(
-  cluster: string,
-  trouble: ClusterProblem,
+  site: string,
+  problem: ClusterProblem,
   leaderlessMs: number | undefined,
   nowMs: number,
 ): Condition {
-  switch (trouble.code) {
+  switch (problem.code) {
     case 'waits-for-single':
-      return condition(trouble.code, { subject: trouble.single });
+      return condition(problem.code, { subject: problem.single });
     case 'etcd-away': {
-      const { leader, reason } = trouble;
-      return condition(trouble.code, { subject: leader, values: valuesOf(reason) });
+      const { leader, reason } = problem;
+      return condition(problem.code, { subject: leader, values: valuesOf(reason) });
     }
     case 'no-leader':
-      return condition(trouble.code, {
-        subject: cluster,
+      return condition(problem.code, {
+        subject: site,
         sinceMs: leaderlessMs === undefined ? undefined : nowMs - leaderlessMs,
-        values: valuesOf(trouble.reason),
+        values: valuesOf(problem.reason),
       });
   }
 }

@@ -10,7 +10,7 @@ import { shellWord } from '../../../proto/text/typed-text.ts';
 export interface Condition {
   readonly code: HealthCode;
   readonly severity: Severity;
-  /** A cluster, a member or an address. Empty for the daemon itself. */
+  /** A site, a member or an address. Empty for the daemon itself. */
   readonly subject: string;
   /** Milliseconds since 1970, or `undefined` if not known. */
   readonly sinceMs: number | undefined;

@@ -8,12 +8,12 @@ import { assess } from './assess.ts';
 import { goConditions } from './go-conditions.ts';
 import { input, nowMs } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
-import { overallOf } from './summary.ts';
+import { assessOverall } from './summary.ts';
 
 const fine: GoSite = {
   cluster: 'shanghai',
   version: '1.4',
-  trouble: undefined,
+  problem: undefined,
   callerHost: '192.0.2.1',
   answerBytes: 1_000,
 };
@@ -23,15 +23,15 @@ function found(goSites: readonly GoSite[], others: string[] = [], more: Partial<
   const peers = [goSite('shanghai', '192.0.2.1'), ...ours];
   const given = input({}, { view: { peers, conflicts: [], replicas: [], goSites }, ...more });
   const conditions = assess(given);
-  return [overallOf(given.sync, conditions, nowMs), ...conditions.map(({ code }) => code)];
+  return [assessOverall(given.sync, conditions, nowMs), ...conditions.map(({ code }) => code)];
 }
 
 it.each<[Partial<GoSite>, string[]]>([
   [{}, ['in-sync', 'go-syncer']],
   [{ answerBytes: 0.8 * maxAnswerBytes }, ['degraded', 'go-near-limit', 'go-syncer']],
-  [{ answerBytes: 5e6, trouble: 'too-large' }, ['degraded', 'go-too-large', 'go-syncer']],
-  [{ trouble: 'ambiguous' }, ['degraded', 'go-ambiguous', 'go-syncer']],
-  [{ trouble: 'not-pulling' }, ['degraded', 'go-not-pulling', 'go-syncer']],
+  [{ answerBytes: 5e6, problem: 'too-large' }, ['degraded', 'go-too-large', 'go-syncer']],
+  [{ problem: 'ambiguous' }, ['degraded', 'go-ambiguous', 'go-syncer']],
+  [{ problem: 'not-pulling' }, ['degraded', 'go-not-pulling', 'go-syncer']],
   [{ version: '2.0' }, ['degraded', 'peer-foreign-version']],
 ])('a Go site with %j gives %j', (more, expected) => {
   expect(found([{ ...fine, ...more }])).toEqual(expected);
@@ -40,8 +40,8 @@ it.each<[Partial<GoSite>, string[]]>([
 it.each([
   ['closed', 'cannot take part in a closed pool'],
   ['open', 'compatibility level 0.1.0'],
-])('says why a Go syncer in a pool that is %s gets nothing', (standing, why) => {
-  const pool = { standing, expelled: [], expelledBy: '' };
+])('says why a Go syncer in a pool that is %s gets nothing', (securityMode, why) => {
+  const pool = { standing: securityMode, expelled: [], expelledBy: '' };
   expect(found([], [], { pool })).toEqual(
     expect.arrayContaining(['degraded', 'peer-foreign-version']),
   );

@@ -18,7 +18,7 @@ export function goConditions({
   const unsupported = running.filter(
     ({ cluster, replicates }) => !replicates && !sites.some((site) => site.cluster === cluster),
   );
-  const namesakes = members.filter((member) => {
+  const sameNamed = members.filter((member) => {
     const tags = member.info;
     return member.status === 'alive' && tags?.api === 0 && tags.cluster === sync.cluster;
   });
@@ -37,7 +37,7 @@ export function goConditions({
       const values = { why: isVersion2 ? 'version' : refusal };
       return condition('peer-foreign-version', { subject, values });
     }),
-    ...namesakes.map(({ name }) => condition('go-same-name', { subject: name })),
+    ...sameNamed.map(({ name }) => condition('go-same-name', { subject: name })),
     ...alike.map(({ cluster }) =>
       condition('go-similar-name', { subject: cluster, values: { own: sync.cluster } }),
     ),
@@ -45,15 +45,15 @@ export function goConditions({
 }
 
 function siteConditions(site: GoSite): readonly Condition[] {
-  const { cluster: subject, version = '', trouble, callerHost: host, answerBytes = 0 } = site;
+  const { cluster: subject, version = '', problem, callerHost: host, answerBytes = 0 } = site;
   const percent = Math.floor((100 * answerBytes) / maxAnswerBytes);
   const values = { version, known: String(version !== ''), host, percent };
   const found = [condition('go-syncer', { subject, values })];
   // The state of our registry or of the leader explains an incomplete export.
-  if (trouble !== undefined && trouble !== 'incomplete') {
-    found.push(condition(`go-${trouble}`, { subject, values }));
+  if (problem !== undefined && problem !== 'incomplete') {
+    found.push(condition(`go-${problem}`, { subject, values }));
   }
-  if (trouble !== 'too-large' && answerBytes >= largeShare * maxAnswerBytes) {
+  if (problem !== 'too-large' && answerBytes >= largeShare * maxAnswerBytes) {
     found.push(condition('go-near-limit', { subject, values }));
   }
   return found;

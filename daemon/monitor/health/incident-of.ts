@@ -22,9 +22,9 @@ export function incidentOf(
 ): Incident | undefined {
   const isOfRegistry = code.startsWith('registry-');
   const wanted = isOfRegistry ? ['registry'] : kinds[code];
-  // Held removals are one condition for all clusters.
-  const clusters = isOfRegistry ? [''] : subject.split(', ');
+  // Held removals are one condition for all sites.
+  const sites = isOfRegistry ? [''] : subject.split(', ');
   return wanted === undefined
     ? undefined
-    : incidents.find(({ kind, cluster }) => wanted.includes(kind) && clusters.includes(cluster));
+    : incidents.find(({ kind, cluster }) => wanted.includes(kind) && sites.includes(cluster));
 }

@@ -23,7 +23,7 @@ export function input(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}
     join: undefined,
     view: undefined,
     certificates: [],
-    troubles: [],
+    problems: [],
     ...more,
   };
 }
@@ -49,5 +49,5 @@ export const anyStatus = fc.record({
   peers: fc.array(anyPeer, { maxLength: 4 }),
   pausedAll: fc.boolean(),
   conflicts: fc.nat(2),
-  storeTrouble: maybe(fc.constant('ENOSPC')),
+  storeProblem: maybe(fc.constant('ENOSPC')),
 });

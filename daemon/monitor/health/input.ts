@@ -65,5 +65,5 @@ export interface HealthInput {
   /** The name by which a closed pool knows this site. */
   readonly poolSite?: string | undefined;
   /** Problems of the pool in the last minutes. */
-  readonly troubles: readonly RecentProblem[];
+  readonly problems: readonly RecentProblem[];
 }

@@ -11,19 +11,19 @@ export interface SecondDaemonHealth {
   /** Why it does not run or does not answer. */
   readonly problem: string | undefined;
   /** Its own worst warning or error. */
-  readonly trouble: ToldCondition | undefined;
+  readonly worstCondition: ToldCondition | undefined;
 }
 
 export function secondDaemonConditions(health: SecondDaemonHealth | undefined): Condition[] {
   if (health === undefined) return [];
-  const { site: subject, problem, trouble } = health;
+  const { site: subject, problem, worstCondition } = health;
   const directory = shellWord(health.directory);
   if (problem !== undefined) {
     return [condition('second-daemon-down', { subject, values: { detail: problem, directory } })];
   }
-  if (trouble?.text === undefined) return [];
-  const values = { detail: trouble.text, directory };
-  return [condition('second-daemon-trouble', { subject, sinceMs: trouble.sinceMs, values })];
+  if (worstCondition?.text === undefined) return [];
+  const values = { detail: worstCondition.text, directory };
+  return [condition('second-daemon-trouble', { subject, sinceMs: worstCondition.sinceMs, values })];
 }
 
 export function grantConditions(grants: readonly AwaitedGrant[] = []): Condition[] {

@@ -15,15 +15,22 @@ it('tells a renamed site that its name is refused, not that the others are silen
 });
 
 it('tells the other sites too, but not of one that has just joined or was expelled', () => {
-  const member = (cluster: string, sinceMs: number) =>
+  const member = (site: string, sinceMs: number) =>
     withInfo({
-      name: cluster,
+      name: site,
       address: '10.0.0.1',
       port: 1,
       status: 'alive',
       roundTripMs: 1,
       sinceMs,
-      tags: writeTags({ cluster, registry: '', rpcPort: 2, tls: true, clusterPort: 0, api: 1 }),
+      tags: writeTags({
+        cluster: site,
+        registry: '',
+        rpcPort: 2,
+        tls: true,
+        clusterPort: 0,
+        api: 1,
+      }),
     });
   const members = [
     member('shanghai', 0),

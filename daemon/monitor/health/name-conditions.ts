@@ -25,11 +25,11 @@ export function refusedPeerNames({
   if (pool?.standing !== 'closed' || pool.sites === undefined) return [];
   const known = new Set([...pool.sites, ...pool.expelled, sync.cluster]);
   return members.flatMap((member) => {
-    const cluster = member.info?.cluster;
+    const site = member.info?.cluster;
     const isRunning = member.status === 'alive' && nowMs - member.sinceMs >= admissionDelayMs;
-    if (cluster === undefined || known.has(cluster) || !isRunning) return [];
-    known.add(cluster);
-    return [condition('peer-name-refused', { subject: cluster, values: { member: member.name } })];
+    if (site === undefined || known.has(site) || !isRunning) return [];
+    known.add(site);
+    return [condition('peer-name-refused', { subject: site, values: { member: member.name } })];
   });
 }
 

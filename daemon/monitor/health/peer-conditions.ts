@@ -9,11 +9,11 @@ import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
 /**
- * Heartbeats arrive every second. After this time without one, the figures of a connected link are
+ * Heartbeats arrive every second. After this time without one, the figures of a connected stream are
  * outdated.
  */
 export const staleAfterMs = 5_000;
-/** A link that is not up after this is reported. */
+/** A stream that is not up after this is reported. */
 const connectTimeoutMs = 10_000;
 /** The same for a site that nobody tries to reach yet. After a join, it restarts first. */
 export const unheardAfterMs = 30_000;
@@ -28,7 +28,7 @@ export function peerConditions(
   nowMs: number,
   admission?: Admission,
 ): readonly Condition[] {
-  const found = [...linkConditions(peer, nowMs, admission)];
+  const found = [...streamConditions(peer, nowMs, admission)];
   const subject = peer.cluster;
   // What a silent peer last said about its registry is outdated.
   if (peer.link === 'connected' && peer.originHealth === 'unknown' && !hasPausedExport(peer)) {
@@ -73,13 +73,14 @@ export function linksBetween(peers: readonly PeerStatus[]): readonly Condition[]
     const broken = links.filter(({ cluster, state }) => state === 'silent' && heard.has(cluster));
     if (broken.length === 0) return [];
     const sinceMs =
-      Math.min(...broken.map((link) => link.sinceMs)) - Math.round(clockOffsetMs / 1_000) * 1_000;
+      Math.min(...broken.map((stream) => stream.sinceMs)) -
+      Math.round(clockOffsetMs / 1_000) * 1_000;
     const values = { sites: broken.map(({ cluster }) => cluster).join(', ') };
     return [condition('link-between', { subject, sinceMs, values })];
   });
 }
 
-/** Whether its export does not fit into our memory. The link is down for a moment whenever that is asked for again. */
+/** Whether its export does not fit into our memory. The stream is down for a moment whenever that is requested. */
 export function isRefused({ excess, link }: PeerStatus): boolean {
   return excess !== undefined && (link === 'connected' || link === 'connecting');
 }
@@ -90,7 +91,7 @@ export function originCause(originReason: string): Readonly<Record<string, strin
   return causeOf(code ?? 'other', detail ?? originReason);
 }
 
-function linkConditions(
+function streamConditions(
   peer: PeerStatus,
   nowMs: number,
   admission: Admission | undefined,

@@ -1,4 +1,4 @@
-// Problems of the pool: joining, names, members of our own cluster, invalid data from others.
+// Problems of the pool: joining, names, members of our own site, invalid data from others.
 
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
@@ -23,17 +23,19 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
   return [
     ...joinConditions(input),
     ...(input.view?.conflicts ?? []).map(nameConflict),
-    ...(input.view?.doubles ?? []).map((doubles) => sameRegistry(doubles, input.sync.cluster)),
+    ...(input.view?.sharedRegistries ?? []).map((shared) =>
+      sameRegistry(shared, input.sync.cluster),
+    ),
     ...replicaConditions(input),
     ...goConditions(input),
     ...expulsion(input),
-    ...input.troubles
+    ...input.problems
       // A closed pool is supposed to keep out members without its key.
       .filter(({ code }) => code !== 'key-mismatch' || input.pool?.standing !== 'closed')
-      .map((trouble) =>
-        condition(`pool-${trouble.code}`, {
-          subject: trouble.source,
-          values: { detail: trouble.detail, count: trouble.count },
+      .map((problem) =>
+        condition(`pool-${problem.code}`, {
+          subject: problem.source,
+          values: { detail: problem.detail, count: problem.count },
         }),
       ),
   ];
@@ -76,7 +78,7 @@ export function nameConflict(conflict: IdentityConflict): Condition {
   });
 }
 
-/** `own` is the name of our cluster. */
+/** `own` is the name of our site. */
 export function sameRegistry({ cluster, beside, members }: SharedRegistry, own: string): Condition {
   return condition(beside === own ? 'same-registry' : 'peers-same-registry', {
     subject: cluster,

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
-import type { LinksStatus } from '../../mesh/directory/types.ts';
+import type { RoutingStatus } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
 import { english, input, nowMs, peer } from './input.fixture.ts';
@@ -26,7 +26,7 @@ function said(shanghai: Partial<PeerStatus>, more: Partial<HealthInput>): string
   return [headline, ...texts.map((text) => renderText(text, english, nowMs))].join(' ');
 }
 
-function atEdge(links: Partial<LinksStatus> = {}) {
+function atEdge(links: Partial<RoutingStatus> = {}) {
   const none = { dialsOut: true, links: [], sites: new Map(), failures: [] };
   return directoryWith({ admitted: pool.sites, links: { ...none, ...links } }).directory;
 }

@@ -27,14 +27,14 @@ export interface StorageState {
 /** How long the status tells of lost state. A restart ends that earlier, and the activity keeps it. */
 const lossShownMs = 86_400_000;
 
-/** `storeTrouble` is that of the state file, which has a condition of its own. */
+/** `storeProblem` is that of the state file, which has a condition of its own. */
 export function storageConditions(
   { unsaved, lost, restored }: StorageState,
-  storeTrouble: string | undefined,
+  storeProblem: string | undefined,
   nowMs: number,
 ): readonly Condition[] {
   const found: Condition[] = [];
-  if (unsaved !== undefined && storeTrouble === undefined) {
+  if (unsaved !== undefined && storeProblem === undefined) {
     found.push(condition('store-trouble', { subject: '', values: { detail: unsaved } }));
   }
   if (lost !== undefined && nowMs - lost.atMs < lossShownMs) {

@@ -5,7 +5,7 @@ import { syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
 import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
-import { overallOf, probes, sentence } from './summary.ts';
+import { assessOverall, probes, sentence } from './summary.ts';
 
 function t(sync: Partial<SyncStatus>, translate = english): string {
   const facts = input(sync);
@@ -17,7 +17,7 @@ describe('the whole', () => {
     fc.assert(
       fc.property(anyStatus, (sync) => {
         const facts = input(sync);
-        if (overallOf(facts.sync, assess(facts), nowMs) !== 'in-sync') return;
+        if (assessOverall(facts.sync, assess(facts), nowMs) !== 'in-sync') return;
         for (const one of sync.peers.filter(({ link }) => link !== 'left')) {
           expect(one.link).toBe('connected');
           expect(one.lastHeardMs).toBeGreaterThanOrEqual(nowMs - 5_000);
@@ -92,15 +92,15 @@ describe('a registry that cannot keep up', () => {
 
   it('keeps the origin of the changes from being in sync', () => {
     const facts = input({});
-    const cluster = facts.sync.peers[0]?.cluster ?? '';
+    const site = facts.sync.peers[0]?.cluster ?? '';
     const report = { backlogWrites: 1_180, backlogMs: 25_000 };
     const conditions = assess({
       ...facts,
-      exportStatuses: [{ cluster, state: 'connected', report }],
+      exportStatuses: [{ cluster: site, state: 'connected', report }],
     });
     expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
       'Catching up with 1 site, the rest is on its way; ' +
-        `changes from here have been waiting at ${cluster} for 25 s.`,
+        `changes from here have been waiting at ${site} for 25 s.`,
     );
   });
 });

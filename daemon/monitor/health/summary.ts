@@ -28,7 +28,7 @@ const catchingUpAfterMs = 1_000;
 const lackingCodes = ['refused-there', 'backlog-there', 'impaired-there', ...oneWayCodes];
 
 /** Returns the overall state. Good states require recent figures. */
-export function overallOf(
+export function assessOverall(
   sync: SyncStatus,
   conditions: readonly Condition[],
   nowMs: number,
@@ -101,7 +101,7 @@ export function sentence(
 ): readonly Text[] {
   // These warnings have clauses, but do not change how far the running sites are in sync.
   const ofSync = conditions.filter(({ code }) => !strictCodes.includes(code));
-  const overall = overallOf(sync, ofSync, nowMs);
+  const overall = assessOverall(sync, ofSync, nowMs);
   const spoken = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
   const rest = conditions.filter(
     ({ severity, clause }) => severity === 'error' && clause === undefined,
@@ -181,7 +181,7 @@ function delay(sync: SyncStatus): readonly Text[] {
   const isWhole = measured.every(({ lag }) => lag.p50ErrorMs !== undefined);
   return [
     textOf(isWhole ? 'health.sentence.delay' : 'health.sentence.delay-least', {
-      // The slowest median counts: an average over several links would hide it.
+      // The slowest median counts: an average over several streams would hide it.
       median: { durationMs: Math.max(...medians) },
       worst: { durationMs: Math.max(...worsts) },
     }),
@@ -203,6 +203,6 @@ export interface Probes {
 export function probes(sync: SyncStatus): Probes {
   return {
     live: true,
-    ready: sync.condition.state === 'answering' && sync.storeTrouble === undefined,
+    ready: sync.condition.state === 'answering' && sync.storeProblem === undefined,
   };
 }

@@ -22,8 +22,8 @@ it.for([
 });
 
 it('explains equal registries by their replication, instead of asking to stop a syncer', () => {
-  const doubles = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
-  const view = { peers: [], conflicts: [], replicas: [], doubles };
+  const sharedRegistries = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
+  const view = { peers: [], conflicts: [], replicas: [], sharedRegistries };
   const found = conditionsWith({ 'replicates-to': 'b:30105' }, { conflicts: 1 }, { view });
   expect(found.map(({ code }) => code)).toEqual(['self-replication']);
 });

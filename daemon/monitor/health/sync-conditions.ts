@@ -22,9 +22,9 @@ export interface ReportedExport {
 
 export function backlogConditions(
   { waiting, inFlight, etaMs, backlogMs }: SyncStatus['queue'],
-  links: readonly ReportedExport[],
+  streams: readonly ReportedExport[],
 ): readonly Condition[] {
-  const there = links.flatMap(({ cluster: subject, state, report }) => {
+  const there = streams.flatMap(({ cluster: subject, state, report }) => {
     if (state !== 'connected' || report?.backlogMs === undefined) return [];
     const values = { count: report.backlogWrites ?? 0, age: { durationMs: report.backlogMs } };
     return [condition('backlog-there', { subject, values })];

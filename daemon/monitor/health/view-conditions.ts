@@ -8,9 +8,9 @@ import type { ReportedExport } from './sync-conditions.ts';
 export function viewConditions(
   { unexported = [] }: SyncStatus,
   peers: readonly PeerStatus[],
-  links: readonly ReportedExport[],
+  streams: readonly ReportedExport[],
 ): readonly Condition[] {
-  const there = links.flatMap(({ cluster: subject, state, report }) => {
+  const there = streams.flatMap(({ cluster: subject, state, report }) => {
     const count = report?.impaired ?? 0;
     if (state !== 'connected' || count === 0) return [];
     return [condition('impaired-there', { subject, values: { count } })];

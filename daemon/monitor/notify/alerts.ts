@@ -99,7 +99,7 @@ export class AlertTracker {
   }
 }
 
-/** Held removals are one matter, whichever clusters they are of. */
+/** Held removals are one matter, whichever sites they are of. */
 export function identityOf({ code, subject }: Alert): string {
   return code === 'held-removals' ? code : `${code} ${subject}`;
 }

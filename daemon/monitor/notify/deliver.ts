@@ -45,7 +45,7 @@ async function post(
     const result = interpretResponse(
       receiver.form,
       response.statusCode,
-      await beginningOf(response.body),
+      await readBeginning(response.body),
     );
     // A date counts from the receiver's clock, which may differ from ours.
     const nowMs = Date.parse(String(response.headers.date)) || Date.now();
@@ -58,7 +58,7 @@ async function post(
   }
 }
 
-async function beginningOf(body: AsyncIterable<Buffer>): Promise<string> {
+async function readBeginning(body: AsyncIterable<Buffer>): Promise<string> {
   let read = Buffer.alloc(0);
   for await (const chunk of body) {
     read = Buffer.concat([read, chunk]);

@@ -54,7 +54,7 @@ export function formatOf(url: string): WebhookFormat {
 }
 
 /** Returns the request that sends `notification`. */
-export function messageOf(
+export function buildMessage(
   form: WebhookFormat,
   url: string,
   notification: Notification,
@@ -68,19 +68,19 @@ export function messageOf(
   });
   // A late message describes its own time. Only the signature has to be fresh.
   const { atMs = nowMs } = notification;
-  const text = textOf(notification, sender, atMs);
+  const text = formatAsText(notification, sender, atMs);
   const title = titleOf(sender, atMs);
   const seconds = Math.floor(nowMs / 1000);
   switch (form) {
     case 'json': {
-      const message = send(plainOf(notification, sender, atMs));
+      const message = send(formatAsJson(notification, sender, atMs));
       if (sender.secret === undefined) return message;
       const signature = hmac(sender.secret, `${seconds}.${message.body}`, 'hex');
       const headers = { ...message.headers, 'x-syncer-signature': `t=${seconds},v1=${signature}` };
       return { ...message, headers };
     }
     case 'alertmanager':
-      return send(alertsOf(notification, sender, nowMs));
+      return send(formatAsAlerts(notification, sender, nowMs));
     case 'slack':
       // Slack reads <…> as links and mentions, Mattermost also a bare @channel.
       return send({ mrkdwn: false, text: withoutMentions(escapeEntities(`${title}\n${text}`)) });
@@ -118,7 +118,11 @@ function titleOf({ t, cluster, node }: Sender, nowMs: number): string {
   return oneLine(t('notify.title', { cluster, node, at: nowMs }));
 }
 
-function textOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): string {
+function formatAsText(
+  { begun, over, standing }: Notification,
+  sender: Sender,
+  nowMs: number,
+): string {
   const { t } = sender;
   const told = [
     ...begun.map((alert) =>
@@ -160,7 +164,11 @@ function incidentOf(alert: Alert, sender: Sender, nowMs: number): string | undef
   return parts.length === 0 ? undefined : renderSentence(parts, sender.t, nowMs);
 }
 
-function plainOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): unknown {
+function formatAsJson(
+  { begun, over, standing }: Notification,
+  sender: Sender,
+  nowMs: number,
+): unknown {
   const plain = (alert: Alert) => ({
     code: alert.code,
     severity: alert.severity,
@@ -182,7 +190,7 @@ function plainOf({ begun, over, standing }: Notification, sender: Sender, nowMs:
   };
 }
 
-function alertsOf(notification: Notification, sender: Sender, nowMs: number): unknown {
+function formatAsAlerts(notification: Notification, sender: Sender, nowMs: number): unknown {
   const { over, standing, atMs = nowMs } = notification;
   const alertmanagerAlert = (alert: Alert, endsMs: number) => ({
     labels: {

@@ -10,7 +10,7 @@ import type { Delivery } from './responses.ts';
 import { AlertTracker, type Notification, type Alert } from './alerts.ts';
 import { Channel } from './channel.ts';
 import { deliver } from './deliver.ts';
-import { messageOf, type Sender } from './formats.ts';
+import { buildMessage, type Sender } from './formats.ts';
 import { hasChanges } from './outbox.ts';
 import { digestOf, type Receipt, type Receipts } from './receipts.ts';
 import { receiversOf, type NotifySettings, type Receiver } from './receivers.ts';
@@ -112,7 +112,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
   const channels = receiversOf(settings).map(
     (receiver) => new Channel(receiver, { send, maySend: speaks, onDone, clock, random, logger }),
   );
-  const standing = (): Notification => ({
+  const stillOpen = (): Notification => ({
     begun: [],
     over: [],
     standing: tracker.told,
@@ -120,7 +120,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
   });
   for (const channel of kept.waiting === undefined ? [] : channels) {
     // A receiver that is new, or whose address was corrected, has heard of nothing.
-    const waiting = kept.waiting?.[channel.receiver.id] ?? [{ ...standing(), begun: kept.told }];
+    const waiting = kept.waiting?.[channel.receiver.id] ?? [{ ...stillOpen(), begun: kept.told }];
     for (const notification of waiting) enqueue(channel, notification);
   }
 
@@ -142,7 +142,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
       alertsMs = nowMs;
       for (const { receiver, outbox } of channels) {
         if (receiver.form === 'alertmanager' && outbox.waiting.every(hasChanges))
-          outbox.add(standing());
+          outbox.add(stillOpen());
       }
     }
     for (const channel of channels) channel.flush();
@@ -212,7 +212,7 @@ function senderOf({ language }: NotifySettings, parts: Identity, signal?: AbortS
     try {
       return await post(
         receiver,
-        messageOf(form, url, notification, sender, clock.nowMs()),
+        buildMessage(form, url, notification, sender, clock.nowMs()),
         signal,
       );
     } catch (error) {

@@ -12,7 +12,7 @@ import { systemRandom } from '../../support/random.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { AlertTracker, type Alert } from './alerts.ts';
-import { formatOf, messageOf } from './formats.ts';
+import { formatOf, buildMessage } from './formats.ts';
 import { webhookFormats, type WebhookFormat } from '../../model/webhook-format.ts';
 import { startNotifier } from './notifier.ts';
 
@@ -69,7 +69,7 @@ describe('AlertTracker', () => {
     expect(told.length).toBeLessThanOrEqual(8);
   });
 
-  it('report held removals once, whichever clusters they are of', () => {
+  it('report held removals once, whichever sites they are of', () => {
     const told = run(new AlertTracker(60_000), 600, (second) => [
       held(second < 200 ? 'beijing' : 'beijing, shanghai'),
     ]);
@@ -100,7 +100,7 @@ describe('forms', () => {
   const nowMs = Date.UTC(2026, 0, 2);
   const bodyOf = (form: WebhookFormat): string => {
     const notification = { begun: [nasty], over: [], standing: [nasty] };
-    return messageOf(form, 'https://hooks.example.com/x', notification, sender, nowMs).body;
+    return buildMessage(form, 'https://hooks.example.com/x', notification, sender, nowMs).body;
   };
 
   it('are recognised by the address', () => {
@@ -157,7 +157,7 @@ describe('forms', () => {
   ])('fit into a message of WeCom in Chinese: %s', (_, begun) => {
     const chinese = { ...sender, t: createTranslator('zh-CN'), node: '节'.repeat(42) };
     const notification = { begun, over: [], standing: [...begun, held('beijing')] };
-    const { body } = messageOf('wecom', 'http://x/', notification, chinese, nowMs);
+    const { body } = buildMessage('wecom', 'http://x/', notification, chinese, nowMs);
     const { text } = JSON.parse(body) as { text: { content: string } };
     expect(Buffer.byteLength(text.content)).toBeLessThanOrEqual(2_048);
     expect(text.content).not.toContain('\uFFFD');
@@ -165,7 +165,7 @@ describe('forms', () => {
 
   it('name the time zone, because that of the syncer is rarely the reader’s', () => {
     const notification = { begun: [nasty], over: [], standing: [nasty] };
-    const { body } = messageOf('slack', 'http://x/', notification, sender, nowMs);
+    const { body } = buildMessage('slack', 'http://x/', notification, sender, nowMs);
     const zone = /[^ ]+$/.exec(new Date(nowMs).toLocaleTimeString('en', { timeZoneName: 'short' }));
     const { text } = JSON.parse(body) as { text: string };
     expect(text.split('\n')[0]).toMatch(/^Syncer beijing \(bj-1\), \d\d:\d\d /);
@@ -174,7 +174,7 @@ describe('forms', () => {
 
   it('begin an alert now if its beginning is unknown', () => {
     const notification = { begun: [], over: [], standing: [held('beijing')] };
-    const { body } = messageOf('alertmanager', 'http://x/', notification, sender, nowMs);
+    const { body } = buildMessage('alertmanager', 'http://x/', notification, sender, nowMs);
     expect(JSON.parse(body)).toMatchObject([{ startsAt: new Date(nowMs).toISOString() }]);
   });
 
@@ -183,18 +183,30 @@ describe('forms', () => {
       textOf('incident.removed', { count: 66, span: 'once', from: { atSecondMs: nowMs }, to: '' }),
     ];
     const notification = { begun: [], over: [silent('beijing')], standing: [] };
-    const { body } = messageOf('slack', 'http://x/', notification, { ...sender, incident }, nowMs);
+    const { body } = buildMessage(
+      'slack',
+      'http://x/',
+      notification,
+      { ...sender, incident },
+      nowMs,
+    );
     expect(body).toMatch(/✓ Resolved: 66 copies removed at \d\d:\d\d:\d\d\./);
     expect(body).not.toContain('has been silent');
   });
 
   it('are signed so that the receiver can check it', () => {
     const notification = { begun: [nasty], over: [], standing: [nasty] };
-    const { headers, body } = messageOf('json', 'http://x/', notification, sender, nowMs);
+    const { headers, body } = buildMessage('json', 'http://x/', notification, sender, nowMs);
     const seconds = nowMs / 1000;
     const expected = createHmac('sha256', 'shh').update(`${seconds}.${body}`).digest('hex');
     expect(headers['x-syncer-signature']).toBe(`t=${seconds},v1=${expected}`);
-    const { url } = messageOf('dingtalk', 'http://x/?access_token=1', notification, sender, nowMs);
+    const { url } = buildMessage(
+      'dingtalk',
+      'http://x/?access_token=1',
+      notification,
+      sender,
+      nowMs,
+    );
     const sign = createHmac('sha256', 'shh').update(`${nowMs}\nshh`).digest('base64');
     expect(new URL(url).searchParams.get('sign')).toBe(sign);
   });

@@ -46,8 +46,8 @@ const shortestToken = 8;
 export function receiversOf(settings: NotifySettings): readonly Receiver[] {
   const { urls, receivers = [] } = settings;
   const all = [
-    ...urls.map((url, index) => receiverOf({ url }, `notify.urls[${index}]`, settings)),
-    ...receivers.map((own, index) => receiverOf(own, `notify.receivers[${index}]`, settings)),
+    ...urls.map((url, index) => parseReceiver({ url }, `notify.urls[${index}]`, settings)),
+    ...receivers.map((own, index) => parseReceiver(own, `notify.receivers[${index}]`, settings)),
   ];
   return all.map((receiver) => {
     const { host, url } = receiver;
@@ -61,7 +61,7 @@ export function receiversOf(settings: NotifySettings): readonly Receiver[] {
   });
 }
 
-function receiverOf(
+function parseReceiver(
   own: ReceiverSettings,
   key: string,
   defaults: NotifySettings,

@@ -64,7 +64,7 @@ const status: SyncStatus = {
     },
   ],
   conflicts: 0,
-  storeTrouble: undefined,
+  storeProblem: undefined,
 };
 
 const member = (name: string, memberStatus: 'alive' | 'failed') => ({

@@ -180,7 +180,7 @@ export function createMetrics(source: MetricsSource): Registry {
   );
   plain('conflicts', 'Records left out because of a conflict.', (s) => s.conflicts);
   plain('store_trouble', '1 while the state cannot be written to disk.', (s) =>
-    s.storeTrouble === undefined ? 0 : 1,
+    s.storeProblem === undefined ? 0 : 1,
   );
 
   gauge('peer_link', '1 for the state that the link to a peer is in.', ['peer', 'state'], (set) => {

@@ -28,7 +28,7 @@ it.each<[Partial<PeerStatus>, string | undefined]>([
   expect(observe(peer)[1]?.state).toBe(state);
 });
 
-it('records both directions, and no figure of a link that carries nothing', () => {
+it('records both directions, and no figure of a stream that carries nothing', () => {
   expect(observe({})).toMatchObject([
     { site: 'beijing', delayInMs: 84, delayOutMs: 91, copiesIn: 212, copiesOut: 1_204 },
     { site: 'shanghai', delayInMs: 84, delayOutMs: 91, copiesIn: 212, copiesOut: 9 },

@@ -32,7 +32,7 @@ export function observeSites(
     return {
       site: peer.cluster,
       ...peerState(peer, sync, nowMs),
-      // The delay of a link that carries nothing is that of an earlier time.
+      // The delay of a stream that carries nothing is that of an earlier time.
       delayInMs: isImported ? peer.lag.p50Ms : undefined,
       delayOutMs: report?.paused === false ? report.lag.p50Ms : undefined,
       copiesIn: isAnswering ? peer.copies : undefined,
@@ -55,7 +55,7 @@ function ownState({ condition, conditionSinceMs, pausedAll }: SyncStatus): State
   return { state: pausedAll ? 'paused' : 'connected' };
 }
 
-/** The link comes first, because the share of time connected is read from the states. */
+/** The stream comes first, because the share of time connected is read from the states. */
 function peerState(peer: PeerStatus, sync: SyncStatus, nowMs: number): Stated {
   if (isRefused(peer)) return { state: 'refused' };
   if (peer.link !== 'connected') {

@@ -7,7 +7,7 @@ import { readServiceStamp, stampService, withoutStamp } from '../../model/stamp.
 
 /** The current or desired content of one of our services. */
 export interface ServiceContent {
-  /** The cluster that it was made from; `undefined`: it carries no stamp. */
+  /** The site that it was made from; `undefined`: it carries no stamp. */
   readonly from: string | undefined;
   /** Without the stamp. */
   readonly service: Service;
@@ -57,7 +57,7 @@ export function contentTextOf(content: ServiceContent, maxBytes = maxContentByte
 
 /**
  * Returns the service with this key and id, and the content in `text`, which is from one of its instances. `origin` is
- * the cluster that this instance was copied from. Without it the service is native, whatever the text contains.
+ * the site that this instance was copied from. Without it the service is native, whatever the text contains.
  */
 export function serviceFrom(
   key: ServiceKey,

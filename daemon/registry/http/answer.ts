@@ -2,7 +2,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { badAnswer, type RegistryError } from '../result.ts';
-import { textOf, type ExchangeAnswer } from './exchange.ts';
+import { readBodyText, type ExchangeAnswer } from './exchange.ts';
 
 /** A response with status 2xx, or why there is none. */
 export type Answer =
@@ -31,7 +31,7 @@ export async function readAnswer(
   { errorOf, parse = parseJson }: AnswerFormat = {},
 ): Promise<Answer> {
   const { status, headers } = response;
-  const text = await textOf(response);
+  const text = await readBodyText(response);
   if (status < 200 || status > 299) {
     const error = errorOf?.(text, status, headers) ?? { message: text.trim().slice(0, 200) };
     const { code = '', message } = error;

@@ -122,7 +122,7 @@ function withoutCredentials(answer: ExchangeAnswer, request: ExchangeRequest): E
 }
 
 /** Returns the body as a string, decompressed if necessary. */
-export async function textOf({ headers, body }: ExchangeAnswer): Promise<string> {
+export async function readBodyText({ headers, body }: ExchangeAnswer): Promise<string> {
   if (headers['content-encoding'] !== 'gzip') return body.toString();
   const limit = { maxOutputLength: maxAnswerBytes };
   const isSmall = body.length <= smallPackedBytes;

@@ -36,7 +36,7 @@ export interface MissingEntry {
   readonly lossless?: boolean | undefined;
   /** Whether its lease cannot have ended yet. Then it has deregistered, unless most of the others are missing, too. */
   readonly isYoung?: boolean | undefined;
-  /** The cluster that it is a copy from; `undefined`: native, or judged like one. */
+  /** The site that it is a copy from; `undefined`: native, or judged like one. */
   readonly from?: string | undefined;
 }
 

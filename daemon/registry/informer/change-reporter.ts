@@ -14,7 +14,7 @@ import type {
 } from '../driver.ts';
 import { ChangeTimes } from './change-times.ts';
 import { createConditionReporter } from './condition-reporter.ts';
-import { conditionOf, type Held } from './condition.ts';
+import { deriveCondition, type Held } from './condition.ts';
 import { newerThanKept } from './markers.ts';
 import { answered, interrupted, isSuspiciousLoss, kept, unseen, type Continuity } from './trust.ts';
 
@@ -163,7 +163,7 @@ export class ChangeReporter {
       this.#unreturned?.untilMs ?? -Infinity,
     );
     this.reportCondition(
-      conditionOf({ clock, serversDiffer, held, emptyFromStart, ownersUntilMs }),
+      deriveCondition({ clock, serversDiffer, held, emptyFromStart, ownersUntilMs }),
     );
   }
 

@@ -15,10 +15,10 @@ export class ChangeTimes {
     this.#clock = clock;
   }
 
-  /** The registry has notified us of a change. For `blindMs` before that, it could not have done so. */
-  notified(blindMs = 0): void {
+  /** The registry has notified us of a change. For `unwatchedMs` before that, it could not have done so. */
+  notified(unwatchedMs = 0): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#notified = { fromMs: this.#notified?.fromMs ?? nowMs - blindMs, toMs: nowMs };
+    this.#notified = { fromMs: this.#notified?.fromMs ?? nowMs - unwatchedMs, toMs: nowMs };
   }
 
   /** A read that began then has shown everything. */

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { RegistryCondition } from '../driver.ts';
-import { conditionOf } from './condition.ts';
+import { deriveCondition } from './condition.ts';
 import { createConditionReporter } from './condition-reporter.ts';
 
 it('reports for how long a registry was silent, not since when that is known', () => {
@@ -35,7 +35,7 @@ it('reports once until when owners may come back, and again when that changes', 
     clock,
   );
   const poll = (ownersUntilMs: number): void => {
-    report(conditionOf({ clock, held: [], ownersUntilMs }));
+    report(deriveCondition({ clock, held: [], ownersUntilMs }));
   };
   const startMs = clock.monotonicMs();
   const startedAtMs = clock.nowMs();

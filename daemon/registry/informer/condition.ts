@@ -42,7 +42,7 @@ export interface ConditionFacts {
 }
 
 /** Returns the condition. Its texts contain no countdown, so that a wait is reported once, and not each second. */
-export function conditionOf(facts: ConditionFacts): RegistryCondition {
+export function deriveCondition(facts: ConditionFacts): RegistryCondition {
   if (facts.serversDiffer !== undefined) return unknown('differing-nodes', facts.serversDiffer);
   const { clock, ownersUntilMs } = facts;
   const nowMs = clock.monotonicMs();

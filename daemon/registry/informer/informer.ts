@@ -399,7 +399,7 @@ export class Informer<Data = undefined> {
         this.#interrupt();
       },
       hint: (group) => (group === undefined ? this.#schedule.wake() : this.#schedule.hint(group)),
-      notified: (blindMs) => this.#store.reporter.times.notified(blindMs),
+      notified: (unwatchedMs) => this.#store.reporter.times.notified(unwatchedMs),
       requestAll: () => this.#schedule.requestAll(),
       wrote: (key, copy) => this.#wrote(key, copy),
       deleted: (ref) => this.#deleted(ref),

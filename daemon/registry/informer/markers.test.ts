@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { hasKept, newerThanKept, newestOf, NewestRegistrations } from './markers.ts';
+import { hasKept, newerThanKept, selectNewest, NewestRegistrations } from './markers.ts';
 
 const registered = new Map([
   ['s/a', '100'],
   ['s/b', '101'],
   ['t/c', '102'],
 ]);
-const stored = newestOf(registered);
+const stored = selectNewest(registered);
 
 it('knows a registry that has kept its content by one registration that is still there', () => {
   expect(stored).toHaveLength(3);
@@ -25,7 +25,7 @@ it('is not deceived by a registry in which all have registered anew', () => {
 it('doubts what is newer than everything that is still there, as after a restored backup', () => {
   expect(newerThanKept(stored, (one) => one === '100 s/a')).toEqual(['t/c', 's/b']);
   // Without an order, nothing is newer.
-  const unordered = newestOf([
+  const unordered = selectNewest([
     ['s/a', 'uid-1'],
     ['s/b', 'uid-2'],
   ]);
@@ -37,9 +37,9 @@ it('stores those that registered last, whatever their order', () => {
     const number = (index * 37) % 5_000;
     return [`s/${number}`, String(number)] as const;
   });
-  const newest = newestOf(all, 8).map((marker) => marker.split(' ')[0]);
+  const newest = selectNewest(all, 8).map((marker) => marker.split(' ')[0]);
   expect(newest).toEqual([4999, 4998, 4997, 4996, 4995, 4994, 4993, 4992].map(String));
-  expect(newestOf(all)).toHaveLength(256);
+  expect(selectNewest(all)).toHaveLength(256);
 });
 
 function followed() {
@@ -61,7 +61,7 @@ it('follows the newest registrations through any changes', () => {
       const { now, newest, change } = followed();
       for (const [index, [id, time, isAsked]] of steps.entries()) {
         change(`s/${id}`, time === null ? undefined : String(time * 1e3 + index + 1));
-        if (isAsked) expect(newest.markers).toEqual(newestOf(now));
+        if (isAsked) expect(newest.markers).toEqual(selectNewest(now));
       }
     }),
   );

@@ -16,7 +16,7 @@ const orderIn = (registered: string): number => Number(/(?:^|@)(\d+)$/.exec(regi
 const orderOf = (marker: Marker): number => orderIn(registeredOf(marker));
 
 /** Returns the newest registrations, or any if their order is unknown. */
-export function newestOf(
+export function selectNewest(
   all: Iterable<readonly [key: string, registered: string]>,
   count = maxMarkers,
 ): readonly Marker[] {
@@ -58,7 +58,7 @@ export class NewestRegistrations {
 
   get markers(): readonly Marker[] {
     if (this.#markers === undefined) {
-      this.#markers = newestOf(this.#candidates ?? this.#all());
+      this.#markers = selectNewest(this.#candidates ?? this.#all());
       this.#candidates = new Map(this.#markers.map((each) => [keyOf(each), registeredOf(each)]));
     }
     return this.#markers;

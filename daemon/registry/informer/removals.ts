@@ -6,7 +6,7 @@ import type { ServiceRef } from '../driver.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import type { InstanceRecord, Missing, ServiceRecord } from './cache-records.ts';
 import { summariseHolds, type Held } from './condition.ts';
-import { returnedOf } from './returned.ts';
+import { findReturned } from './returned.ts';
 import type { Cached, Lookup, ReadError, ServiceLookup } from './source.ts';
 import type { Tracker } from './tracker.ts';
 import type { InformerTraits } from './traits.ts';
@@ -265,7 +265,7 @@ export class Removals<Data> {
     const absent = [...cache.missing.values()].filter(
       (each) => this.#instances.of(each)?.where === 'absent',
     );
-    for (const entry of returnedOf(cache, absent)) this.#remove({ entry, proof: 'tombstone' });
+    for (const entry of findReturned(cache, absent)) this.#remove({ entry, proof: 'tombstone' });
     const services = [...(realServices?.missing.values() ?? [])].filter(
       (each) => this.#services.of(each)?.hold !== undefined && this.#hasNewId(each),
     );

@@ -3,7 +3,7 @@
 import type { InstanceRecord, Missing } from './cache-records.ts';
 import type { Cache } from './cache.ts';
 
-export function returnedOf<Data>(
+export function findReturned<Data>(
   cache: Cache<Data>,
   missing: readonly Missing<InstanceRecord<Data>>[],
 ): readonly Missing<InstanceRecord<Data>>[] {

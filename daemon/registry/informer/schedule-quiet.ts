@@ -31,7 +31,7 @@ export class QuietTime {
     return this.isQuiet(nowMs) ? Math.min(maxQuietIntervalMs, costMs / quietShare) : 0;
   }
 
-  /** Returns the shortest interval while no other cluster waits for changes: half of the quiet time so far. */
+  /** Returns the shortest interval while no other site waits for changes: half of the quiet time so far. */
   aloneIntervalMs(shortestLeaseMs: () => number, nowMs: number): number {
     const wantedMs = (nowMs - this.#sinceMs) / 2;
     if (wantedMs < minAloneIntervalMs) return 0;

@@ -64,7 +64,7 @@ export interface Read {
   readonly scope: Scope;
   /** Whether a hint caused the read. The server's caches may not show the change yet. */
   readonly hinted: boolean;
-  /** Whether another cluster waits for changes. If not, optional work can be left out. */
+  /** Whether another site waits for changes. If not, optional work can be left out. */
   readonly awaited: boolean;
   /** Whether nothing has happened for some time, and nobody has asked this syncer anything while it is alone. */
   readonly quiet: boolean;

@@ -49,7 +49,7 @@ export interface SnapshotFeed {
    */
   seen(snapshot: Snapshot, beganMs?: number, lack?: ReadingTrouble): void;
   /** Takes the reason why a reading was incomplete. */
-  failed(trouble: ReadingTrouble): void;
+  failed(problem: ReadingTrouble): void;
   /** Ends the wait for owners: the next reading reports what is missing now as absent. */
   stopWaiting(): void;
   /** Returns the continuity markers, for a later run. */
@@ -93,9 +93,9 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       reporter.times.readAll(beganMs);
       store.reportCondition({ error: lack });
     },
-    failed(trouble) {
-      if (trouble.interrupts) store.interrupted();
-      store.reportError(trouble);
+    failed(problem) {
+      if (problem.interrupts) store.interrupted();
+      store.reportError(problem);
     },
     told: () => reporter.times.notified(),
     stopWaiting: () => reporter.stopWaiting(),

@@ -207,7 +207,7 @@ export interface Cached<Data = undefined> {
   readonly group: Group;
   readonly hash: number;
   readonly leaseMs: number;
-  /** The cluster that it is a copy from, or `undefined` for a native. */
+  /** The site that it is a copy from, or `undefined` for a native. */
   readonly origin: string | undefined;
   readonly serviceContent: string | undefined;
   readonly version: number;
@@ -275,8 +275,8 @@ export interface InformerContext<Data = undefined> {
   interrupted(detail?: string): void;
   /** Something may have changed, in this group or anywhere. A lost hint costs time, never truth. */
   hint(group?: Group): void;
-  /** The registry itself has announced a change, which dates it. It could not have done so for `blindMs` before. */
-  notified(blindMs?: number): void;
+  /** The registry itself has announced a change, which dates it. It could not have done so for `unwatchedMs` before. */
+  notified(unwatchedMs?: number): void;
   /** Makes the next poll read `all`. */
   requestAll(): void;
 

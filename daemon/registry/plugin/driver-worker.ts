@@ -67,7 +67,7 @@ function serve(driver: PluginDriver): void {
     changed(change: RegistryChange) {
       // First, so that the registry's identity is known before its content, and the markers cover what is exported.
       sendFacts();
-      for (const frame of framesOf(change, changes)) post(frame);
+      for (const frame of splitIntoFrames(change, changes)) post(frame);
       changes += 1;
     },
     condition(condition: RegistryCondition) {
@@ -124,7 +124,7 @@ function serve(driver: PluginDriver): void {
 }
 
 /** Splits a change into messages of limited size. The last one has `last: true`. */
-function* framesOf(change: RegistryChange, number: number): Generator<object> {
+function* splitIntoFrames(change: RegistryChange, number: number): Generator<object> {
   const { seenAtMs, kept, doubted } = change;
   const rest = {
     services: [...change.services],

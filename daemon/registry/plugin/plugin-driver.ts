@@ -7,7 +7,7 @@ import { backoff } from '../../support/backoff.ts';
 import { every, type Timer } from '../../support/clock.ts';
 import type { RegistryAccess } from '../access.ts';
 import { createConditionReporter } from '../informer/condition-reporter.ts';
-import { conditionOf } from '../informer/condition.ts';
+import { deriveCondition } from '../informer/condition.ts';
 import { eachLimited } from '../each-limited.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type {
@@ -90,7 +90,7 @@ export function createPluginDriver(
   const updateCondition = (): void => {
     const held = guard.held();
     if (driverCondition.state === 'unknown' || held === undefined) reportCondition(driverCondition);
-    else reportCondition(conditionOf({ clock, held: [held] }));
+    else reportCondition(deriveCondition({ clock, held: [held] }));
   };
   const setDriverCondition = (condition: RegistryCondition): void => {
     if (condition.state === 'answering') unknownSinceMs = undefined;

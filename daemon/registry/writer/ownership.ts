@@ -33,7 +33,7 @@ export function stampOf(copy: Instance): InstanceStamp {
 }
 
 /**
- * Returns why the existing instance is not ours, if it is not. Without `originInstance`, every copy from the cluster is
+ * Returns why the existing instance is not ours, if it is not. Without `originInstance`, every copy from the site is
  * ours.
  */
 export function checkOwner(

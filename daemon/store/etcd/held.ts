@@ -107,7 +107,7 @@ export class EtcdHeldList implements HeldList {
     return taken;
   }
 
-  onChange(listener: (clusters: ReadonlySet<string>) => void): () => void {
+  onChange(listener: (sites: ReadonlySet<string>) => void): () => void {
     return this.#changed.on(listener);
   }
 

@@ -37,9 +37,8 @@ export function readFactsKey(key: string): MappingKey | undefined {
   const parts = key.slice(factsPrefix.length).split('/');
   if (!key.startsWith(factsPrefix) || parts.length !== 3) return undefined;
   try {
-    const [cluster = '', originServiceId = '', originInstanceId = ''] =
-      parts.map(decodeURIComponent);
-    return { cluster, originServiceId, originInstanceId };
+    const [site = '', originServiceId = '', originInstanceId = ''] = parts.map(decodeURIComponent);
+    return { cluster: site, originServiceId, originInstanceId };
   } catch {
     return undefined;
   }

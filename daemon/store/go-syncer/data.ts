@@ -5,7 +5,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { MappingEntry } from '../../../proto/gen/syncer/mapping/v1/mapping.ts';
 import { BoltFile } from './bolt-file.ts';
 import { boltFileOf, isEtcdDirectory, isInUse, writtenAtMs } from './directory.ts';
-import { fieldsOf } from './fields.ts';
+import { decodeFields } from './fields.ts';
 import { requestsAfter, walFiles } from './wal.ts';
 
 /** One copy that the Go syncer had registered. The ids are as it stored them. */
@@ -80,7 +80,7 @@ function readBoltFile(directory: string): { keys: Keys; applied: bigint } {
   try {
     const keys: Keys = new Map();
     for (const [revision, stored] of bolt.entries('key')) {
-      const pair = fieldsOf(stored);
+      const pair = decodeFields(stored);
       const key = pair.text(1);
       if (!key.startsWith('/syncer/')) throw new Error('it has keys that no Go syncer writes');
       // A revision has 17 bytes, and one more if it deletes its key.
@@ -96,13 +96,13 @@ function readBoltFile(directory: string): { keys: Keys; applied: bigint } {
 
 /** The Go syncer only puts and deletes single keys. */
 function replay(message: Buffer, keys: Keys): void {
-  const request = fieldsOf(message);
+  const request = decodeFields(message);
   // In the requests by which etcd publishes its members, the second field is a text.
   if (request.has(2)) return;
   if (request.has(4)) {
-    const put = fieldsOf(request.bytes(4));
+    const put = decodeFields(request.bytes(4));
     keys.set(put.text(1), put.bytes(2));
-  } else if (request.has(5)) keys.delete(fieldsOf(request.bytes(5)).text(1));
+  } else if (request.has(5)) keys.delete(decodeFields(request.bytes(5)).text(1));
 }
 
 /** The values are copied, so that they do not keep the pages of the file in memory. */

@@ -12,7 +12,7 @@ export interface Fields {
 }
 
 /** Throws if the bytes are no message. The fields share the memory of `message`. */
-export function fieldsOf(message: Buffer): Fields {
+export function decodeFields(message: Buffer): Fields {
   const reader = new BinaryReader(message);
   const blocks = new Map<number, Uint8Array>();
   const numbers = new Map<number, bigint>();

@@ -3,7 +3,7 @@
 
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import path from 'node:path';
-import { fieldsOf, type Fields } from './fields.ts';
+import { decodeFields, type Fields } from './fields.ts';
 
 const recordTypes = { metadata: 1n, entry: 2n };
 const sectorBytes = 512;
@@ -34,8 +34,8 @@ export function memberIdOf(file: string): bigint | undefined {
   } finally {
     closeSync(handle);
   }
-  for (const { type, data } of recordsOf(start)) {
-    if (type === recordTypes.metadata) return fieldsOf(data).number(1);
+  for (const { type, data } of decodeRecords(start)) {
+    if (type === recordTypes.metadata) return decodeFields(data).number(1);
   }
   return undefined;
 }
@@ -49,7 +49,7 @@ export function requestsAfter(files: readonly string[], applied: bigint): readon
   const from = files.findLastIndex((file) => firstIndexOf(file) <= applied + 1n);
   const entries: { readonly index: bigint; readonly request: Buffer | undefined }[] = [];
   for (const file of files.slice(Math.max(from, 0))) {
-    for (const record of recordsOf(readFileSync(file))) {
+    for (const record of decodeRecords(readFileSync(file))) {
       if (record.type !== recordTypes.entry) continue;
       const entry = parsed(record.data);
       const index = entry?.number(3) ?? 0n;
@@ -68,7 +68,7 @@ export function requestsAfter(files: readonly string[], applied: bigint): readon
 }
 
 /** Each record follows 8 bytes with its length and its padding. The unused rest of a file is zero. */
-function* recordsOf(file: Buffer): Generator<LogRecord> {
+function* decodeRecords(file: Buffer): Generator<LogRecord> {
   let checksum = 0;
   for (let at = 0; at + 8 <= file.length;) {
     const length = file.readUIntLE(at, 6);
@@ -90,7 +90,7 @@ function* recordsOf(file: Buffer): Generator<LogRecord> {
 
 function parsed(message: Buffer): Fields | undefined {
   try {
-    return fieldsOf(message);
+    return decodeFields(message);
   } catch {
     return undefined;
   }

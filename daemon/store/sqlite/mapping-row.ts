@@ -31,9 +31,9 @@ export function rowOfMapping(mapping: Mapping): MappingRow {
 }
 
 export function mappingOfRow(row: MappingRow): Mapping {
-  const [cluster, originServiceId, originInstanceId, domain, project, serviceId, instanceId] = row;
+  const [site, originServiceId, originInstanceId, domain, project, serviceId, instanceId] = row;
   return {
-    cluster,
+    cluster: site,
     domain,
     project,
     originServiceId,

@@ -184,8 +184,8 @@ export function* readHeld(database: Database): Generator<HeldRemoval> {
     summed.held,
   );
   for (const row of rows) {
-    const [id, cluster, originServiceId, originInstanceId, heldSinceMs, line, decision] = row;
-    const origin = { cluster, originServiceId, originInstanceId };
+    const [id, site, originServiceId, originInstanceId, heldSinceMs, line, decision] = row;
+    const origin = { cluster: site, originServiceId, originInstanceId };
     yield { id, ...origin, heldSinceMs, reason: readReason(line), ...readDecision(decision) };
   }
 }

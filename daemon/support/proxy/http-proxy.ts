@@ -66,7 +66,7 @@ export function refusalOf(
     return new ProxyError('login', message, { status, remedy });
   }
   const schemes = offered.join(', ');
-  // proto/text/link-reason.ts translates these words.
+  // proto/text/stream-reason.ts translates these words.
   const reason = `its logins (${schemes}) are not supported; set ${setting} to a local proxy that logs in for you, such as Px`;
   return new ProxyError('scheme', `${name}: ${reason}`, { status });
 }

@@ -195,7 +195,7 @@ describe('WriteBudget', () => {
     expect(median(applicationMs.map(({ ms }) => ms))).toBeGreaterThan(50);
   });
 
-  it('hurries only as far as a slow registry answers within a quarter of a second', async () => {
+  it('speeds up only as far as a slow registry answers within a quarter of a second', async () => {
     const { applicationMs } = await importInto({
       sideBySide: 1,
       serviceMs: () => 10,
@@ -204,7 +204,7 @@ describe('WriteBudget', () => {
     expect(median(applicationMs.map(({ ms }) => ms))).toBeLessThan(300);
   });
 
-  it('does not hurry after a sign of overload', () => {
+  it('does not speed up after a sign of overload', () => {
     const urgent = new UrgentLimit();
     for (let nowMs = 0; nowMs < 100; nowMs += 1) urgent.succeeded(1, nowMs);
     expect(urgent.raise(8, 100)).toBe(64);

@@ -73,17 +73,17 @@ export class ServiceWriter {
 
   release(local: LocalService): WriteJob {
     const { keyText } = local;
-    const cluster = local.madeBy ?? '';
+    const site = local.madeBy ?? '';
     return {
       ...serviceJob(keyText, local.service),
       priority: priorities.update,
-      cluster,
+      cluster: site,
       contentKey: 'release service',
       run: async (signal) => {
         const now = this.#options.state.view.byKey(keyText);
         if (now?.madeBy === undefined || now.natives.size === 0) return undefined;
         const result = await this.#options.driver.releaseService(refOf(now.service), signal);
-        if (result.ok) this.#record('released', cluster, now.service, because('application-in-it'));
+        if (result.ok) this.#record('released', site, now.service, because('application-in-it'));
         return result;
       },
     };
@@ -91,11 +91,11 @@ export class ServiceWriter {
 
   remove(local: LocalService): WriteJob {
     const { keyText } = local;
-    const cluster = local.madeBy ?? '';
+    const site = local.madeBy ?? '';
     return {
       ...serviceJob(keyText, local.service),
       priority: priorities.service,
-      cluster,
+      cluster: site,
       contentKey: 'remove service',
       run: async (signal) => {
         const now = this.#options.state.view.byKey(keyText);
@@ -104,7 +104,7 @@ export class ServiceWriter {
         const result = await this.#options.driver.removeService(refOf(now.service), signal);
         if (!result.ok) return result;
         this.#options.state.view.removeService(now.service.serviceId);
-        this.#record('service-removed', cluster, now.service, because('service-empty'));
+        this.#record('service-removed', site, now.service, because('service-empty'));
         this.#options.dirty.markWritten(keyText);
         return result;
       },
@@ -192,11 +192,17 @@ export class ServiceWriter {
     return { ok: true, value: serviceId };
   }
 
-  #record(action: string, cluster: string, service: Service, reason: Reason): void {
-    this.#options.decisions.add({ action, cluster, service: service.name, instance: '', reason });
+  #record(action: string, site: string, service: Service, reason: Reason): void {
+    this.#options.decisions.add({
+      action,
+      cluster: site,
+      service: service.name,
+      instance: '',
+      reason,
+    });
   }
 }
 
-function stamped(service: Service, cluster: string): Service {
-  return { ...service, properties: stampService(service.properties, cluster) };
+function stamped(service: Service, site: string): Service {
+  return { ...service, properties: stampService(service.properties, site) };
 }

@@ -46,7 +46,7 @@ function setUp(answer: (key: string) => WriteResult<void> = () => ok) {
 }
 
 describe('WriteQueue', () => {
-  it('counts a due write for the cluster that asked for it last', async () => {
+  it('counts a due write for the site that asked for it last', async () => {
     const { clock, queue, job } = setUp(() => ({ ok: false, failure: down }));
     queue.setOpen(true);
     const first = job('service', 'content');

@@ -89,7 +89,7 @@ export class WriteQueue {
   readonly #duplicates = new Set<string>();
   /** Keys that may run now. */
   readonly #lanes = new WriteLanes((key) => this.#state(key).sinceMs);
-  /** By cluster: the keys whose write is due, the oldest first. */
+  /** By site: the keys whose write is due, the oldest first. */
   readonly #due = new Map<string, Set<KeyState>>();
   /** Keys that may only run later. */
   readonly #later = new DeadlineQueue<string>();
@@ -136,12 +136,12 @@ export class WriteQueue {
     return Math.round(open * eachMs);
   }
 
-  /** Returns how many writes are due for a cluster, or for all, and how long the oldest has been waiting. */
-  due(cluster?: string): { readonly count: number; readonly ageMs: number } {
+  /** Returns how many writes are due for a site, or for all, and how long the oldest has been waiting. */
+  due(site?: string): { readonly count: number; readonly ageMs: number } {
     const nowMs = this.#options.clock.monotonicMs();
     let [count, sinceMs] = [0, nowMs];
     const sets =
-      cluster === undefined ? this.#due.values() : [this.#due.get(cluster) ?? new Set<KeyState>()];
+      site === undefined ? this.#due.values() : [this.#due.get(site) ?? new Set<KeyState>()];
     for (const states of this.#open ? sets : []) {
       const [oldest] = states;
       count += states.size;
@@ -163,7 +163,7 @@ export class WriteQueue {
     if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
     if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
     state.job = job;
-    // Several clusters may ask for the same service, or take over each other's copies.
+    // Several sites may ask for the same service, or take over each other's copies.
     if (state.dueAmong !== undefined && state.dueAmong !== this.#due.get(job.cluster))
       this.#beginDue(state, job.cluster);
     // A plan asks for a write again until the view shows it. The content key of a service does not include its content.
@@ -272,11 +272,11 @@ export class WriteQueue {
     }
   }
 
-  #beginDue(state: KeyState, cluster: string): void {
+  #beginDue(state: KeyState, site: string): void {
     endDue(state);
     state.sinceMs = this.#options.clock.monotonicMs();
-    state.dueAmong = (this.#due.get(cluster) ?? new Set<KeyState>()).add(state);
-    this.#due.set(cluster, state.dueAmong);
+    state.dueAmong = (this.#due.get(site) ?? new Set<KeyState>()).add(state);
+    this.#due.set(site, state.dueAmong);
   }
 
   #unlist(key: string, state: KeyState): void {

@@ -109,19 +109,19 @@ export class Writer {
     const { copy, local } = lost;
     const { keyText, service, madeBy } = local;
     const { instanceId } = copy.instance;
-    const cluster = copy.stamp.originCluster;
+    const site = copy.stamp.originCluster;
     return {
       key: copyJobKey(keyText, instanceId),
       service: service.name,
       instance: instanceId,
       priority: priorities.fill,
-      cluster,
+      cluster: site,
       contentKey: restoring,
       work: 'put',
       run: async (signal) => {
         const { driver, state, role, dirty } = this.#options;
         if (!state.lost.of(keyText).includes(lost)) return undefined;
-        const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
+        const maker = { keyText, service, peer: { cluster: madeBy ?? site } };
         const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };

@@ -89,7 +89,7 @@ export function answerTo(
   return answer;
 }
 
-export function requestOf(
+export function buildRequest(
   site: string,
   requested: ReadonlySet<number> | undefined,
   services: readonly CallableService[],

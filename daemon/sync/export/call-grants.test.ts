@@ -114,7 +114,7 @@ function connect(
   clock: VirtualClock,
   source: ExportSource,
   sink: ImportSink,
-  cluster = 'b',
+  site = 'b',
   liveness: Liveness = 'transport',
 ) {
   const frames: ExporterFrame[] = [];
@@ -138,7 +138,7 @@ function connect(
   const importer = new ImporterSession({
     ...common,
     sink,
-    cluster,
+    cluster: site,
     wantedRegistry: '',
     figures: newFigures(),
     port: {
@@ -235,7 +235,7 @@ describe('grants', () => {
     clock.advance(10);
     expect(follower.table()).toEqual(leader.table());
     follower.register('orders', ['10.0.0.2:80']);
-    sink.link('silent', '');
+    sink.setStreamState('silent', '');
     expect(follower.granted()).toEqual(['b 10.0.0.2']);
   });
 });

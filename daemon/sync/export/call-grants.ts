@@ -12,7 +12,7 @@ import { hash52 } from '../../support/hash.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
-import { answerTo, endpointCheck, grantsOf, requestOf } from './call-access.ts';
+import { answerTo, endpointCheck, grantsOf, buildRequest } from './call-access.ts';
 import { CallableServices } from './callable-services.ts';
 import type { CallExchange, OfferingLog } from './offers.ts';
 
@@ -91,7 +91,7 @@ export class CallGrants implements CallExchange {
   requests(): readonly CallRequest[] {
     return (this.#requests ??= this.#sites
       .map((site) =>
-        requestOf(site, this.#requested.get(site), this.#services?.all ?? [], this.#check),
+        buildRequest(site, this.#requested.get(site), this.#services?.all ?? [], this.#check),
       )
       .filter(({ services }) => services.length > 0));
   }

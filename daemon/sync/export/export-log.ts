@@ -34,15 +34,15 @@ const maxTombstones = 200_000;
 const maxResent = 20_000;
 
 const floorKey = 'export/floor';
-/** State key: whether everything in the log is offered to all clusters. */
+/** State key: whether everything in the log is offered to all sites. */
 const forAllKey = 'export/for-all';
 
-/** The patterns of a record that is offered to all clusters. */
+/** The patterns of a record that is offered to all sites. */
 export const everybody: readonly string[] = ['*'];
 
 /** A live record of an earlier process that the registry has not shown yet. Its content is unknown. */
 interface UnconfirmedRecord {
-  /** It was offered to all clusters. */
+  /** It was offered to all sites. */
   readonly isForAll: boolean;
   readonly kind: RecordKind;
   readonly revision: number;
@@ -74,8 +74,8 @@ export class ExportLog implements ExportSource {
   /** Tells the readers that the revision or the health has changed. */
   readonly notify = this.#changes.emit;
 
-  constructor(cluster: string, store: ExportStateStore & StateStore) {
-    this.cluster = cluster;
+  constructor(site: string, store: ExportStateStore & StateStore) {
+    this.cluster = site;
     this.#store = store;
   }
 
@@ -94,11 +94,11 @@ export class ExportLog implements ExportSource {
   get size(): number {
     return this.#records.size;
   }
-  /** Whether any record was ever offered to some clusters only. */
+  /** Whether any record was ever offered to some sites only. */
   get isLimited(): boolean {
     return this.#isLimited;
   }
-  /** Whether a record that is now for some clusters only was for everybody earlier in this process. */
+  /** Whether a record that is now for some sites only was for everybody earlier in this process. */
   wasForAll(key: string): boolean {
     return this.#narrowed.has(key);
   }

@@ -32,8 +32,8 @@ async function setUp(rules: readonly Rule[]) {
     view.apply(change);
     exporter.changed(change);
   };
-  const offered = (cluster: string): readonly string[] =>
-    [...log.offerFor(cluster).records()].map(({ key }) => key).sort();
+  const offered = (site: string): readonly string[] =>
+    [...log.offerFor(site).records()].map(({ key }) => key).sort();
   return { read, offered, exporter };
 }
 

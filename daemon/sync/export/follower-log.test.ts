@@ -79,7 +79,7 @@ describe('a follower’s export log', () => {
     mirror.upsert([{ ...head, revision: 1, hash: 1, payload, offeredTo: ['b'] }], 0);
     mirror.snapshotEnd(at, healthy);
     mirror.remove([{ ...head, revision: 2, proof: 'tombstone' }], 0);
-    const told = (cluster: string) => log.offerFor(cluster).removed?.().length;
+    const told = (site: string) => log.offerFor(site).removed?.().length;
     expect([told('b'), told('c')]).toEqual([1, 0]);
   });
 
@@ -156,7 +156,7 @@ describe('a follower’s export log', () => {
     leader.upsert('instance', 'k', Buffer.from('x'), 1);
     stream();
     expect(follower.health).toEqual(healthy);
-    mirror.link('silent', 'no word for 10 s');
+    mirror.setStreamState('silent', 'no word for 10 s');
     expect(follower.health).toEqual({
       state: 'unknown',
       reason: 'the leader is not heard: no word for 10 s',
@@ -179,7 +179,7 @@ describe('a follower’s export log', () => {
     );
     mirror.advance({ epoch: 'another', revision: 10 });
     mirror.snapshotEnd({ epoch: 'another', revision: 10 }, healthy);
-    mirror.link('left', 'it stops');
+    mirror.setStreamState('left', 'it stops');
     expect({ epoch: follower.epoch, revision: follower.revision }).toEqual(before);
     expect([...textsOf(follower).keys()]).toEqual(['k']);
     expect(follower.health).toEqual(healthy);

@@ -116,7 +116,7 @@ export class FollowerLog implements ImportSink {
     if (this.#log.setHealth(beat.health) || isChanged) this.#log.notify();
   }
 
-  link(state: StreamState, reason: string): void {
+  setStreamState(state: StreamState, reason: string): void {
     if (!this.#follows() || state === 'connected' || state === 'connecting') return;
     const health = { state: 'unknown', reason: `the leader is not heard: ${reason}` } as const;
     if (this.#log.setHealth(health)) this.#log.notify();

@@ -1,4 +1,4 @@
-// Answers lookups of other clusters about what this cluster exports.
+// Answers lookups of other sites about what this site exports.
 
 import { decodeInstance, decodeService } from '../../model/record-codec.ts';
 import { splitRecordKey } from '../../model/records.ts';
@@ -21,7 +21,7 @@ export function* lookupExport(
 ): Iterable<LookupHit> {
   const found = new Map<string, { readonly service: Service; readonly instances: Instance[] }>();
   for (const { kind, payload, offeredTo } of log.records()) {
-    // A service that is offered to some clusters only is not shown to just anybody.
+    // A service that is offered to some sites only is not shown to just anybody.
     if (kind !== 'service' || (offeredTo !== undefined && asker === 'unknown')) continue;
     const candidate = decodeService(payload);
     if (isNamed(candidate, service))
@@ -39,8 +39,8 @@ export function* lookupExport(
 }
 
 /**
- * Yields the same of what a cluster offers to this one, or of our whole export. Unlike an answer to the pool, that
- * includes services that are offered to some clusters only.
+ * Yields the same of what a site offers to this one, or of our whole export. Unlike an answer to the pool, that
+ * includes services that are offered to some sites only.
  */
 export function* lookupOffered(
   source: ExportLog | PeerState | undefined,

@@ -25,7 +25,7 @@ export class MirroredExports {
   }
 
   /** Returns the export of a site that we follow. */
-  readonly of = (cluster: string): ExportSource | undefined => this.#logs.get(cluster);
+  readonly of = (site: string): ExportSource | undefined => this.#logs.get(site);
 
   /** Returns a sink that keeps what it receives, and passes it to `sink`. */
   keep(sink: ImportSink): ImportSink {
@@ -81,9 +81,9 @@ export class MirroredExports {
         mirror.heartbeat({ ...beat, health: isRefused ? outdated : health });
         if (isChanged) log.notify();
       },
-      link(state, reason) {
-        sink.link(state, reason);
-        mirror.link(state, reason);
+      setStreamState(state, reason) {
+        sink.setStreamState(state, reason);
+        mirror.setStreamState(state, reason);
       },
       away: (forMs) => sink.away?.(forMs),
       digests: () => sink.digests(),

@@ -1,11 +1,11 @@
-// Checks what each cluster gets, whatever is offered to whom and however often that changes.
+// Checks what each site gets, whatever is offered to whom and however often that changes.
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ExportSource, Position } from '../../model/records.ts';
 import { nullStore, OfferingLog } from './offers.ts';
 
-const clusters = ['b', 'c-1', 'c-2'] as const;
+const sites = ['b', 'c-1', 'c-2'] as const;
 const audiences = [undefined, ['b'], ['c-*'], ['b', 'c-2'], ['nobody']] as const;
 
 async function freshLog(): Promise<OfferingLog> {
@@ -51,16 +51,16 @@ const step = fc.oneof(
     audience: fc.constantFrom(...audiences),
   }),
   fc.record({ remove: fc.nat({ max: 4 }) }),
-  fc.record({ reads: fc.constantFrom(...clusters) }),
+  fc.record({ reads: fc.constantFrom(...sites) }),
 );
 
-it('gives a cluster everything that is offered to it, and not even the names of anything else', async () => {
+it('gives a site everything that is offered to it, and not even the names of anything else', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
       const log = await freshLog();
-      const peers = new Map(clusters.map((name) => [name, reader(log.offerFor(name))]));
-      const wanted = new Map(clusters.map((name) => [name, new Map<string, string>()]));
-      const everOffered = new Map(clusters.map((name) => [name, new Set<string>()]));
+      const peers = new Map(sites.map((name) => [name, reader(log.offerFor(name))]));
+      const wanted = new Map(sites.map((name) => [name, new Map<string, string>()]));
+      const everOffered = new Map(sites.map((name) => [name, new Set<string>()]));
       for (const each of steps) {
         if ('reads' in each) peers.get(each.reads)?.read();
         else if ('remove' in each) {
@@ -70,7 +70,7 @@ it('gives a cluster everything that is offered to it, and not even the names of 
           const { content, audience: offeredTo } = each;
           const key = `i/${each.key}`;
           log.upsert('instance', key, Buffer.from(content), 1, { offeredTo });
-          for (const name of clusters) {
+          for (const name of sites) {
             const isFor =
               offeredTo?.some((one) => one === name || (one === 'c-*' && name !== 'b')) ?? true;
             if (isFor) everOffered.get(name)?.add(key);

@@ -1,4 +1,4 @@
-// Gives each other cluster its part of the export: everything, or only what rules offer to it (`to` in an export
+// Gives each other site its part of the export: everything, or only what rules offer to it (`to` in an export
 // rule). It learns nothing about the rest, not even names.
 
 import { randomUUID } from 'node:crypto';
@@ -30,12 +30,12 @@ export interface CallExchange {
   update(): void;
 }
 
-/** An export log that gives each cluster its part. */
+/** An export log that gives each site its part. */
 export class OfferingLog extends ExportLog {
   readonly unexported = new Unexported();
   /** A follower may know of a successor before the leader does, whose rules have written the records. */
   successions: Successions | undefined;
-  pauses: { stopsExportTo(cluster: string): boolean } | undefined;
+  pauses: { stopsExportTo(site: string): boolean } | undefined;
   calls: CallExchange | undefined;
   readonly #offers = new Map<string, Offer>();
 
@@ -44,19 +44,19 @@ export class OfferingLog extends ExportLog {
     return this.#offers.keys();
   }
 
-  callsRequested(cluster: string, services: readonly number[]): void {
-    this.calls?.requested(cluster, services);
+  callsRequested(site: string, services: readonly number[]): void {
+    this.calls?.requested(site, services);
   }
 
-  isPausedFor(cluster: string): boolean {
-    return cluster !== this.cluster && this.pauses?.stopsExportTo(cluster) === true;
+  isPausedFor(site: string): boolean {
+    return site !== this.cluster && this.pauses?.stopsExportTo(site) === true;
   }
 
-  offerFor(cluster: string): ExportSource {
+  offerFor(site: string): ExportSource {
     // A replica of our own cluster needs everything, so that it can offer the same parts.
-    if (cluster === this.cluster) return this;
-    let offer = this.#offers.get(cluster);
-    if (offer === undefined) this.#offers.set(cluster, (offer = new Offer(this, cluster)));
+    if (site === this.cluster) return this;
+    let offer = this.#offers.get(site);
+    if (offer === undefined) this.#offers.set(site, (offer = new Offer(this, site)));
     this.calls?.update();
     return offer;
   }
@@ -109,13 +109,13 @@ class Offer implements ExportSource {
     };
     if (this.#part === undefined) return health;
     const held = instancesOf(this.#full) - instancesOf(this.#part);
-    // Nobody relays a limited export, so it may name what is meant for this peer alone.
+    // Nobody mirrors a limited export, so it may name what is meant for this peer alone.
     const unexported = this.#full.unexported.listFor(this.#peer);
     return { ...health, withheld: (health.withheld ?? 0) + held, unexported, limited: true };
   }
 
-  callsRequested(cluster: string, services: readonly number[]): void {
-    this.#full.callsRequested(cluster, services);
+  callsRequested(site: string, services: readonly number[]): void {
+    this.#full.callsRequested(site, services);
   }
   since(position: Position, limit: number): readonly LogEntry[] | undefined {
     return this.#log.since(position, limit);

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { verbatim } from '../../model/reason.ts';
 import { defaultRules, type Rule } from '../../model/rules.ts';
-import type { BlindSpots } from '../../registry/driver.ts';
+import type { UnexportedPlaces } from '../../registry/driver.ts';
 import { compileRules } from '../rules/rules.ts';
 import { Unexported, wantedOf } from './unexported.ts';
 
 const reason = verbatim('it is an ExternalName');
-const spots: BlindSpots = {
+const places: UnexportedPlaces = {
   unexported: [
     { name: 'shop/legacy', reason },
     { name: 'shop/private', reason, isIntended: true },
@@ -15,7 +15,7 @@ const spots: BlindSpots = {
   unreadable: ['/services/vault'],
 };
 
-function under(rules: readonly Rule[], given = spots): Unexported {
+function under(rules: readonly Rule[], given = places): Unexported {
   const unexported = new Unexported();
   unexported.update(given, compileRules({ ...defaultRules, export: rules }));
   return unexported;

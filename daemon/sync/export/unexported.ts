@@ -11,7 +11,7 @@ import {
 import { because } from '../../model/reason.ts';
 import type { Rule } from '../../model/rules.ts';
 import type { ServiceKey } from '../../model/service.ts';
-import type { BlindSpots } from '../../registry/driver.ts';
+import type { UnexportedPlaces } from '../../registry/driver.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { compileMatch, isOfferedTo, type CompiledRules } from '../rules/rules.ts';
 
@@ -24,7 +24,7 @@ interface Entry {
 }
 
 export class Unexported {
-  #from: { readonly spots: BlindSpots; readonly rules: CompiledRules } | undefined;
+  #from: { readonly places: UnexportedPlaces; readonly rules: CompiledRules } | undefined;
   #entries: readonly Entry[] = [];
   /** By site. Heartbeats compare these lists by identity. */
   readonly #lists = new Map<string | undefined, UnexportedList | undefined>();
@@ -35,9 +35,9 @@ export class Unexported {
   }
 
   /** Returns whether anything has changed. */
-  update(spots: BlindSpots, rules: CompiledRules): boolean {
-    if (this.#from?.rules === rules && isDeepStrictEqual(this.#from.spots, spots)) return false;
-    this.#from = { spots, rules };
+  update(places: UnexportedPlaces, rules: CompiledRules): boolean {
+    if (this.#from?.rules === rules && isDeepStrictEqual(this.#from.places, places)) return false;
+    this.#from = { places, rules };
     const limiting = rules.source.export
       .filter(isLimiting)
       .map((rule) => mayApply(rule, rules.source.compatibility));
@@ -47,7 +47,7 @@ export class Unexported {
         action === 'include' ? [match.service] : [],
       ),
     );
-    const entries = namedSpots(spots).flatMap((service): Entry[] => {
+    const entries = unintended(places).flatMap((service): Entry[] => {
       const keys = possibleKeys(service.name);
       const verdicts = keys.map((key) => rules.exportVerdict(key));
       if (verdicts.some((verdict) => !verdict.included)) return [];
@@ -71,17 +71,17 @@ export class Unexported {
   }
 
   /** Returns what a site is told, or without one, what every site may be told. */
-  listFor(cluster: string | undefined): UnexportedList | undefined {
-    if (!this.#lists.has(cluster)) {
+  listFor(site: string | undefined): UnexportedList | undefined {
+    if (!this.#lists.has(site)) {
       const services = this.#entries
         .filter(({ isPrivate }) => !isPrivate)
         .filter(({ audiences }) =>
-          audiences.every((each) => cluster !== undefined && isOfferedTo(cluster, each)),
+          audiences.every((each) => site !== undefined && isOfferedTo(site, each)),
         )
         .map(({ service }) => service);
-      this.#lists.set(cluster, services.length === 0 ? undefined : unexportedListOf(services));
+      this.#lists.set(site, services.length === 0 ? undefined : unexportedListOf(services));
     }
-    return this.#lists.get(cluster);
+    return this.#lists.get(site);
   }
 }
 
@@ -89,11 +89,11 @@ export class Unexported {
 export function wantedOf(
   list: UnexportedList | undefined,
   rules: CompiledRules,
-  cluster: string,
+  site: string,
 ): UnexportedList | undefined {
   if (list === undefined || rules.source.import.length === 0) return list;
   const services = list.services.filter(({ name }) =>
-    possibleKeys(name).every((key) => rules.importVerdict(key, cluster).included),
+    possibleKeys(name).every((key) => rules.importVerdict(key, site).included),
   );
   // If the rules want none of those that are named, they probably want none of the rest either.
   if (services.length === 0) return undefined;
@@ -102,9 +102,9 @@ export function wantedOf(
   return { count: list.count - named.count + wanted.count, insideOnly, services };
 }
 
-/** Returns the blind spots that nobody intends, with their reasons. */
-function namedSpots(spots: BlindSpots): readonly UnexportedService[] {
-  const { unexported = [], unreachable = [], unreadable = [] } = spots;
+/** Returns the unexported places that nobody intends, with their reasons. */
+function unintended(places: UnexportedPlaces): readonly UnexportedService[] {
+  const { unexported = [], unreachable = [], unreadable = [] } = places;
   const named = new Set(unexported.map(({ name }) => name));
   const reason = because('unexported-unreachable');
   return [

@@ -50,7 +50,7 @@ it('hides a change of leader from earlier versions, and keeps it if they reuse i
 it.each([
   [`${overrideKeys.paused}b`, 'b'],
   [overrideKeys.pausedAll, ''],
-])('begins and ends an incident when another replica sets %s', (key, cluster) => {
+])('begins and ends an incident when another replica sets %s', (key, site) => {
   const clock = new VirtualClock();
   // Neither a log entry nor an override is written for it.
   const [log, pauses] = [new DecisionLog({} as never, clock), new Pauses({} as never, clock)];
@@ -59,6 +59,6 @@ it.each([
     log.paused(pauses, ['b', 'c']);
     return log.incidents.map((one) => [one.cluster, one.fromMs, one.toMs]);
   };
-  expect(after('{"sinceMs":5}')).toEqual([[cluster, 5, undefined]]);
-  expect(after(undefined)).toEqual([[cluster, 5, clock.nowMs()]]);
+  expect(after('{"sinceMs":5}')).toEqual([[site, 5, undefined]]);
+  expect(after(undefined)).toEqual([[site, 5, clock.nowMs()]]);
 });

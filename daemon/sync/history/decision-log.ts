@@ -105,8 +105,8 @@ export class DecisionLog {
   }
 
   /** Returns the absence of a site that is going on, which may have begun in an earlier run. */
-  absenceOf(cluster: string): Incident | undefined {
-    return this.#incidents.open('away', cluster) ?? this.#incidents.open('silent', cluster);
+  absenceOf(site: string): Incident | undefined {
+    return this.#incidents.open('away', site) ?? this.#incidents.open('silent', site);
   }
 
   /** The names of the services whose incident `down` is going on. */
@@ -114,7 +114,7 @@ export class DecisionLog {
     return this.#incidents.openOf('down').map(({ service = '' }) => service);
   }
 
-  /** Notes if the link to a site, or what the site reports about its registry, has changed. */
+  /** Notes if the stream to a site, or what the site reports about its registry, has changed. */
   peer(peer: PeerState): void {
     const { cluster, streamState, lastHeardMs, silentForMs, health } = peer;
     const isOpen = (kind: Incident['kind']): boolean => this.#incidents.isOpen(kind, cluster);
@@ -122,8 +122,8 @@ export class DecisionLog {
     if (streamState === 'connected') {
       if (isAbsent) this.#note('heard', cluster, because('heard-again'));
       if (peer.isNew && !this.#met.has(cluster)) this.#meet(cluster);
-      const trouble = health.state === 'healthy' ? undefined : causeOf(peer.healthCode, 'none');
-      this.#registryOf('origin', cluster, trouble);
+      const problem = health.state === 'healthy' ? undefined : causeOf(peer.healthCode, 'none');
+      this.#registryOf('origin', cluster, problem);
     } else if (streamState !== 'connecting' && !isAbsent && lastHeardMs !== undefined) {
       const time = { durationMs: Math.max(0, Math.round(silentForMs)) };
       if (streamState === 'silent') this.#note('silent', cluster, because('silent-for', { time }));
@@ -141,13 +141,19 @@ export class DecisionLog {
     this.#registryOf('registry', '', causeOf(condition.reason, detail));
   }
 
-  /** Makes the held incidents agree with the number of removals that wait, by cluster. */
+  /** Makes the held incidents agree with the number of removals that wait, by site. */
   held(waiting: ReadonlyMap<string, number>): void {
     const open = this.#incidents.openOf('held').map(({ cluster }) => cluster);
-    for (const cluster of new Set([...open, ...waiting.keys()])) {
-      const reason = because('absent', { cluster });
-      const entry = { timeMs: this.#clock.nowMs(), cluster, service: '', instance: '', reason };
-      const changed = this.#incidents.setWaiting(cluster, waiting.get(cluster) ?? 0, entry);
+    for (const site of new Set([...open, ...waiting.keys()])) {
+      const reason = because('absent', { cluster: site });
+      const entry = {
+        timeMs: this.#clock.nowMs(),
+        cluster: site,
+        service: '',
+        instance: '',
+        reason,
+      };
+      const changed = this.#incidents.setWaiting(site, waiting.get(site) ?? 0, entry);
       if (changed !== undefined) this.#changed.set(changed.id, changed);
     }
   }
@@ -155,20 +161,20 @@ export class DecisionLog {
   /** Makes the incidents agree with the pauses. Only the replica that got a command has it in its log. */
   paused(pauses: Pick<Pauses, 'all' | 'of'>, sites: Iterable<string>): void {
     const open = this.#incidents.openOf('paused').map(({ cluster }) => cluster);
-    for (const cluster of new Set(['', ...open, ...sites])) {
-      const pause = cluster === '' ? pauses.all : pauses.of(cluster);
+    for (const site of new Set(['', ...open, ...sites])) {
+      const pause = site === '' ? pauses.all : pauses.of(site);
       // `of` also returns the pause of all sites.
-      const own = cluster !== '' && pause === pauses.all ? undefined : pause;
-      if ((own !== undefined) === this.#incidents.isOpen('paused', cluster)) continue;
+      const own = site !== '' && pause === pauses.all ? undefined : pause;
+      if ((own !== undefined) === this.#incidents.isOpen('paused', site)) continue;
       this.#take({
         timeMs: own?.sinceMs ?? this.#clock.nowMs(),
         action: own === undefined ? 'resumed' : 'paused',
-        cluster,
+        cluster: site,
         service: '',
         instance: '',
         reason: own?.stopsExport
           ? because('both-directions', { direction: 'both' })
-          : because('one-peer', { cluster }),
+          : because('one-peer', { cluster: site }),
       });
     }
   }
@@ -205,25 +211,25 @@ export class DecisionLog {
     return renumbered;
   }
 
-  #meet(cluster: string): void {
-    this.#met.add(cluster);
+  #meet(site: string): void {
+    this.#met.add(site);
     if (this.#clock.monotonicMs() < this.#newUntilMs)
-      this.#note('met', cluster, because('met', { cluster }));
-    else this.#note('joined', cluster, because('joined', { cluster }));
+      this.#note('met', site, because('met', { cluster: site }));
+    else this.#note('joined', site, because('joined', { cluster: site }));
   }
 
-  /** Notes a change of the registry here or at another site. Without `trouble` it is reliable. */
+  /** Notes a change of the registry here or at another site. Without `problem` it is reliable. */
   #registryOf(
     kind: 'registry' | 'origin',
-    cluster: string,
-    trouble: Readonly<Record<string, string>> | undefined,
+    site: string,
+    problem: Readonly<Record<string, string>> | undefined,
   ): void {
-    const open = this.#incidents.open(kind, cluster);
-    if (trouble === undefined) {
-      if (open !== undefined) this.#note(`${kind}-back`, cluster, because('registry-back'));
+    const open = this.#incidents.open(kind, site);
+    if (problem === undefined) {
+      if (open !== undefined) this.#note(`${kind}-back`, site, because('registry-back'));
       return;
     }
-    const { cause = '' } = trouble;
+    const { cause = '' } = problem;
     // These belong to every start, or say nothing about the registry.
     if (cause === 'starting' || cause === 'paused' || cause === 'other') return;
     const isWait = cause === 'waiting_for_owners' || cause === 'suspicious_loss';
@@ -231,12 +237,12 @@ export class DecisionLog {
       open?.counters.waits !== undefined ||
       textArgument(open?.reason, 'cause') === 'suspicious_loss';
     if (open !== undefined && isWait) {
-      if (!wasWait) this.#note(`${kind}-waits`, cluster, because('registry-waits'));
+      if (!wasWait) this.#note(`${kind}-waits`, site, because('registry-waits'));
     } else if (
       cause !== 'waiting_for_owners' &&
       (open === undefined || open.counters.waits !== undefined)
     ) {
-      this.#note(`${kind}-away`, cluster, because('registry-away', trouble));
+      this.#note(`${kind}-away`, site, because('registry-away', problem));
     }
   }
 
@@ -246,8 +252,8 @@ export class DecisionLog {
     return entry !== undefined && this.#clock.nowMs() - entry.timeMs < arrivalMs;
   }
 
-  #note(action: string, cluster: string, reason: AuditEntry['reason']): void {
-    this.note({ action, cluster, service: '', instance: '', reason });
+  #note(action: string, site: string, reason: AuditEntry['reason']): void {
+    this.note({ action, cluster: site, service: '', instance: '', reason });
   }
 
   #take(entry: AuditEntry): void {

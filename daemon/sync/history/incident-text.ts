@@ -10,7 +10,7 @@ import { waitingOf } from './incidents.ts';
 export function incidentText(incident: Incident): readonly Text[] {
   const { removed, back, approved, kept, held, waits } = incident.counters;
   const { kind, toMs } = incident;
-  const clauses = [headOf(incident)];
+  const clauses = [describeHead(incident)];
   if (kind === 'changes') return clauses;
   if (incident.change !== undefined) return [...clauses, ...incident.change.clauses];
   if (waits !== undefined) {
@@ -36,7 +36,7 @@ export function incidentText(incident: Incident): readonly Text[] {
   return clauses;
 }
 
-function headOf(incident: Incident): Text {
+function describeHead(incident: Incident): Text {
   const { kind, cluster, fromMs, times, reason, counters, by = '', node = 'none' } = incident;
   // A registry that answers again is not away any more, even while its content is in question.
   const toMs = counters.waits?.firstMs ?? incident.toMs;

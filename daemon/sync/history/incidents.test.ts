@@ -9,17 +9,17 @@ import { Incidents } from './incidents.ts';
 /** Local time, so that the texts are the same in every time zone. */
 const startMs = new Date(2026, 4, 6, 4, 50, 0).getTime();
 
-/** `seconds action:reason cluster ×count`, one a line; the instances are numbered. */
+/** `seconds action:reason site ×count`, one a line; the instances are numbered. */
 function take(incidents: Incidents, story: string): void {
   for (const line of story.trim().split('\n')) {
-    const [second = '', word = '', cluster = '', times = '×1'] = line.trim().split(/\s+/);
+    const [second = '', word = '', site = '', times = '×1'] = line.trim().split(/\s+/);
     const [action = ''] = word.split(':');
     for (let at = 0; at < Number(times.slice(1)); at++) {
       incidents.take({
         timeMs: startMs + Number(second) * 1000,
         action,
         service: 'orders',
-        cluster: cluster === '-' ? '' : cluster,
+        cluster: site === '-' ? '' : site,
         instance: `i-${at}`,
         reason: reasons[word] ?? because('written', { revision: 1 }),
       });

@@ -86,12 +86,12 @@ export class Incidents {
   }
 
   /** Whether an incident of this kind is going on. */
-  isOpen(kind: IncidentKind, cluster: string): boolean {
-    return this.open(kind, cluster) !== undefined;
+  isOpen(kind: IncidentKind, site: string): boolean {
+    return this.open(kind, site) !== undefined;
   }
   /** Returns the incident of this kind that is going on. */
-  open(kind: IncidentKind, cluster: string): Incident | undefined {
-    const last = this.#last.get(`${kind} ${cluster}`);
+  open(kind: IncidentKind, site: string): Incident | undefined {
+    const last = this.#last.get(`${kind} ${site}`);
     return last?.toMs === undefined ? last : undefined;
   }
 
@@ -108,15 +108,15 @@ export class Incidents {
   }
 
   /**
-   * Corrects the held incident of a cluster to the number of removals that really wait, and returns it if it changed.
+   * Corrects the held incident of a site to the number of removals that really wait, and returns it if it changed.
    * The log here lacks decisions at other replicas, and the end of a `keep`.
    */
   setWaiting(
-    cluster: string,
+    site: string,
     waiting: number,
     entry: Omit<AuditEntry, 'action'>,
   ): Incident | undefined {
-    const open = this.open('held', cluster);
+    const open = this.open('held', site);
     if (waiting === (open === undefined ? 0 : waitingOf(open))) return undefined;
     const { timeMs } = entry;
     const begun = this.#begin('held', { ...entry, action: 'held' }, timeMs);
@@ -265,10 +265,10 @@ export class Incidents {
     );
   }
 
-  /** Returns the last incidents of these kinds that are about a cluster, or about all. */
-  #lastOf(kinds: readonly IncidentKind[], cluster: string): readonly Incident[] {
+  /** Returns the last incidents of these kinds that are about a site, or about all. */
+  #lastOf(kinds: readonly IncidentKind[], site: string): readonly Incident[] {
     return kinds
-      .flatMap((kind) => [this.#last.get(`${kind} `), this.#last.get(`${kind} ${cluster}`)])
+      .flatMap((kind) => [this.#last.get(`${kind} `), this.#last.get(`${kind} ${site}`)])
       .filter((incident) => incident !== undefined);
   }
 

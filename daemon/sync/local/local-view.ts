@@ -36,7 +36,7 @@ export interface CopyName {
 export interface LocalService {
   readonly keyText: string;
   readonly service: Service;
-  /** The cluster that it was made from; `undefined` for a native service. */
+  /** The site that it was made from; `undefined` for a native service. */
   readonly madeBy: string | undefined;
   readonly natives: ReadonlyMap<string, Instance>;
   readonly copies: ReadonlyMap<string, LocalCopy>;
@@ -61,13 +61,13 @@ export class LocalView {
   readonly #byKey = new Map<string, Entry>();
   /** `withoutVersion` → the service in each of its versions. */
   readonly #versions = new Map<string, Set<Entry>>();
-  /** Cluster → `keyText` → number of its copies there. */
+  /** Site → `keyText` → number of its copies there. */
   readonly #copies = new Map<string, Map<string, number>>();
-  /** Cluster → number of all its copies. */
+  /** Site → number of all its copies. */
   readonly #totals = new Map<string, number>();
   /** By `originText`. */
   readonly #adopted = new Map<string, Pick<LocalCopy, 'instance' | 'stamp'>>();
-  /** By cluster. */
+  /** By site. */
   readonly #aliases = new Map<string, number>();
   #natives = 0;
   #nativeChanges = 0;
@@ -138,22 +138,20 @@ export class LocalView {
   }
 
   /** Returns the adopted copy of an instance of a peer, in whichever service it is. */
-  adopted(cluster: string, instanceId: string): Pick<LocalCopy, 'instance' | 'stamp'> | undefined {
-    return this.#adopted.size === 0
-      ? undefined
-      : this.#adopted.get(originText(cluster, instanceId));
+  adopted(site: string, instanceId: string): Pick<LocalCopy, 'instance' | 'stamp'> | undefined {
+    return this.#adopted.size === 0 ? undefined : this.#adopted.get(originText(site, instanceId));
   }
 
-  /** Returns the `keyText` of each service that contains copies from `cluster`. */
-  keysWithCopiesOf(cluster: string): Iterable<string> {
-    return this.#copies.get(cluster)?.keys() ?? [];
+  /** Returns the `keyText` of each service that contains copies from `site`. */
+  keysWithCopiesOf(site: string): Iterable<string> {
+    return this.#copies.get(site)?.keys() ?? [];
   }
-  copiesOf(cluster: string): number {
-    return this.#totals.get(cluster) ?? 0;
+  copiesOf(site: string): number {
+    return this.#totals.get(site) ?? 0;
   }
   /** Returns how many of `copiesOf` repeat another copy under a second spelling. */
-  aliasesOf(cluster: string): number {
-    return this.#aliases.get(cluster) ?? 0;
+  aliasesOf(site: string): number {
+    return this.#aliases.get(site) ?? 0;
   }
   /** Returns the service and the address by which people know these copies, by the copy's id. */
   namesOf(copyIds: ReadonlySet<string>): ReadonlyMap<string, CopyName> {
@@ -166,7 +164,7 @@ export class LocalView {
     }
     return names;
   }
-  /** Returns the clusters from which there are copies. */
+  /** Returns the sites from which there are copies. */
   clusters(): Iterable<string> {
     return this.#copies.keys();
   }
@@ -340,22 +338,22 @@ export class LocalView {
     if (holder === undefined || holder.copies.size === 0) this.#byKey.set(entry.keyText, entry);
   }
 
-  #countAlias(cluster: string, by: number): void {
-    this.#aliases.set(cluster, this.aliasesOf(cluster) + by);
+  #countAlias(site: string, by: number): void {
+    this.#aliases.set(site, this.aliasesOf(site) + by);
   }
 
-  #count(cluster: string, keyText: string, by: number): void {
-    let perKey = this.#copies.get(cluster);
-    if (perKey === undefined) this.#copies.set(cluster, (perKey = new Map<string, number>()));
+  #count(site: string, keyText: string, by: number): void {
+    let perKey = this.#copies.get(site);
+    if (perKey === undefined) this.#copies.set(site, (perKey = new Map<string, number>()));
     const count = (perKey.get(keyText) ?? 0) + by;
     if (count > 0) perKey.set(keyText, count);
     else perKey.delete(keyText);
-    this.#totals.set(cluster, this.copiesOf(cluster) + by);
-    if (perKey.size === 0) this.#copies.delete(cluster);
+    this.#totals.set(site, this.copiesOf(site) + by);
+    if (perKey.size === 0) this.#copies.delete(site);
   }
 }
 
-const originText = (cluster: string, instanceId: string): string => `${cluster}\n${instanceId}`;
+const originText = (site: string, instanceId: string): string => `${site}\n${instanceId}`;
 
 /** Returns the ids of a service in the local registry. */
 export function refOf(service: Service): ServiceRef {

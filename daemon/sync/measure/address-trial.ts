@@ -37,11 +37,11 @@ export function createAddressTrial(
   /** Requests wait for each other, so that many of them open no more connections at a time than one. */
   let previous: Promise<unknown> = Promise.resolve();
 
-  const run: Queries['tryAddresses'] = async (services, cluster, signal) => {
+  const run: Queries['tryAddresses'] = async (services, site, signal) => {
     signal.throwIfAborted();
     const [service, second] = services;
     const rows = instances({
-      ...(cluster !== undefined && { cluster }),
+      ...(site !== undefined && { cluster: site }),
       ...(service !== undefined && second === undefined && { service }),
     });
     const all = listAddresses(
@@ -83,7 +83,7 @@ function targetOf(
 ): ProbeTarget | undefined {
   const chains = routes?.callChains(row) ?? [];
   if (chains.length === 0 && !isRouted(row.instance))
-    return prober.targetsOf(row.originCluster, [endpoint])[0];
+    return prober.chooseTargets(row.originCluster, [endpoint])[0];
   const { authority, port: localPort } = readAddress(endpoint);
   const chain = chains.find(({ local, original }) =>
     isRouted(row.instance) ? local?.port === Number(localPort) : original === authority,

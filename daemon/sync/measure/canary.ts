@@ -44,7 +44,7 @@ interface CanaryDependencies {
 interface PresentCanary {
   readonly ref: InstanceRef;
   readonly origin: string;
-  /** The cluster whose syncer wrote it. */
+  /** The site whose syncer wrote it. */
   readonly writer: string;
 }
 
@@ -58,7 +58,7 @@ export class Canary {
   readonly #deps: CanaryDependencies;
   readonly #present = new Map<string, PresentCanary>();
   readonly #services = new Map<string, Service>();
-  /** By cluster: since when its changes could be measured. */
+  /** By site: since when its changes could be measured. */
   readonly #openMs = new Map<string, number>();
   readonly #abort = new AbortController();
   #serviceId: string | undefined;
@@ -133,7 +133,7 @@ export class Canary {
     readBack.written(peer, { ...change, receivedAtMs }, written.ref, written.hash);
   }
 
-  /** Removes the canaries that this cluster wrote: a syncer that stops for good must leave none behind. */
+  /** Removes the canaries that this site wrote: a syncer that stops for good must leave none behind. */
   async stop(): Promise<void> {
     if (this.#mayWrite && this.#services.size > 0) {
       const timer = this.#deps.clock.after(stopTimeoutMs, () => this.#end());
@@ -262,7 +262,7 @@ export class Canary {
         this.#serviceId = ensured.value.serviceId;
       }
       const serviceId = this.#serviceId;
-      const copy = canaryOf({ origin, writer: cluster, epoch: role.epoch, text, serviceId });
+      const copy = buildCanary({ origin, writer: cluster, epoch: role.epoch, text, serviceId });
       const written = await driver.putInstance(service, copy, signal);
       if (written.ok) {
         const ref = { ...refOf({ ...service, serviceId }), instanceId: copy.instanceId };
@@ -277,7 +277,7 @@ export class Canary {
   }
 
   /**
-   * Removes the canaries that this cluster wrote and `isOver` selects. After the last one, it removes their service,
+   * Removes the canaries that this site wrote and `isOver` selects. After the last one, it removes their service,
    * too.
    */
   async #removeCanaries(isOver: (of: Pick<PresentCanary, 'origin'>) => boolean): Promise<void> {
@@ -339,7 +339,7 @@ export const canaryService: Service = {
 };
 
 /** Returns an instance that nobody can call, hidden from consumers by its status. */
-export function canaryOf(of: {
+export function buildCanary(of: {
   readonly origin: string;
   readonly writer: string;
   readonly epoch: number;

@@ -137,10 +137,10 @@ export class ConsumerViews {
     return { name, differences: all.sort(bySeverity) };
   }
 
-  countsOf(cluster: string): Readonly<ViewCounts> {
+  countsOf(site: string): Readonly<ViewCounts> {
     this.#update();
-    const sum = this.#sums.get(cluster) ?? sumOf(this.#counts.bySite.get(cluster)?.values() ?? []);
-    this.#sums.set(cluster, sum);
+    const sum = this.#sums.get(site) ?? sumOf(this.#counts.bySite.get(site)?.values() ?? []);
+    this.#sums.set(site, sum);
     return sum;
   }
 
@@ -300,9 +300,9 @@ function isSame(left: ComparedView, right: ComparedView): boolean {
   return left.name === right.name && isDeepStrictEqual(left.differences, right.differences);
 }
 
-function entryOf(counts: Map<string, ViewCounts>, cluster: string): ViewCounts {
-  let entry = counts.get(cluster);
-  if (entry === undefined) counts.set(cluster, (entry = { ...noViewCounts }));
+function entryOf(counts: Map<string, ViewCounts>, site: string): ViewCounts {
+  let entry = counts.get(site);
+  if (entry === undefined) counts.set(site, (entry = { ...noViewCounts }));
   return entry;
 }
 

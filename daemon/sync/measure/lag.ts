@@ -102,7 +102,7 @@ export class LagMeter {
       fromMs: lagMs - spreadMs,
       toMs: lagMs + spreadMs,
     }));
-    // The median, because the first echoes of a link are much worse than the later ones.
+    // The median, because the first echoes of a stream are much worse than the later ones.
     const clockErrors = used.map((sample) => sample.clockErrorMs).sort((a, b) => a - b);
     const clockErrorMs = clockErrors[Math.floor(clockErrors.length / 2)] ?? 0;
     const at = (share: number): Estimate | undefined => {

@@ -112,14 +112,14 @@ export class Objectives {
   }
 
   /** Returns `undefined` for a site without an objective. */
-  status(cluster: string): ObjectiveStatus | undefined {
-    const wanted = this.#objectiveOf(cluster);
+  status(site: string): ObjectiveStatus | undefined {
+    const wanted = this.#objectiveOf(site);
     if (wanted === undefined) return undefined;
     let goodMs = 0;
     let allMs = 0;
     for (const [key, day] of this.#days) {
       const parsed = parseDayKey(key);
-      if (parsed.cluster !== cluster || parsed.day <= this.#today - wanted.days) continue;
+      if (parsed.cluster !== site || parsed.day <= this.#today - wanted.days) continue;
       goodMs += day.goodMs;
       allMs += day.allMs;
     }
@@ -137,8 +137,8 @@ export class Objectives {
     return Math.floor(this.#clock.nowMs() / dayMs);
   }
 
-  #objectiveOf(cluster: string): Objective | undefined {
-    return Object.hasOwn(this.#wanted, cluster) ? this.#wanted[cluster] : this.#wanted[others];
+  #objectiveOf(site: string): Objective | undefined {
+    return Object.hasOwn(this.#wanted, site) ? this.#wanted[site] : this.#wanted[others];
   }
 }
 

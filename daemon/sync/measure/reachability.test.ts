@@ -19,16 +19,16 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
       return answers[`${host}:${port}`] ?? 'open';
     },
   });
-  const targetsOf = vi.spyOn(prober, 'targetsOf');
+  const chooseTargets = vi.spyOn(prober, 'chooseTargets');
   onTestFinished(() => prober.stop());
   const reachability = new Reachability({
     clock,
     prober,
     clusters: () => Object.keys(sites),
-    servicesOf: (cluster) => [cluster],
-    planOf: (cluster) => {
-      const unchanged = (sites[cluster] ?? []).map((copyId) => {
-        const contribution = { peer: { cluster } };
+    servicesOf: (site) => [site],
+    planOf: (site) => {
+      const unchanged = (sites[site] ?? []).map((copyId) => {
+        const contribution = { peer: { cluster: site } };
         return { wanted: { contribution, ...copyOf(copyId, sources[copyId]) } };
       });
       return { unchanged, desired: { leftOut: [] } } as unknown as ServicePlan;
@@ -37,7 +37,7 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
     changed: (keyText) => void changed.push(keyText),
   });
   reachability.start();
-  return { clock, reachability, asked, targetsOf, changed, answers, sites, sources };
+  return { clock, reachability, asked, chooseTargets, changed, answers, sites, sources };
 }
 
 const hourMs = 3_600_000;
@@ -70,9 +70,9 @@ describe('trying whether copies can be called', () => {
   it('looks at a few copies at a time, and still finds the one that may be tried', async () => {
     const copies = Array.from({ length: 100 }, (_, index) => `127.0.0.${index}:80`);
     copies[57] = '10.0.0.1:80';
-    const { clock, asked, targetsOf } = setUp({ a: copies }, {});
+    const { clock, asked, chooseTargets } = setUp({ a: copies }, {});
     await clock.advanceAsync(30_000);
-    expect(targetsOf.mock.calls.length).toBeLessThanOrEqual(5);
+    expect(chooseTargets.mock.calls.length).toBeLessThanOrEqual(5);
     await clock.advanceAsync(hourMs / 2);
     expect(asked.map(({ at }) => at)).toEqual(['10.0.0.1:80']);
   });

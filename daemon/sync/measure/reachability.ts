@@ -54,9 +54,9 @@ interface ReachabilityOptions {
   readonly clock: Clock;
   readonly prober: Prober;
   readonly routeProber?: RouteProber | undefined;
-  /** The clusters from which there are copies, and the services with copies of one. */
+  /** The sites from which there are copies, and the services with copies of one. */
   readonly clusters: () => Iterable<string>;
-  readonly servicesOf: (cluster: string) => Iterable<string>;
+  readonly servicesOf: (site: string) => Iterable<string>;
   readonly planOf: (keyText: string) => ServicePlan | undefined;
   /** Only the leader probes. */
   readonly isLeader: () => boolean;
@@ -99,7 +99,7 @@ export class Reachability {
   #walked = 0;
   /** Where the last search began, if there are too many sites for one. */
   #firstSite = 0;
-  /** A cluster with a copy that has just failed. Whether another one answers shows what is at fault. */
+  /** A site with a copy that has just failed. Whether another one answers shows what is at fault. */
   #needsControl: string | undefined;
   /** Whether the last turn was that of copies that had failed before. */
   #wasRetry = false;
@@ -133,13 +133,13 @@ export class Reachability {
     return this.findingOf(copy)?.reason;
   }
 
-  /** Returns the last attempt to connect to a copy of this cluster, or why there was none. */
-  probeOf(cluster: string, copy: ProbedCopy): Probe {
+  /** Returns the last attempt to connect to a copy of this site, or why there was none. */
+  probeOf(site: string, copy: ProbedCopy): Probe {
     const { isLeader } = this.#options;
     const tried = this.#lastTry(copy, this.#failureOf(copy));
     if (tried !== undefined) return tried;
     if (!isLeader()) return { result: 'not-leader' };
-    return { result: this.#targetsOf(cluster, copy).length > 0 ? 'not-yet' : 'never' };
+    return { result: this.#chooseTargets(site, copy).length > 0 ? 'not-yet' : 'never' };
   }
 
   /** The same for a copy that its site does not offer now, which is not tried any more. */
@@ -183,9 +183,9 @@ export class Reachability {
   }
 
   /** Returns how many copies from a site answered recently. */
-  answeredOf(cluster: string): number {
+  answeredOf(site: string): number {
     let count = 0;
-    for (const each of this.#answered.values()) if (each.cluster === cluster) count += 1;
+    for (const each of this.#answered.values()) if (each.cluster === site) count += 1;
     return count;
   }
 
@@ -313,70 +313,70 @@ export class Reachability {
       if (atMs > beforeMs) break;
       this.#answered.delete(copyId);
     }
-    const clusters = [...this.#options.clusters()];
-    for (const cluster of this.#walks.keys()) {
-      if (!clusters.includes(cluster)) this.#walks.delete(cluster);
+    const sites = [...this.#options.clusters()];
+    for (const site of this.#walks.keys()) {
+      if (!sites.includes(site)) this.#walks.delete(site);
     }
-    if (clusters.length > searchLimit.sites) {
-      this.#firstSite = (this.#firstSite + searchLimit.sites) % clusters.length;
-      clusters.push(...clusters.splice(0, this.#firstSite));
+    if (sites.length > searchLimit.sites) {
+      this.#firstSite = (this.#firstSite + searchLimit.sites) % sites.length;
+      sites.push(...sites.splice(0, this.#firstSite));
     }
-    for (const cluster of clusters.slice(0, searchLimit.sites)) {
-      const begun = this.#walks.get(cluster);
-      const walk = begun ?? this.#options.servicesOf(cluster)[Symbol.iterator]();
+    for (const site of sites.slice(0, searchLimit.sites)) {
+      const begun = this.#walks.get(site);
+      const walk = begun ?? this.#options.servicesOf(site)[Symbol.iterator]();
       // Puts this site last in line.
-      this.#walks.delete(cluster);
+      this.#walks.delete(site);
       if (begun === undefined) this.#walked += 1;
-      const found = this.#nextIn(cluster, walk);
+      const found = this.#nextIn(site, walk);
       if (found !== undefined) return found;
     }
     return undefined;
   }
 
-  #nextIn(cluster: string, walk: Iterator<string>): Candidate | undefined {
+  #nextIn(site: string, walk: Iterator<string>): Candidate | undefined {
     for (let searched = 0; searched < searchLimit.services; searched++) {
       const step = walk.next();
       if (step.done === true) return undefined;
-      const open = this.#copies(cluster, step.value).filter(
+      const open = this.#copies(site, step.value).filter(
         (copy) => !this.#answered.has(copy.copyId) && this.#failureOf(copy) === undefined,
       );
       for (let index = 0; index < Math.min(open.length, searchLimit.copies); index++) {
         const copy = open[(this.#walked * searchLimit.copies + index) % open.length];
-        const candidate = copy && this.#candidateOf(cluster, step.value, copy);
+        const candidate = copy && this.#candidateOf(site, step.value, copy);
         if (candidate === undefined || !this.#isDue(candidate)) continue;
-        this.#walks.set(cluster, walk);
+        this.#walks.set(site, walk);
         return candidate;
       }
     }
-    this.#walks.set(cluster, walk);
+    this.#walks.set(site, walk);
     return undefined;
   }
 
-  /** Returns the copies in a service that a cluster exports now. */
-  #copies(cluster: string, keyText: string): readonly ProbedCopy[] {
+  /** Returns the copies in a service that a site exports now. */
+  #copies(site: string, keyText: string): readonly ProbedCopy[] {
     const plan = this.#options.planOf(keyText);
     if (plan === undefined) return [];
     const { leftOut } = plan.desired;
     return [
       ...plan.unchanged.map(({ wanted }) => wanted),
       ...leftOut.filter(({ code }) => code === 'unreachable'),
-    ].filter(({ contribution }) => contribution.peer.cluster === cluster);
+    ].filter(({ contribution }) => contribution.peer.cluster === site);
   }
 
-  #candidate(cluster: string, keyText: string, copyId: string): Candidate | undefined {
-    const copy = this.#copies(cluster, keyText).find((each) => each.copyId === copyId);
-    return copy && this.#candidateOf(cluster, keyText, copy);
+  #candidate(site: string, keyText: string, copyId: string): Candidate | undefined {
+    const copy = this.#copies(site, keyText).find((each) => each.copyId === copyId);
+    return copy && this.#candidateOf(site, keyText, copy);
   }
 
   /** Returns a copy with its addresses, if we may probe any of them. */
-  #candidateOf(cluster: string, keyText: string, copy: ProbedCopy): Candidate | undefined {
-    const targets = this.#targetsOf(cluster, copy);
-    return targets.length === 0 ? undefined : { cluster, keyText, copy, targets };
+  #candidateOf(site: string, keyText: string, copy: ProbedCopy): Candidate | undefined {
+    const targets = this.#chooseTargets(site, copy);
+    return targets.length === 0 ? undefined : { cluster: site, keyText, copy, targets };
   }
 
-  #targetsOf(site: string, { endpoints, route }: ProbedCopy): readonly ProbeTarget[] {
+  #chooseTargets(site: string, { endpoints, route }: ProbedCopy): readonly ProbeTarget[] {
     const { prober, routeProber } = this.#options;
-    if (route === undefined) return prober.targetsOf(site, endpoints);
+    if (route === undefined) return prober.chooseTargets(site, endpoints);
     const [first] = route.ports;
     if (first === undefined || routeProber === undefined) return [];
     const { host, port, target } = first;
@@ -384,8 +384,8 @@ export class Reachability {
   }
 }
 
-function wayOf(cluster: string, route: ProbedCopy['route']): string {
-  return route === undefined ? cluster : `${cluster}\npool`;
+function wayOf(site: string, route: ProbedCopy['route']): string {
+  return route === undefined ? site : `${site}\npool`;
 }
 
 function addressOf({ host, port }: ProbeTarget): string {

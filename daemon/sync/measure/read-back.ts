@@ -50,10 +50,10 @@ export class ReadBack {
     this.#quietMs = quietMs;
   }
 
-  meter(cluster: string): LagMeter {
-    let meter = this.#meters.get(cluster);
+  meter(site: string): LagMeter {
+    let meter = this.#meters.get(site);
     if (meter === undefined) {
-      this.#meters.set(cluster, (meter = new LagMeter(this.#clock, this.#quietMs)));
+      this.#meters.set(site, (meter = new LagMeter(this.#clock, this.#quietMs)));
     }
     return meter;
   }
@@ -63,12 +63,12 @@ export class ReadBack {
    * yet. Reads nothing unless a sample is due. A write waits for the answer, and so passes its own `signal`.
    */
   async isThere(
-    cluster: string,
+    site: string,
     ref: InstanceRef,
     hash: number,
     signal = this.#abort.signal,
   ): Promise<boolean> {
-    if (!this.#isDue(cluster)) return false;
+    if (!this.#isDue(site)) return false;
     const answer = await this.#driver.readInstance(ref, signal);
     return answer.ok && answer.value !== undefined && this.#equals(answer.value, hash);
   }
@@ -105,15 +105,15 @@ export class ReadBack {
     this.#abort.abort(new Error('the syncer stops'));
   }
 
-  #dueMs(cluster: string): number {
-    return Math.max(this.#nextMs.get(cluster) ?? 0, this.#clock.monotonicMs() - burstMs);
+  #dueMs(site: string): number {
+    return Math.max(this.#nextMs.get(site) ?? 0, this.#clock.monotonicMs() - burstMs);
   }
 
-  #isDue(cluster: string): boolean {
-    return this.#clock.monotonicMs() >= this.#dueMs(cluster);
+  #isDue(site: string): boolean {
+    return this.#clock.monotonicMs() >= this.#dueMs(site);
   }
 
-  async #sample(cluster: string, changed: Changed, ref: InstanceRef, hash: number): Promise<void> {
+  async #sample(site: string, changed: Changed, ref: InstanceRef, hash: number): Promise<void> {
     const { signal } = this.#abort;
     // The registry has acknowledged the write. Unless a reading shows otherwise, consumers see it from now on.
     const writtenMs = this.#clock.nowMs();
@@ -127,7 +127,7 @@ export class ReadBack {
           const { atMs, spreadMs, clockErrorMs } = changed;
           const fromMs = missedMs ?? writtenMs;
           const toMs = missedMs === undefined ? writtenMs : this.#clock.nowMs();
-          this.meter(cluster).add({
+          this.meter(site).add({
             lagMs: (fromMs + toMs) / 2 - atMs,
             spreadMs: spreadMs === undefined ? undefined : spreadMs + (toMs - fromMs) / 2,
             clockErrorMs,

@@ -30,7 +30,7 @@ const dayMs = 24 * hourMs;
 const tickMs = 5_000;
 /** A longer step of the clock is a gap: the machine slept, or its clock was set. */
 const longestStepMs = 30_000;
-/** How long links may take to come up after a gap. If they take longer, they were silent from its end. */
+/** How long streams may take to come up after a gap. If they take longer, they were silent from its end. */
 const connectMs = 30_000;
 /** A crash loses this much. */
 const saveMs = 60_000;

@@ -22,7 +22,7 @@ export class Pauses {
   successions: Successions = new Map();
   readonly #overrides: OverrideStore;
   readonly #clock: Clock;
-  /** By cluster; `undefined` stands for all peers. */
+  /** By site; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Pause>();
   /** When timed pauses end on the monotonic clock, so that a clock that is set forward does not end them early. */
   readonly #dueMs = new Map<string | undefined, number>();
@@ -36,9 +36,9 @@ export class Pauses {
   /** Takes a stored override, or one from another replica; without a `value` the pause has ended. */
   take(key: string, value: string | undefined): void {
     if (key !== allKey && !key.startsWith(onePrefix)) return;
-    const cluster = key === allKey ? undefined : key.slice(onePrefix.length);
-    if (value === undefined) this.#forget(cluster);
-    else this.#set(cluster, read(value));
+    const site = key === allKey ? undefined : key.slice(onePrefix.length);
+    if (value === undefined) this.#forget(site);
+    else this.#set(site, read(value));
   }
 
   /** The pause of all peers. */
@@ -47,84 +47,80 @@ export class Pauses {
   }
 
   /** Returns the pause that applies to a peer. */
-  of(cluster: string): Pause | undefined {
+  of(site: string): Pause | undefined {
     if (this.#pauses.size === 0) return undefined;
-    return this.#pauses.get(this.#namesOf(cluster).find((name) => this.#pauses.has(name)));
+    return this.#pauses.get(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
-  stopsExportTo(cluster: string): boolean {
+  stopsExportTo(site: string): boolean {
     if (this.#pauses.size === 0) return false;
-    return [undefined, ...this.#namesOf(cluster)].some(
+    return [undefined, ...this.#namesOf(site)].some(
       (name) => this.#pauses.get(name)?.stopsExport === true,
     );
   }
 
   /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */
-  endedMs(cluster: string): number {
+  endedMs(site: string): number {
     return Math.max(
-      ...[undefined, ...this.#namesOf(cluster)].map((name) => this.#endedMs.get(name) ?? 0),
+      ...[undefined, ...this.#namesOf(site)].map((name) => this.#endedMs.get(name) ?? 0),
     );
   }
 
   /** Pauses one peer, or all. If it is already paused, only the end changes, and the direction if one is given. */
-  pause(
-    cluster: string | undefined,
-    untilMs: number | undefined,
-    direction?: PauseDirection,
-  ): void {
-    const before = this.#pauses.get(cluster);
+  pause(site: string | undefined, untilMs: number | undefined, direction?: PauseDirection): void {
+    const before = this.#pauses.get(site);
     const stopsExport = direction === undefined ? before?.stopsExport : direction === 'both';
     const pause: Pause = {
       sinceMs: before?.sinceMs ?? this.#clock.nowMs(),
       ...(untilMs === undefined ? {} : { untilMs }),
       ...(stopsExport === true && { stopsExport }),
     };
-    this.#set(cluster, pause);
-    this.#overrides.putState(keyOf(cluster), JSON.stringify(pause));
+    this.#set(site, pause);
+    this.#overrides.putState(keyOf(site), JSON.stringify(pause));
   }
 
   /** Resumes one peer, or all of them, however they were paused. */
-  resume(cluster: string | undefined): void {
-    for (const each of cluster === undefined ? [...this.#pauses.keys()] : this.#namesOf(cluster)) {
+  resume(site: string | undefined): void {
+    for (const each of site === undefined ? [...this.#pauses.keys()] : this.#namesOf(site)) {
       this.#end(each);
     }
   }
 
-  /** Ends pauses whose time is over, and returns their clusters; `undefined` is the pause of all. */
+  /** Ends pauses whose time is over, and returns their sites; `undefined` is the pause of all. */
   endDue(): readonly (string | undefined)[] {
     const due = [...this.#pauses.keys()].filter(
-      (cluster) =>
-        (this.#pauses.get(cluster)?.untilMs ?? Infinity) <= this.#clock.nowMs() &&
-        (this.#dueMs.get(cluster) ?? 0) <= this.#clock.monotonicMs(),
+      (site) =>
+        (this.#pauses.get(site)?.untilMs ?? Infinity) <= this.#clock.nowMs() &&
+        (this.#dueMs.get(site) ?? 0) <= this.#clock.monotonicMs(),
     );
-    for (const cluster of due) this.#end(cluster);
+    for (const site of due) this.#end(site);
     return due;
   }
 
-  #namesOf(cluster: string): readonly string[] {
-    return [cluster, ...(this.successions.get(cluster)?.predecessors ?? [])];
+  #namesOf(site: string): readonly string[] {
+    return [site, ...(this.successions.get(site)?.predecessors ?? [])];
   }
 
-  #set(cluster: string | undefined, pause: Pause): void {
+  #set(site: string | undefined, pause: Pause): void {
     const leftMs = (pause.untilMs ?? Infinity) - this.#clock.nowMs();
-    this.#pauses.set(cluster, pause);
-    this.#dueMs.set(cluster, this.#clock.monotonicMs() + leftMs);
+    this.#pauses.set(site, pause);
+    this.#dueMs.set(site, this.#clock.monotonicMs() + leftMs);
   }
 
-  #end(cluster: string | undefined): void {
-    if (this.#forget(cluster)) this.#overrides.deleteState(keyOf(cluster));
+  #end(site: string | undefined): void {
+    if (this.#forget(site)) this.#overrides.deleteState(keyOf(site));
   }
 
-  #forget(cluster: string | undefined): boolean {
-    const wasPaused = this.#pauses.delete(cluster);
-    this.#dueMs.delete(cluster);
-    if (wasPaused) this.#endedMs.set(cluster, this.#clock.nowMs());
+  #forget(site: string | undefined): boolean {
+    const wasPaused = this.#pauses.delete(site);
+    this.#dueMs.delete(site);
+    if (wasPaused) this.#endedMs.set(site, this.#clock.nowMs());
     return wasPaused;
   }
 }
 
-function keyOf(cluster: string | undefined): string {
-  return cluster === undefined ? allKey : onePrefix + cluster;
+function keyOf(site: string | undefined): string {
+  return site === undefined ? allKey : onePrefix + site;
 }
 
 /** Earlier versions stored only `true`. */

@@ -21,8 +21,8 @@ export class PeerCalls {
   #sets: AnswerSets | undefined;
   #request: { readonly rules: CompiledRules; readonly services: number[] } | undefined;
 
-  constructor(cluster: string, records: PeerRecords) {
-    this.#cluster = cluster;
+  constructor(site: string, records: PeerRecords) {
+    this.#cluster = site;
     this.#records = records;
   }
 

@@ -10,14 +10,11 @@ it('brings back a closed site that has returned while all copies were withdrawn'
     peerChanged: () => undefined,
     reportTo: () => undefined,
   });
-  for (const cluster of ['back', 'silent', undefined]) peers.close(cluster);
-  peers.get('back').link('connected', '');
+  for (const site of ['back', 'silent', undefined]) peers.close(site);
+  peers.get('back').setStreamState('connected', '');
   expect(peers.get('back').closed).toBe('withdrawn');
   peers.reopen(undefined);
-  expect(['back', 'silent'].map((cluster) => peers.get(cluster).closed)).toEqual([
-    undefined,
-    'retired',
-  ]);
+  expect(['back', 'silent'].map((site) => peers.get(site).closed)).toEqual([undefined, 'retired']);
 });
 
 it('does not close a connected site because another replica has an old override', () => {
@@ -32,8 +29,8 @@ it('does not close a connected site because another replica has an old override'
     peerChanged: () => undefined,
     reportTo: () => undefined,
   });
-  peers.get('back').link('connected', '');
-  for (const cluster of ['back', 'silent']) peers.applyOverride(`retired/${cluster}`, 'true');
+  peers.get('back').setStreamState('connected', '');
+  for (const site of ['back', 'silent']) peers.applyOverride(`retired/${site}`, 'true');
   expect(peers.get('back').isClosed).toBe(false);
   expect(peers.get('silent').isClosed).toBe(true);
   expect([peers.retired, ended]).toEqual([['silent'], ['retired/back']]);
@@ -51,7 +48,7 @@ it('stores when a quiet stream ended, and shows when its last heartbeat arrived'
   });
   const peer = peers.get('far');
   const receivedAtMs = clock.nowMs();
-  peer.link('connected', '');
+  peer.setStreamState('connected', '');
   peer.heartbeat({
     position: { epoch: 'e1', revision: 1 },
     health: { state: 'healthy', reason: '' },
@@ -62,7 +59,7 @@ it('stores when a quiet stream ended, and shows when its last heartbeat arrived'
     intervalMs: 30_000,
   });
   clock.advance(25_000);
-  peer.link('connecting', 'lost');
+  peer.setStreamState('connecting', 'lost');
   peers.saveLastHeard();
   expect(peer.lastHeardMs).toBe(receivedAtMs);
   expect(saved.get('peer-heard/far')).toBe(String(clock.nowMs()));

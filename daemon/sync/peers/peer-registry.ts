@@ -50,27 +50,26 @@ export class PeerRegistry {
 
   /**
    * Applies an override from another replica; without a `value` it has ended. If that closes or reopens anything,
-   * returns the cluster, which is `undefined` for all.
+   * returns the site, which is `undefined` for all.
    */
   applyOverride(
     key: string,
     value: string | undefined,
   ): { readonly cluster: string | undefined } | undefined {
     this.#forgetReopened();
-    const cluster = key.startsWith(retiredPrefix) ? key.slice(retiredPrefix.length) : undefined;
-    const peer =
-      cluster === undefined || value === undefined ? undefined : this.#peers.get(cluster);
+    const site = key.startsWith(retiredPrefix) ? key.slice(retiredPrefix.length) : undefined;
+    const peer = site === undefined || value === undefined ? undefined : this.#peers.get(site);
     if (peer?.streamState === 'connected' && !peer.isClosed) {
       // Only a silent site can be closed, so it has come back since.
       this.#overrides.deleteState(key);
       return undefined;
     }
     const isClosed = (): boolean =>
-      cluster === undefined ? this.#withdrawn : this.#retired.has(cluster);
+      site === undefined ? this.#withdrawn : this.#retired.has(site);
     const wasClosed = isClosed();
     this.#take(key, value);
     this.#applyClosures();
-    return isClosed() === wasClosed ? undefined : { cluster };
+    return isClosed() === wasClosed ? undefined : { cluster: site };
   }
 
   #take(key: string, value: string | undefined): void {
@@ -83,9 +82,9 @@ export class PeerRegistry {
     }
     if (key === withdrawnKey) this.#withdrawn = value !== undefined;
     if (!key.startsWith(retiredPrefix)) return;
-    const cluster = key.slice(retiredPrefix.length);
-    if (value === undefined) this.#retired.delete(cluster);
-    else this.#retired.add(cluster);
+    const siteName = key.slice(retiredPrefix.length);
+    if (value === undefined) this.#retired.delete(siteName);
+    else this.#retired.add(siteName);
   }
 
   get all(): ReadonlyMap<string, PeerState> {
@@ -97,18 +96,18 @@ export class PeerRegistry {
   }
 
   /** Returns the state of a peer, created on first use. */
-  get(cluster: string): PeerState {
-    let peer = this.#peers.get(cluster);
+  get(site: string): PeerState {
+    let peer = this.#peers.get(site);
     if (peer === undefined) {
-      const savedMs = this.#heard.get(cluster);
+      const savedMs = this.#heard.get(site);
       // The peer may have been heard from since then, and that must not shorten its grace.
       const heardMs =
         savedMs === undefined ? undefined : Math.min(this.#clock.nowMs(), savedMs + saveIntervalMs);
-      const awayUntilMs = this.#away.get(cluster);
-      peer = new PeerState(cluster, heardMs, this.#clock, this.#observer, awayUntilMs);
-      peer.closed = this.#closureOf(cluster);
-      peer.isQuarantined = this.#quarantined.has(cluster);
-      this.#peers.set(cluster, peer);
+      const awayUntilMs = this.#away.get(site);
+      peer = new PeerState(site, heardMs, this.#clock, this.#observer, awayUntilMs);
+      peer.closed = this.#closureOf(site);
+      peer.isQuarantined = this.#quarantined.has(site);
+      this.#peers.set(site, peer);
     }
     return peer;
   }
@@ -116,32 +115,32 @@ export class PeerRegistry {
   /** Stores when each peer was last heard from, and which are away. */
   saveLastHeard(): void {
     this.#forgetReopened();
-    for (const [cluster, { lastHeardMs, intervalMs, excusedMs, awayUntilMs }] of this.#peers) {
-      this.#saveAway(cluster, awayUntilMs);
+    for (const [site, { lastHeardMs, intervalMs, excusedMs, awayUntilMs }] of this.#peers) {
+      this.#saveAway(site, awayUntilMs);
       if (lastHeardMs === undefined) continue;
       // In a large pool, a peer counts as heard until its next heartbeat is due. The stored time is further ahead
       // than that, so that it lasts for several heartbeats.
       const heardMs = lastHeardMs + intervalMs + excusedMs;
       const aheadMs = intervalMs * heartbeatsAhead;
-      const kept = this.#heard.get(cluster) ?? -Infinity;
+      const kept = this.#heard.get(site) ?? -Infinity;
       if (kept > heardMs - saveIntervalMs && kept < heardMs + aheadMs + saveIntervalMs) continue;
-      this.#heard.set(cluster, heardMs + aheadMs);
-      this.#store.putState(heardPrefix + cluster, String(heardMs + aheadMs));
+      this.#heard.set(site, heardMs + aheadMs);
+      this.#store.putState(heardPrefix + site, String(heardMs + aheadMs));
     }
   }
 
   /** Returns whether that is a change. */
-  setQuarantined(cluster: string, isOn: boolean): boolean {
-    if (this.#quarantined.has(cluster) === isOn) return false;
-    this.#markQuarantined(cluster, isOn);
-    if (isOn) this.#overrides.putState(quarantinedPrefix + cluster, 'true');
-    else this.#overrides.deleteState(quarantinedPrefix + cluster);
+  setQuarantined(site: string, isOn: boolean): boolean {
+    if (this.#quarantined.has(site) === isOn) return false;
+    this.#markQuarantined(site, isOn);
+    if (isOn) this.#overrides.putState(quarantinedPrefix + site, 'true');
+    else this.#overrides.deleteState(quarantinedPrefix + site);
     return true;
   }
-  #markQuarantined(cluster: string, isOn: boolean): void {
-    if (isOn) this.#quarantined.add(cluster);
-    else this.#quarantined.delete(cluster);
-    const peer = this.#peers.get(cluster);
+  #markQuarantined(site: string, isOn: boolean): void {
+    if (isOn) this.#quarantined.add(site);
+    else this.#quarantined.delete(site);
+    const peer = this.#peers.get(site);
     if (peer !== undefined) peer.isQuarantined = isOn;
   }
 
@@ -153,62 +152,62 @@ export class PeerRegistry {
     return [...this.#retired];
   }
   /** Closes one site until it connects again, or all until `reopen`. */
-  close(cluster: string | undefined): void {
+  close(site: string | undefined): void {
     this.#forgetReopened();
-    if (cluster === undefined) {
+    if (site === undefined) {
       this.#withdrawn = true;
       this.#overrides.putState(withdrawnKey, 'true');
     } else {
-      this.#retired.add(cluster);
-      this.#overrides.putState(retiredPrefix + cluster, 'true');
-      this.get(cluster);
+      this.#retired.add(site);
+      this.#overrides.putState(retiredPrefix + site, 'true');
+      this.get(site);
     }
     this.#applyClosures();
   }
-  reopen(cluster: string | undefined): void {
+  reopen(site: string | undefined): void {
     this.#forgetReopened();
-    if (cluster === undefined) {
+    if (site === undefined) {
       this.#withdrawn = false;
       this.#overrides.deleteState(withdrawnKey);
-    } else this.#forgetRetired(cluster);
+    } else this.#forgetRetired(site);
     this.#applyClosures();
   }
   /** Closed sites open again by themselves when they connect, even while all copies are withdrawn. */
   #forgetReopened(): void {
-    for (const [cluster, { closed, streamState }] of this.#peers) {
+    for (const [site, { closed, streamState }] of this.#peers) {
       const isBack = closed === 'withdrawn' && streamState === 'connected';
-      if (closed === undefined || isBack) this.#forgetRetired(cluster);
+      if (closed === undefined || isBack) this.#forgetRetired(site);
     }
   }
-  #forgetRetired(cluster: string): void {
-    if (this.#retired.delete(cluster)) this.#overrides.deleteState(retiredPrefix + cluster);
+  #forgetRetired(site: string): void {
+    if (this.#retired.delete(site)) this.#overrides.deleteState(retiredPrefix + site);
   }
-  #closureOf(cluster: string): PeerState['closed'] {
+  #closureOf(site: string): PeerState['closed'] {
     if (this.#withdrawn) return 'withdrawn';
-    return this.#retired.has(cluster) ? 'retired' : undefined;
+    return this.#retired.has(site) ? 'retired' : undefined;
   }
   #applyClosures(): void {
     for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
   }
 
-  #saveAway(cluster: string, untilMs: number | undefined): void {
-    if (this.#away.get(cluster) === untilMs) return;
+  #saveAway(site: string, untilMs: number | undefined): void {
+    if (this.#away.get(site) === untilMs) return;
     if (untilMs === undefined) {
-      this.#away.delete(cluster);
-      this.#store.deleteState(awayPrefix + cluster);
+      this.#away.delete(site);
+      this.#store.deleteState(awayPrefix + site);
     } else {
-      this.#away.set(cluster, untilMs);
-      this.#store.putState(awayPrefix + cluster, String(untilMs));
+      this.#away.set(site, untilMs);
+      this.#store.putState(awayPrefix + site, String(untilMs));
     }
   }
 
   /** Returns the pause that applies to a peer; `undefined` if it is not paused. */
-  pauseOf(cluster: string): Pause | undefined {
+  pauseOf(site: string): Pause | undefined {
     // The copies of a closed site are removed despite a pause.
-    if (this.#peers.get(cluster)?.isClosed === true) return undefined;
-    return this.pauses.of(cluster);
+    if (this.#peers.get(site)?.isClosed === true) return undefined;
+    return this.pauses.of(site);
   }
-  isPaused(cluster: string): boolean {
-    return this.pauseOf(cluster) !== undefined;
+  isPaused(site: string): boolean {
+    return this.pauseOf(site) !== undefined;
   }
 }

@@ -93,9 +93,9 @@ describe('PeerState', () => {
     beat(at(4), healthy);
     peer.advance(at(3));
     expect(peer.isCurrent).toBe(true);
-    peer.link('silent', '');
+    peer.setStreamState('silent', '');
     expect(peer.isCurrent).toBe(false);
-    peer.link('connected', '');
+    peer.setStreamState('connected', '');
     peer.advance(at(9));
     expect(peer.isCurrent).toBe(false);
     beat(at(9), healthy);
@@ -118,7 +118,7 @@ describe('PeerState', () => {
     // The first one may have returned, and been lost by the registry, while nobody was looking.
     expect([peer.hasLeft('i/s/1'), peer.hasLeft('i/s/2')]).toEqual([false, true]);
     expect(peer.provesAbsence).toBe(false);
-    peer.link('silent', '');
+    peer.setStreamState('silent', '');
     expect(peer.hasLeft('i/s/2')).toBe(false);
   });
 
@@ -174,7 +174,7 @@ describe('PeerState', () => {
     clock.advance(1000);
     clock.jumpWallClock(3_600_000);
     expect(peer.silentForMs).toBe(31_000);
-    peer.link('connected', '');
+    peer.setStreamState('connected', '');
     clock.advance(500);
     expect(peer.silentForMs).toBe(500);
   });

@@ -1,4 +1,4 @@
-// What we know of one peer cluster: its records, the position in its log, whether its registry answers, and how long it
+// What we know of one peer site: its records, the position in its log, whether its registry answers, and how long it
 // has been silent. Replication fills it through `ImportSink`; `sync/plan/desired-state.ts` and `sync/plan/evidence.ts` read it.
 
 import { isDeepStrictEqual } from 'node:util';
@@ -27,7 +27,7 @@ import { SilenceClock } from './silence-clock.ts';
 export interface PeerObserver {
   /** A service of the peer, or instances in it, changed. */
   serviceChanged(peer: PeerState, service: PeerService): void;
-  /** Health, link or completeness changed, which may change the decision about any of the peer's copies. */
+  /** Health, stream or completeness changed, which may change the decision about any of the peer's copies. */
   peerChanged(peer: PeerState): void;
   /** Returns what we report to the peer about its copies here (`ImportSink.report`). */
   reportTo(peer: PeerState): ImportReport | undefined;
@@ -73,7 +73,7 @@ export class PeerState implements ImportSink {
   /** This process has received a whole snapshot. */
   #complete = false;
   #health: ExportHealth = { state: 'unknown', reason: 'not heard yet' };
-  #link: StreamState = 'connecting';
+  #streamState: StreamState = 'connecting';
   #linkReason = '';
   #sinceMs: number;
   #clockOffsetMs: number | undefined;
@@ -83,7 +83,7 @@ export class PeerState implements ImportSink {
   #intervalMs = 0;
   #roundTripMs: number | undefined;
   #provenEqualMs: number | undefined;
-  /** Time of its canary's last change, as reported on this link; `undefined` before the first report. */
+  /** Time of its canary's last change, as reported on this stream; `undefined` before the first report. */
   #canaryMs: number | undefined;
 
   /**
@@ -91,16 +91,16 @@ export class PeerState implements ImportSink {
    * @param awayUntilMs wall clock time of the return that it had announced then
    */
   constructor(
-    cluster: string,
+    site: string,
     lastHeardMs: number | undefined,
     clock: Clock,
     observer: PeerObserver,
     awayUntilMs?: number,
   ) {
-    this.cluster = cluster;
+    this.cluster = site;
     this.isNew = lastHeardMs === undefined;
     this.connectedMs = (lastHeardMs ?? 0) - storedAheadMs;
-    this.calls = new PeerCalls(cluster, this.#records);
+    this.calls = new PeerCalls(site, this.#records);
     this.#clock = clock;
     this.#clockWatch = new ClockWatch(clock);
     this.#observer = observer;
@@ -122,12 +122,12 @@ export class PeerState implements ImportSink {
     return decodeHealthReason(this.#health.reason).code ?? 'other';
   }
   get streamState(): StreamState {
-    return this.#link;
+    return this.#streamState;
   }
   get linkReason(): string {
     return this.#linkReason;
   }
-  /** Since when the link is in this state, milliseconds since 1970. */
+  /** Since when the stream is in this state, milliseconds since 1970. */
   get sinceMs(): number {
     return this.#sinceMs;
   }
@@ -312,12 +312,12 @@ export class PeerState implements ImportSink {
     if (healthChanged || consentChanged || caughtUp) this.#observer.peerChanged(this);
   }
 
-  link(state: StreamState, reason: string): void {
-    const changed = state !== this.#link;
+  setStreamState(state: StreamState, reason: string): void {
+    const changed = state !== this.#streamState;
     if (changed) this.#sinceMs = this.#clock.nowMs();
     // A change that happened during a silence says nothing about the delay.
     if (changed) this.#canaryMs = undefined;
-    this.#link = state;
+    this.#streamState = state;
     this.#linkReason = reason;
     // A closed site reopens when it connects again.
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
@@ -337,7 +337,7 @@ export class PeerState implements ImportSink {
   away(forMs: number): void {
     this.#silence.away(forMs);
     // Otherwise the end of its stream follows.
-    if (this.#link !== 'connected') this.#observer.peerChanged(this);
+    if (this.#streamState !== 'connected') this.#observer.peerChanged(this);
   }
   /** See `SilenceClock`. */
   frozen(forMs: number): void {

@@ -15,14 +15,14 @@ function setUp() {
     },
     mayProbe: (_, host) => host !== '10.0.0.9',
   });
-  return { clock, prober, probed, targets: prober.targetsOf('b', ['rest://10.0.0.1:80']) };
+  return { clock, prober, probed, targets: prober.chooseTargets('b', ['rest://10.0.0.1:80']) };
 }
 
 it('gives no target for a host name, a loopback address, or a host that the policy excludes', () => {
   const endpoints = ['orders.example', '127.0.0.1', '10.0.0.9', '10.0.0.1'].map(
     (host) => `rest://${host}:80`,
   );
-  expect(setUp().prober.targetsOf('b', endpoints)).toMatchObject([{ host: '10.0.0.1' }]);
+  expect(setUp().prober.chooseTargets('b', endpoints)).toMatchObject([{ host: '10.0.0.1' }]);
 });
 
 it('runs one round at a time in each lane, and reuses no result of another round', async () => {

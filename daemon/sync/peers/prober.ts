@@ -16,8 +16,8 @@ export type Connect = (address: {
 export interface ProbeOptions {
   /** If missing, nothing is probed. */
   readonly connect?: Connect | undefined;
-  /** Whether we may connect to a host that a cluster exports. Default: wherever rules/address-scope.ts allows it. */
-  readonly mayProbe?: ((cluster: string, host: string) => boolean) | undefined;
+  /** Whether we may connect to a host that a site exports. Default: wherever rules/address-scope.ts allows it. */
+  readonly mayProbe?: ((site: string, host: string) => boolean) | undefined;
 }
 
 /** The probes of one policy: one round at a time, with pauses between. */
@@ -76,10 +76,10 @@ export class Prober {
   }
 
   /** Returns the addresses of those endpoints that may be probed. */
-  targetsOf(cluster: string, endpoints: readonly string[]): readonly ProbeTarget[] {
+  chooseTargets(site: string, endpoints: readonly string[]): readonly ProbeTarget[] {
     return endpoints.flatMap((endpoint) => {
       const target = probeTargetOf(endpoint);
-      return target === undefined || this.#mayProbe?.(cluster, target.host) === false ? [] : target;
+      return target === undefined || this.#mayProbe?.(site, target.host) === false ? [] : target;
     });
   }
 

@@ -14,15 +14,15 @@ function afterDeparture(awayForMs?: number) {
   const hubClock = new VirtualClock(clock.nowMs() + 24 * hourMs);
   const connected = (name: string, own = clock) => {
     const peer = new PeerState(name, undefined, own, observer);
-    peer.link('connected', '');
+    peer.setStreamState('connected', '');
     return peer;
   };
   const [hub, lab] = [connected('hub'), connected('lab')];
-  lab.link('silent', '');
+  lab.setStreamState('silent', '');
   for (const one of [clock, hubClock]) one.advance(2_000);
   const labAtHub = connected('lab', hubClock);
   if (awayForMs !== undefined) labAtHub.away(awayForMs);
-  labAtHub.link('left', '');
+  labAtHub.setStreamState('left', '');
   const hear = () => {
     hub.heartbeat({
       position: { epoch: 'first', revision: 0 },
@@ -47,8 +47,8 @@ it('keeps the copies of a site whose announced absence it has missed', () => {
 it('ignores an absence from which it has seen the site return', () => {
   const { clock, lab, hear } = afterDeparture(hourMs);
   clock.advance(1_000);
-  lab.link('connected', '');
-  lab.link('silent', '');
+  lab.setStreamState('connected', '');
+  lab.setStreamState('silent', '');
   hear();
   expect([lab.awayUntilMs, lab.reportedLeftMs]).toEqual([undefined, undefined]);
 });
@@ -58,7 +58,7 @@ it('shows a reported stop until the site is back elsewhere, and removes nothing 
   hear();
   expect(lab.reportedLeftMs).toBe(clock.nowMs());
   expect(absencePhase({ kind: 'drop' }, lab).phase).toBe('kept');
-  labAtHub.link('connected', '');
+  labAtHub.setStreamState('connected', '');
   hear();
   expect(lab.reportedLeftMs).toBeUndefined();
 });

@@ -48,13 +48,13 @@ export function learnDepartures(peers: ReadonlyMap<string, PeerState>, nowMs: nu
 }
 
 export function byOurClock(
-  links: readonly ReportedImport[] | undefined,
+  streams: readonly ReportedImport[] | undefined,
   clockOffsetMs: number | undefined,
 ): readonly ReportedImport[] {
-  if (links === undefined || clockOffsetMs === undefined) return [];
+  if (streams === undefined || clockOffsetMs === undefined) return [];
   // In whole seconds, so that a time does not change with each measurement.
   const ours = (theirMs: number): number => theirMs - Math.round(clockOffsetMs / 1_000) * 1_000;
-  return links.map(({ absence, ...report }) => ({
+  return streams.map(({ absence, ...report }) => ({
     ...report,
     sinceMs: ours(report.sinceMs),
     absence: absence && { sinceMs: ours(absence.sinceMs), untilMs: ours(absence.untilMs) },

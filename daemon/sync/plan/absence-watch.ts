@@ -38,16 +38,16 @@ export class AbsenceWatch {
   #tick(): void {
     const { rules, peers } = this.#state;
     learnDepartures(peers.all, this.#clock.nowMs());
-    for (const [cluster, peer] of peers.all) {
-      // Once the grace after our start is over, other clusters may take its copies over (evidence.ts).
+    for (const [site, peer] of peers.all) {
+      // Once the grace after our start is over, other sites may take its copies over (evidence.ts).
       const isNew = peer.listeningForMs < startGraceMs;
       const phases =
         peer.streamState === 'connected' && !isNew
           ? 'present'
           : [isNew, ...rules.policies.map((policy) => absencePhase(policy, peer).phase)].join(' ');
-      if (this.#phases.get(cluster) === phases) continue;
-      this.#phases.set(cluster, phases);
-      this.#dirty.markPeer(cluster);
+      if (this.#phases.get(site) === phases) continue;
+      this.#phases.set(site, phases);
+      this.#dirty.markPeer(site);
     }
   }
 }

@@ -29,7 +29,7 @@ describe('losingClaims', () => {
     );
   });
 
-  it('keeps copies of two clusters with one endpoint only if both exist and no cluster confirms them', () => {
+  it('keeps copies of two sites with one endpoint only if both exist and no site confirms them', () => {
     fc.assert(
       fc.property(claims, (all) => {
         const lost = losingClaims(all, new Set());
@@ -94,7 +94,7 @@ it('prefers the new site of an application that moved, even if its old site stil
   expect(lostBy({ confirmed: true, present: false })).toEqual([['old', reason]]);
 });
 
-it('removes neither of two existing copies while no cluster confirms either', () => {
+it('removes neither of two existing copies while no site confirms either', () => {
   const unsure = { confirmed: false, present: true, endpoints: ['rest://a:1'] };
   const claims: Claim[] = [
     { ...unsure, cluster: 'a', copyId: 'old' },

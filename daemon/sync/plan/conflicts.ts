@@ -5,7 +5,7 @@ import { because, type Reason } from '../../model/reason.ts';
 /** A copy that should be in a service, with what matters in a conflict. */
 export interface Claim {
   readonly cluster: string;
-  /** The cluster is connected, and its registry confirms the instance. */
+  /** The site is connected, and its registry confirms the instance. */
   readonly confirmed: boolean;
   /** The copy is in the registry already. */
   readonly present: boolean;
@@ -16,15 +16,15 @@ export interface Claim {
 
 /**
  * Returns the claims that lose, with the reason. A native instance beats every copy that shares an endpoint with it.
- * Among copies from different clusters that share an endpoint, the winner is
+ * Among copies from different sites that share an endpoint, the winner is
  *
- * 1. the one that its cluster confirms: an application that moved while its old site was down is now at the new
+ * 1. the one that its site confirms: an application that moved while its old site was down is now at the new
  *    one;
  * 2. the one that is already here: an old site that returns still exports the application until its lease ends;
- * 3. the one of the cluster whose name sorts first.
+ * 3. the one of the site whose name sorts first.
  *
- * If both are here and no cluster confirms either, both stay: a guess might remove the living one. Copies of one
- * cluster never compete, because they mirror their origin.
+ * If both are here and no site confirms either, both stay: a guess might remove the living one. Copies of one
+ * site never compete, because they mirror their origin.
  */
 export function losingClaims(
   claims: readonly Claim[],
@@ -60,15 +60,15 @@ export function losingClaims(
 }
 
 /**
- * Returns the cluster that provides the content of a service that a syncer made: the one that it was made from, as long
- * as that cluster exports it, otherwise the one whose name sorts first. `undefined` if none exports it.
+ * Returns the site that provides the content of a service that a syncer made: the one that it was made from, as long
+ * as that site exports it, otherwise the one whose name sorts first. `undefined` if none exports it.
  */
 export function contentOwner(
   present: string | undefined,
-  clusters: readonly string[],
+  sites: readonly string[],
 ): string | undefined {
-  if (present !== undefined && clusters.includes(present)) return present;
-  return [...clusters].sort()[0];
+  if (present !== undefined && sites.includes(present)) return present;
+  return [...sites].sort()[0];
 }
 
 /** Whether the weaker of two claims to one endpoint gives way. */

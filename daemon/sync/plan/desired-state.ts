@@ -101,14 +101,14 @@ export class DesiredState extends Contributions {
   #offered(keyText: string, view: Pick<LocalView, 'versionsOf'>) {
     const instances: DesiredInstance[] = [];
     const leftOut: LeftOut[] = [];
-    const clusters = new Set<string>();
+    const sites = new Set<string>();
     for (const contribution of this.withAliases(keyText)) {
-      clusters.add(contribution.peer.cluster);
+      sites.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
       const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
       this.#collect(contribution, enough, instances, leftOut);
     }
-    return { instances, leftOut, clusters };
+    return { instances, leftOut, clusters: sites };
   }
 
   #collect(

@@ -20,7 +20,7 @@ export class DirtySet {
   readonly #clock: Clock;
   readonly #dirty = new Set<string>();
   readonly #written = new Set<string>();
-  /** The clusters for which `markCopiesOf` has run since a service was last taken. */
+  /** The sites for which `markCopiesOf` has run since a service was last taken. */
   readonly #markedClusters = new Set<string>();
   /** Built when another tool's copy changes, and dropped by `markAll`, so that outdated entries do not pile up. */
   #keysByPlace: Map<string, Set<string>> | undefined;
@@ -69,18 +69,18 @@ export class DirtySet {
     });
   }
   /** Marks the services with copies of a peer. Thousands of its services may be deleted at once, and each asks for this. */
-  markCopiesOf(cluster: string): void {
-    if (this.#markedClusters.has(cluster)) return;
-    this.#markedClusters.add(cluster);
-    this.#markEach(this.#state.view.keysWithCopiesOf(cluster));
+  markCopiesOf(site: string): void {
+    if (this.#markedClusters.has(site)) return;
+    this.#markedClusters.add(site);
+    this.#markEach(this.#state.view.keysWithCopiesOf(site));
   }
   /** Marks all services that a peer may affect. */
-  markPeer(cluster: string): void {
+  markPeer(site: string): void {
     const { view, peers, desired } = this.#state;
-    this.#markEach(view.keysWithCopiesOf(cluster));
+    this.#markEach(view.keysWithCopiesOf(site));
     // A service that was created for this peer may be empty by now, so that no copy leads to it.
-    for (const { madeBy, keyText } of view.services()) if (madeBy === cluster) this.mark(keyText);
-    for (const source of peers.all.get(cluster)?.services() ?? []) {
+    for (const { madeBy, keyText } of view.services()) if (madeBy === site) this.mark(keyText);
+    for (const source of peers.all.get(site)?.services() ?? []) {
       const contribution = desired.contributionOf(source);
       if (contribution !== undefined) this.#markEach(desired.keysAround(contribution));
     }

@@ -29,7 +29,7 @@ interface EvidenceContext {
 }
 
 /** Returns the reason to remove or keep a copy that is not wanted in `local`. */
-export function removalCauseOf(
+export function findRemovalCause(
   copy: LocalCopy,
   local: LocalService,
   { state, desired, desiredState, leftOut }: EvidenceContext,
@@ -61,7 +61,7 @@ export function removalCauseOf(
     cluster: originCluster,
     leftOut: excluded,
     replacement: live && contribution ? replacementOf(copy, contribution, state.view) : undefined,
-    // Copies of a cluster that never connected may belong to another syncer (orphaned-copies.ts).
+    // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
     live,
     removal: peer.removal(key),
@@ -150,8 +150,8 @@ function excludedBy(contribution: Contribution | undefined): RemovalEvidence['le
 }
 
 /**
- * Returns the cluster that took over an instance of a silent cluster: it exports one with the same endpoint, whose copy
- * is already here. This happens when a cluster is renamed, or an application moves while we are away.
+ * Returns the site that took over an instance of a silent site: it exports one with the same endpoint, whose copy
+ * is already here. This happens when a site is renamed, or an application moves while we are away.
  */
 function takenOverBy(
   copy: LocalCopy,

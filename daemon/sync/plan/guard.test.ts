@@ -87,7 +87,7 @@ describe('removalGround', () => {
   });
 });
 
-it('never removes the copies of a cluster that never connected: another syncer may renew them', () => {
+it('never removes the copies of a site that never connected: another syncer may renew them', () => {
   fc.assert(
     fc.property(evidence, (each) => {
       const silent = { ...each, absence: 'expired', wasHeard: false } as const;

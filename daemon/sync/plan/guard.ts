@@ -41,7 +41,7 @@ export interface RemovalEvidence {
   readonly leftOut: { readonly code: string; readonly reason: Reason } | undefined;
   /** Where the copy belongs now, if it moved to another service or id. */
   readonly replacement: Replacement | undefined;
-  /** Its cluster is silent, and another one has taken the instance over (evidence.ts, `takenOverBy`). */
+  /** Its site is silent, and another one has taken the instance over (evidence.ts, `takenOverBy`). */
   readonly takenOver: { readonly cluster: string; readonly endpoint: string } | undefined;
   /** The peer exports the instance. */
   readonly live: boolean;

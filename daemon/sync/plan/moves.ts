@@ -14,7 +14,7 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { isConfirmed, type DesiredInstance, type Contribution } from './desired.ts';
 import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
-import { providerOf, twinsOf } from './twins.ts';
+import { providerOf, matchTwins } from './twins.ts';
 
 type Driver = Pick<RegistryDriver, 'kind' | 'builtIn'>;
 type Candidate = Provider & { readonly wanted: DesiredInstance };
@@ -119,10 +119,10 @@ export class Moves {
     if (down.length === 0) return [];
     const partners = this.#partnersOf(this.#state.cluster);
     const living = wanted
-      .filter((each) => partners.includes(clusterOf(each)) && !each.quarantined)
+      .filter((each) => partners.includes(siteOf(each)) && !each.quarantined)
       .map(candidateOf)
       .filter(({ isUp }) => isUp);
-    return Array.from(twinsOf(down, living).keys(), ({ native }) => native);
+    return Array.from(matchTwins(down, living).keys(), ({ native }) => native);
   }
 
   /**
@@ -138,8 +138,8 @@ export class Moves {
     const { cluster: here } = this.#state;
     const keys = new Set(this.#keys.keysOf(this.#keys.nameOf(keyText))).add(keyText);
     const lost = new Map<string, Reason>();
-    for (const [cluster, ofSite] of Map.groupBy(wanted, clusterOf)) {
-      for (const partner of this.#partnersOf(cluster)) {
+    for (const [site, ofSite] of Map.groupBy(wanted, siteOf)) {
+      for (const partner of this.#partnersOf(site)) {
         const losers =
           partner === here
             ? this.#twinsOfNatives(ofSite, keys)
@@ -147,7 +147,7 @@ export class Moves {
                 ofSite,
                 [...keys]
                   .flatMap((key) => (key === keyText ? wanted : wantedIn(key)))
-                  .filter((each) => clusterOf(each) === partner),
+                  .filter((each) => siteOf(each) === partner),
               );
         const reason = because('registered-twice', { cluster: partner });
         for (const { wanted: loser } of losers) lost.set(loser.copyId, reason);
@@ -168,7 +168,7 @@ export class Moves {
     if (natives.length === 0) return [];
     const mayStandIn = ({ isUp, wanted: copy }: Candidate): boolean =>
       isUp && !copy.quarantined && kindsWithIds.has(this.#driver.kind);
-    return [...twinsOf(wanted.map(candidateOf), natives)]
+    return [...matchTwins(wanted.map(candidateOf), natives)]
       .filter(([one, twins]) => !mayStandIn(one) || twins.some(({ isUp }) => isUp))
       .map(([one]) => one);
   }
@@ -179,7 +179,7 @@ export class Moves {
     others: readonly DesiredInstance[],
   ): Iterable<Candidate> {
     if (others.length === 0) return [];
-    return [...twinsOf(wanted.map(candidateOf), others.map(candidateOf))]
+    return [...matchTwins(wanted.map(candidateOf), others.map(candidateOf))]
       .filter(([one, twins]) => twins.some((twin) => this.#beats(twin, one)))
       .map(([one]) => one);
   }
@@ -201,12 +201,12 @@ export class Moves {
     };
     const [ours, theirs] = [ranksOf(one), ranksOf(other)];
     const at = ours.findIndex((rank, index) => rank !== theirs[index]);
-    return at === -1 ? clusterOf(one.wanted) < clusterOf(other.wanted) : ours[at] === true;
+    return at === -1 ? siteOf(one.wanted) < siteOf(other.wanted) : ours[at] === true;
   }
 
-  #partnersOf(cluster: string): readonly string[] {
+  #partnersOf(site: string): readonly string[] {
     return this.#active.flatMap(({ from, to }) =>
-      from === cluster ? [to] : to === cluster ? [from] : [],
+      from === site ? [to] : to === site ? [from] : [],
     );
   }
 
@@ -217,7 +217,7 @@ export class Moves {
   }
 }
 
-function clusterOf({ contribution }: DesiredInstance): string {
+function siteOf({ contribution }: DesiredInstance): string {
   return contribution.peer.cluster;
 }
 

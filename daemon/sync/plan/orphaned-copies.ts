@@ -1,6 +1,6 @@
-// Copies from clusters that have never connected to this syncer. Another syncer may be renewing them: one that was
+// Copies from sites that have never connected to this syncer. Another syncer may be renewing them: one that was
 // started beside the same registry by mistake, or belongs to another pool. So we never remove them because their
-// cluster is silent. We only stop renewing them when the absence policy's time is over, and they expire unless
+// site is silent. We only stop renewing them when the absence policy's time is over, and they expire unless
 // somebody else renews them.
 
 import type { InstanceRef } from '../../registry/driver.ts';
@@ -9,19 +9,19 @@ import { absencePhase, longestOf } from '../rules/absence.ts';
 import type { SyncState } from './state.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 
-/** Whether a cluster has never connected, not even to an earlier process, and the policy's time is over. */
+/** Whether a site has never connected, not even to an earlier process, and the policy's time is over. */
 function isOrphaned(peer: PeerState, policy: AbsencePolicy): boolean {
   return peer.lastHeardMs === undefined && absencePhase(policy, peer).phase === 'expired';
 }
 
-/** Whether a copy is from such a cluster, and so not ours to renew. */
+/** Whether a copy is from such a site, and so not ours to renew. */
 export function isOrphanedCopy(
   { view, peers, rules }: SyncState,
   { serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
 ): boolean {
   const local = view.byId(serviceId);
-  const cluster = local?.copies.get(instanceId)?.stamp.originCluster;
-  const peer = cluster === undefined ? undefined : peers.all.get(cluster);
-  if (local === undefined || cluster === undefined || peer === undefined) return false;
-  return isOrphaned(peer, longestOf(rules.policiesOf(local.service, cluster), peer));
+  const site = local?.copies.get(instanceId)?.stamp.originCluster;
+  const peer = site === undefined ? undefined : peers.all.get(site);
+  if (local === undefined || site === undefined || peer === undefined) return false;
+  return isOrphaned(peer, longestOf(rules.policiesOf(local.service, site), peer));
 }

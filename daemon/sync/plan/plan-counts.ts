@@ -1,4 +1,4 @@
-// Counts, for each cluster, how many of its instances look different to consumers here than at the origin. The plans
+// Counts, for each site, how many of its instances look different to consumers here than at the origin. The plans
 // already contain this, so it costs no request to the registry.
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
@@ -76,7 +76,7 @@ export function sumOf(all: Iterable<PlanCounts>): PlanCounts {
   return sum;
 }
 
-/** Returns the counts of a plan, by cluster. */
+/** Returns the counts of a plan, by site. */
 export function countPlan(
   { plan, since }: DatedPlan,
   isUnreachable: IsUnreachable,
@@ -87,13 +87,13 @@ export function countPlan(
   );
   if (since.size + desired.leftOut.length + unreachableCopies.length === 0) return noCounts;
   const counts = new Map<string, PlanCounts>();
-  const of = (cluster: string): PlanCounts => {
-    let count = counts.get(cluster);
-    if (count === undefined) counts.set(cluster, (count = { ...none }));
+  const of = (site: string): PlanCounts => {
+    let count = counts.get(site);
+    if (count === undefined) counts.set(site, (count = { ...none }));
     return count;
   };
-  const due = (cluster: string, id: string): void => {
-    const count = of(cluster);
+  const due = (site: string, id: string): void => {
+    const count = of(site);
     count.pending += 1;
     count.pendingSinceMs = Math.min(count.pendingSinceMs, since.get(id) ?? Infinity);
   };

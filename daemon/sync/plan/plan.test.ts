@@ -34,8 +34,8 @@ const service: Service = {
 };
 const keyText = serviceKeyText(service);
 
-function contribution(cluster: string): Contribution {
-  const peer = new PeerState(cluster, undefined, new VirtualClock(), {
+function contribution(site: string): Contribution {
+  const peer = new PeerState(site, undefined, new VirtualClock(), {
     serviceChanged: () => undefined,
     peerChanged: () => undefined,
     reportTo: () => undefined,
@@ -47,7 +47,7 @@ function contribution(cluster: string): Contribution {
     generation: 1,
     instances: new Map(),
   };
-  const verdict = compileRules(defaultRules).importVerdict(service, cluster);
+  const verdict = compileRules(defaultRules).importVerdict(service, site);
   return { peer, source, verdict, exported: service, service, keyText };
 }
 
@@ -82,14 +82,14 @@ function plan(
   local: LocalService | undefined,
   instances: readonly DesiredInstance[],
   cause: RemovalCause['kind'] = 'tombstone',
-  clusters: readonly string[] = ['b'],
+  sites: readonly string[] = ['b'],
   abandoned = false,
 ): ServicePlan {
   return planService({
     keyText,
     local,
     desired: { instances, leftOut: [] },
-    contributions: clusters.map(contribution),
+    contributions: sites.map(contribution),
     abandoned,
     cause: () => ({ kind: cause, reason: verbatim('') }),
   });
@@ -142,7 +142,7 @@ describe('planService', () => {
     expect(plan(localService(true, [1], 0), [], 'unproven', [], true).remove).toBe(false);
   });
 
-  it('takes the content from the next cluster when the first one no longer exports the service', () => {
+  it('takes the content from the next site when the first one no longer exports the service', () => {
     expect(plan(localService(true, [1], 0), [], 'unproven', ['d', 'c']).update?.peer.cluster).toBe(
       'c',
     );

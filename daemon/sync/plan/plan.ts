@@ -6,7 +6,7 @@ import { absencePhase } from '../rules/absence.ts';
 import { serviceContentHash } from '../rules/copy.ts';
 import { contentOwner } from './conflicts.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
-import { removalCauseOf } from './evidence.ts';
+import { findRemovalCause } from './evidence.ts';
 import type { RemovalCause } from './guard.ts';
 import { desiredBesideOthers } from './other-writers.ts';
 import type { SyncState } from './state.ts';
@@ -46,13 +46,13 @@ export interface PlanInput {
   readonly desired: DesiredService;
   /** Services of peers that belong here, without excluded ones. */
   readonly contributions: readonly Contribution[];
-  /** The cluster that the service was made from provably no longer exports it. */
+  /** The site that the service was made from provably no longer exports it. */
   readonly abandoned: boolean;
   readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
 /** Plans a service from what is known now; pass a `desiredState` to plan under other rules. */
-export function planOf(
+export function computePlan(
   state: SyncState,
   keyText: string,
   desiredState = state.desired,
@@ -69,7 +69,7 @@ export function planOf(
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
       echoCause(state, copy) ??
-      removalCauseOf(copy, service, {
+      findRemovalCause(copy, service, {
         state,
         desired,
         desiredState,
@@ -78,7 +78,7 @@ export function planOf(
   });
 }
 
-/** A registry's own replication brings back the copies that another site has of our instances. They are doubles here. */
+/** A registry's own replication brings back the copies that another site has of our instances. They are duplicates. */
 function echoCause({ cluster, driver }: SyncState, { stamp }: LocalCopy): RemovalCause | undefined {
   const isEcho = stamp.originCluster === cluster && driver.builtIn?.replication?.() !== undefined;
   return isEcho ? { kind: 'decision', reason: because('replicated-back') } : undefined;
@@ -136,13 +136,13 @@ function ownerOf(
 ): Contribution | undefined {
   const own = contributions.filter(({ aliasOf }) => aliasOf === undefined);
   const candidates = own.length > 0 ? own : contributions;
-  const cluster = contentOwner(
+  const site = contentOwner(
     local?.madeBy,
     candidates.map(({ peer }) => peer.cluster),
   );
-  // A rule may give two services of one cluster the same name: the first id decides.
+  // A rule may give two services of one site the same name: the first id decides.
   return candidates
-    .filter(({ peer }) => peer.cluster === cluster)
+    .filter(({ peer }) => peer.cluster === site)
     .sort((left, right) => (left.source.serviceId < right.source.serviceId ? -1 : 1))[0];
 }
 

@@ -66,7 +66,7 @@ export class Plans {
   keys(): Iterable<string> {
     return this.#last.keys();
   }
-  /** Sums over all plans, by cluster. */
+  /** Sums over all plans, by site. */
   get counts(): ReadonlyMap<string, PlanCounts> {
     if (this.#counts.update()) {
       const sites = [...this.#counts.bySite];
@@ -139,10 +139,10 @@ export class Plans {
   forgetRefusal(jobKey: string): void {
     this.#refusals.delete(jobKey);
   }
-  /** Returns the first refused write for each cluster, and how many there are. */
+  /** Returns the first refused write for each site, and how many there are. */
   refusedWrites(): readonly RefusedWrites[] {
-    const byCluster = Map.groupBy(this.#refusals.values(), ({ cluster }) => cluster);
-    return [...byCluster.values()].flatMap((all) =>
+    const bySite = Map.groupBy(this.#refusals.values(), ({ cluster }) => cluster);
+    return [...bySite.values()].flatMap((all) =>
       all.slice(0, 1).map((first) => ({ ...first, count: all.length })),
     );
   }

@@ -17,7 +17,7 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
 
 interface SyncStateOptions {
-  /** This cluster's name. */
+  /** This site's name. */
   readonly cluster: string;
   readonly peers: PeerRegistry;
   readonly rules: Rules;

@@ -59,7 +59,7 @@ export function addressText({
  * Returns the twins in `others` of each of `some` that has any. An address of one must be an address or an alias of the
  * other. Two equal aliases prove nothing: containers on different machines have the same name or address.
  */
-export function twinsOf<One extends Provider, Other extends Provider>(
+export function matchTwins<One extends Provider, Other extends Provider>(
   some: readonly One[],
   others: readonly Other[],
 ): ReadonlyMap<One, readonly Other[]> {

@@ -1,4 +1,4 @@
-// Decides about copies that are missing at their origin without a tombstone. All missing copies of a cluster are judged
+// Decides about copies that are missing at their origin without a tombstone. All missing copies of a site are judged
 // together. A few may go at once, and so may those that were replaced or whose endpoints refuse connections. The rest
 // wait for a person (README.md).
 
@@ -17,7 +17,7 @@ import type { RefusedEndpoints } from './refused-endpoints.ts';
 /** How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. */
 const settleMs = 2_000;
 
-/** The instances of one service from one cluster (`MassLosses.named`). */
+/** The instances of one service from one site (`MassLosses.named`). */
 interface Counts {
   named: number;
   copies: number;
@@ -39,10 +39,10 @@ export interface AbsenceGuardOptions {
 export class AbsenceGuard {
   readonly #options: AbsenceGuardOptions;
   readonly #losses: MassLosses;
-  /** By cluster: since when too many copies have been missing. */
+  /** By site: since when too many copies have been missing. */
   readonly #massSince = new Map<string, number>();
   /**
-   * By cluster and `keyText`: the service to which adopted copies have moved. The Go syncer had its own names for
+   * By site and `keyText`: the service to which adopted copies have moved. The Go syncer had its own names for
    * services, and what is missing under such a name is replaced by the instances under ours.
    */
   readonly #movedTo = new Map<string, string>();
@@ -57,16 +57,16 @@ export class AbsenceGuard {
     this.#timer?.cancel();
   }
 
-  /** Notes from a new plan how many instances of its service each cluster exports. */
+  /** Notes from a new plan how many instances of its service each site exports. */
   planned(
     { keyText, desired, unwanted, adds }: ServicePlan,
     before: ServicePlan | undefined,
     local: LocalService | undefined,
   ): void {
     const counts = new Map<string, Counts>();
-    const of = (cluster: string): Counts => {
-      const count = counts.get(cluster) ?? { named: 0, copies: 0, departed: 0 };
-      counts.set(cluster, count);
+    const of = (site: string): Counts => {
+      const count = counts.get(site) ?? { named: 0, copies: 0, departed: 0 };
+      counts.set(site, count);
       return count;
     };
     const counted = new Set(before?.unwanted.map(({ copy }) => copy.instance.instanceId));
@@ -87,37 +87,37 @@ export class AbsenceGuard {
         if (stamp.originCluster === cluster) of(cluster).copies += 1;
       }
     }
-    // Also if a service has nothing more from a cluster.
-    for (const cluster of this.#losses.clustersOf(keyText)) of(cluster);
-    for (const [cluster, { named, copies, departed }] of counts) {
-      this.#losses.named(cluster, keyText, named, copies, departed);
+    // Also if a service has nothing more from a site.
+    for (const site of this.#losses.clustersOf(keyText)) of(site);
+    for (const [site, { named, copies, departed }] of counts) {
+      this.#losses.named(site, keyText, named, copies, departed);
     }
   }
 
   /** Judges all missing copies. These include those that wait for a person or were already decided. */
   judge(missingCopies: Iterable<MissingCopy>): void {
     const { state, held, isQueued } = this.#options;
-    this.#losses.settle((cluster) => {
-      const peer = state.peers.all.get(cluster);
+    this.#losses.settle((site) => {
+      const peer = state.peers.all.get(site);
       if (peer?.streamState !== 'connected') return 'unheard';
       if (peer.health.state !== 'healthy') return 'unsure';
       return peer.position === undefined ? 'partial' : 'sure';
     });
-    const byCluster = new Map<string, MissingCopy[]>();
+    const bySite = new Map<string, MissingCopy[]>();
     const present = new Set<string>();
     const aliases: MissingCopy[] = [];
     for (const missingCopy of missingCopies) {
       const { copy, cause } = missingCopy.unwanted;
-      const cluster = copy.stamp.originCluster;
+      const site = copy.stamp.originCluster;
       const id = copy.instance.instanceId;
       present.add(id);
       const decided = (held.get(id)?.decision ?? 'waiting') !== 'waiting';
       if (cause.kind !== 'absence' || decided || isQueued(missingCopy) || !state.isAnswering)
         continue;
-      if (state.peers.isPaused(cluster) || !held.isOpen) continue;
-      const missingOfCluster = byCluster.get(cluster);
+      if (state.peers.isPaused(site) || !held.isOpen) continue;
+      const missingOfCluster = bySite.get(site);
       if (isAlias(copy.instance)) aliases.push(missingCopy);
-      else if (missingOfCluster === undefined) byCluster.set(cluster, [missingCopy]);
+      else if (missingOfCluster === undefined) bySite.set(site, [missingCopy]);
       else missingOfCluster.push(missingCopy);
     }
     // An alias is no loss of its own: it follows the copy that it repeats.
@@ -125,15 +125,14 @@ export class AbsenceGuard {
       const { instance, stamp } = alias.unwanted.copy;
       if (!present.has(copyIdOf(instance, stamp))) this.#allowRemoval(alias);
     }
-    for (const cluster of this.#massSince.keys()) {
-      if (!byCluster.has(cluster)) this.#massSince.delete(cluster);
+    for (const site of this.#massSince.keys()) {
+      if (!bySite.has(site)) this.#massSince.delete(site);
     }
-    for (const [cluster, missingOfCluster] of byCluster)
-      this.#judgeCluster(cluster, missingOfCluster);
+    for (const [site, missingOfCluster] of bySite) this.#judgeCluster(site, missingOfCluster);
     this.#settleHeld(present);
   }
 
-  #judgeCluster(cluster: string, missingOfCluster: readonly MissingCopy[]): void {
+  #judgeCluster(site: string, missingOfCluster: readonly MissingCopy[]): void {
     const { state, refused, clock } = this.#options;
     const { view, limits } = state;
     const missingCopies = missingOfCluster.filter((missingCopy) => {
@@ -144,13 +143,13 @@ export class AbsenceGuard {
       return false;
     });
     const absent = missingCopies.map(({ keyText, unwanted }) => {
-      const counted = this.#movedTo.get(`${cluster}\n${keyText}`) ?? keyText;
+      const counted = this.#movedTo.get(`${site}\n${keyText}`) ?? keyText;
       return { keyText: counted, copyId: unwanted.copy.instance.instanceId };
     });
-    const losses = this.#losses.of(cluster, absent, limits.windowSeconds * 1000);
+    const losses = this.#losses.of(site, absent, limits.windowSeconds * 1000);
     const toWait = judgeAbsences({
       lost: losses.total,
-      copies: view.copiesOf(cluster) - view.aliasesOf(cluster) + losses.recent,
+      copies: view.copiesOf(site) - view.aliasesOf(site) + losses.recent,
       limits,
     });
     const left = missingCopies.filter(({ keyText, unwanted }, index) => {
@@ -160,20 +159,20 @@ export class AbsenceGuard {
       const isAsked = this.#options.held.get(unwanted.copy.instance.instanceId) !== undefined;
       const waits = toWait !== undefined || isAsked;
       if (each === undefined || (waits && !losses.isReplaced(each.keyText))) return true;
-      this.#losses.noteRemoval(cluster, each);
+      this.#losses.noteRemoval(site, each);
       this.#allowRemoval({ keyText, unwanted });
       return false;
     });
     if (toWait === undefined || left.length === 0) {
-      this.#massSince.delete(cluster);
+      this.#massSince.delete(site);
       return;
     }
     void refused.probe(
-      cluster,
+      site,
       left.map(({ unwanted }) => unwanted.copy),
     );
-    const sinceMs = this.#massSince.get(cluster) ?? clock.monotonicMs();
-    this.#massSince.set(cluster, sinceMs);
+    const sinceMs = this.#massSince.get(site) ?? clock.monotonicMs();
+    this.#massSince.set(site, sinceMs);
     const restMs = sinceMs + settleMs - clock.monotonicMs();
     if (restMs > 0) {
       this.#timer?.cancel();
@@ -186,7 +185,7 @@ export class AbsenceGuard {
       const id = unwanted.copy.instance.instanceId;
       const service = view.byKey(keyText)?.service.name ?? originServiceId;
       this.#options.held.hold(
-        { id, cluster, originServiceId, originInstanceId, reason: toWait },
+        { id, cluster: site, originServiceId, originInstanceId, reason: toWait },
         service,
       );
     }

@@ -10,14 +10,10 @@ const relatedMs = 120_000;
 type Cause = Pick<HeldSite, 'cause' | 'causeFromMs' | 'causeToMs'>;
 
 /** `heldMs` is when the removals were held. `incidents` begin with the newest. */
-export function causeOfHeld(
-  cluster: string,
-  heldMs: number,
-  incidents: readonly Incident[],
-): Cause {
+export function causeOfHeld(site: string, heldMs: number, incidents: readonly Incident[]): Cause {
   const related = incidents.filter(
     ({ cluster: of, fromMs, toMs = heldMs }) =>
-      of === cluster && fromMs <= heldMs && heldMs - toMs < relatedMs,
+      of === site && fromMs <= heldMs && heldMs - toMs < relatedMs,
   );
   // The registry explains more than a silence of the same time.
   const registry = related.find(({ kind }) => kind === 'origin');

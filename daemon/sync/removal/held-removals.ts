@@ -31,14 +31,14 @@ export class HeldRemovals {
     this.#view = view;
   }
 
-  /** Starts using `list`. `changed` is called when somebody else changed it, with the affected clusters. */
-  use(list: HeldList, changed: (clusters: ReadonlySet<string>) => void): () => void {
+  /** Starts using `list`. `changed` is called when somebody else changed it, with the affected sites. */
+  use(list: HeldList, changed: (sites: ReadonlySet<string>) => void): () => void {
     this.#list = list;
     this.#waiting = undefined;
-    return list.onChange((clusters) => {
+    return list.onChange((sites) => {
       if (list.isOpen) this.#settle(list);
       this.#waiting = undefined;
-      changed(clusters);
+      changed(sites);
     });
   }
 
@@ -73,10 +73,10 @@ export class HeldRemovals {
     const held = this.get(id);
     return held?.decision === 'approved' ? undefined : held;
   }
-  waitingOf(cluster: string): number {
-    return this.waiting.get(cluster) ?? 0;
+  waitingOf(site: string): number {
+    return this.waiting.get(site) ?? 0;
   }
-  /** How many removals wait for a person, by cluster. */
+  /** How many removals wait for a person, by site. */
   get waiting(): ReadonlyMap<string, number> {
     const nowMs = this.#clock.nowMs();
     if (this.#waiting === undefined || nowMs >= this.#waiting.untilMs) {

@@ -26,11 +26,11 @@ export class HeldReport {
     const { view } = this.#state;
     const { size, waiting } = this.#held;
     if (size + this.#rows.length === 0) return false;
-    const copies = [...view.clusters()].reduce((sum, cluster) => sum + view.copiesOf(cluster), 0);
+    const copies = [...view.clusters()].reduce((sum, site) => sum + view.copiesOf(site), 0);
     if (this.#counted?.waiting === waiting && this.#counted.copies === copies) return false;
     this.#counted = { waiting, copies };
     const origins = new Set(this.#held.list().map(({ cluster }) => cluster));
-    this.#rows = [...origins].flatMap((cluster) => this.#count(cluster));
+    this.#rows = [...origins].flatMap((site) => this.#count(site));
     return true;
   }
 
@@ -45,15 +45,15 @@ export class HeldReport {
     return { services: [...own, ...others].slice(0, maxHeldServices) };
   }
 
-  #count(cluster: string): readonly HeldOfService[] {
+  #count(site: string): readonly HeldOfService[] {
     const { view } = this.#state;
     const rows: HeldOfService[] = [];
-    for (const [id, keys] of Map.groupBy(view.keysWithCopiesOf(cluster), withoutVersion)) {
-      const row = { cluster, name: '', copies: 0, up: 0, listed: 0 };
+    for (const [id, keys] of Map.groupBy(view.keysWithCopiesOf(site), withoutVersion)) {
+      const row = { cluster: site, name: '', copies: 0, up: 0, listed: 0 };
       for (const { service, copies } of keys.flatMap((key) => view.byKey(key) ?? [])) {
         row.name = `${service.app}/${service.name}`;
         for (const [copyId, { stamp, instance }] of copies) {
-          if (stamp.originCluster !== cluster) continue;
+          if (stamp.originCluster !== site) continue;
           const isHeld = this.#held.get(copyId) !== undefined;
           row[isHeld ? 'copies' : 'listed'] += 1;
           if (isHeld && instance.status === 'UP') row.up += 1;

@@ -64,19 +64,16 @@ it.each([
   ['origin', 'b', 990_000, 'registry-away'],
   ['origin', 'c', 990_000, 'unknown'],
   ['origin', 'b', 500_000, 'unknown'],
-] as const)(
-  'takes an incident %s of %s until %d for the cause %s',
-  (kind, cluster, toMs, cause) => {
-    const incident: Incident = {
-      id: 1,
-      kind,
-      cluster,
-      fromMs: 1,
-      toMs,
-      times: 1,
-      reason,
-      counters: {},
-    };
-    expect(causeOfHeld('b', 1_000_000, [incident]).cause).toBe(cause);
-  },
-);
+] as const)('takes an incident %s of %s until %d for the cause %s', (kind, site, toMs, cause) => {
+  const incident: Incident = {
+    id: 1,
+    kind,
+    cluster: site,
+    fromMs: 1,
+    toMs,
+    times: 1,
+    reason,
+    counters: {},
+  };
+  expect(causeOfHeld('b', 1_000_000, [incident]).cause).toBe(cause);
+});

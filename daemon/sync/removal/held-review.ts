@@ -26,11 +26,11 @@ interface ServiceHere {
 
 export interface HeldSources {
   removals(): readonly HeldRemoval[];
-  /** The services here that contain copies from a cluster. */
-  servicesOf(cluster: string): Iterable<ServiceHere>;
-  copiesOf(cluster: string): number;
+  /** The services here that contain copies from a site. */
+  servicesOf(site: string): Iterable<ServiceHere>;
+  copiesOf(site: string): number;
   /** The instances in the registry of a site, if that is known. */
-  listedAt?(cluster: string): number | undefined;
+  listedAt?(site: string): number | undefined;
   /** What the registry here has lost, while the syncer waits for it. */
   awaited?():
     | { readonly instances: number; readonly services: readonly MissingService[] }
@@ -60,7 +60,7 @@ interface Group {
 export function reviewHeld(sources: HeldSources, { cluster, text }: Filter): ReviewHeldResponse {
   const groups = groupsOf(sources, cluster);
   const sites = [...Map.groupBy(groups, ({ row }) => row.cluster)]
-    .map(([name, some]) => siteOf(sources, name, some))
+    .map(([name, some]) => reviewSite(sources, name, some))
     .sort((a, b) => b.counts.waiting - a.counts.waiting || a.cluster.localeCompare(b.cluster));
   const part = text.toLowerCase();
   const services = groups
@@ -122,8 +122,8 @@ export function idsOfGroup(sources: HeldSources, group: HeldGroup): readonly str
 
 function groupsOf(sources: HeldSources, wanted: string): readonly Group[] {
   return [...Map.groupBy(sources.removals(), ({ cluster }) => cluster)]
-    .filter(([cluster]) => wanted === '' || cluster === wanted)
-    .flatMap(([cluster, removals]) => groupsOfSite(sources, cluster, removals))
+    .filter(([site]) => wanted === '' || site === wanted)
+    .flatMap(([site, removals]) => groupsOfSite(sources, site, removals))
     .sort(
       ({ row: a }, { row: b }) =>
         Number(isLosing(b)) - Number(isLosing(a)) ||
@@ -135,12 +135,12 @@ function groupsOf(sources: HeldSources, wanted: string): readonly Group[] {
 
 function groupsOfSite(
   sources: HeldSources,
-  cluster: string,
+  site: string,
   all: readonly HeldRemoval[],
 ): readonly Group[] {
   const byId = new Map(all.map((removal) => [removal.id, removal]));
   const places = new Map<string, { readonly here: ServiceHere; up: number; leaving: number }>();
-  for (const here of sources.servicesOf(cluster)) {
+  for (const here of sources.servicesOf(site)) {
     const place = { here, up: 0, leaving: 0 };
     for (const { status } of here.natives.values()) if (status === 'UP') place.up += 1;
     for (const [id, { instance }] of here.copies) {
@@ -156,7 +156,15 @@ function groupsOfSite(
       const { here, up = 0, leaving = 0 } = places.get(originServiceId) ?? {};
       const { name = originServiceId, app = '', version = '' } = here?.service ?? {};
       const counts = countsOf(sources, removals);
-      const row = { cluster, originServiceId, name, app, version, counts, leftUp: up - leaving };
+      const row = {
+        cluster: site,
+        originServiceId,
+        name,
+        app,
+        version,
+        counts,
+        leftUp: up - leaving,
+      };
       return { row, removals, here, up };
     },
   );
@@ -172,9 +180,9 @@ function countsOf(sources: HeldSources, removals: readonly HeldRemoval[]): HeldC
   return counts;
 }
 
-function siteOf(
+function reviewSite(
   sources: HeldSources,
-  cluster: string,
+  site: string,
   groups: readonly Group[],
 ): HeldSite & { readonly counts: HeldCounts } {
   const sum = (name: keyof HeldCounts): number =>
@@ -187,7 +195,7 @@ function siteOf(
     if (waiting === 0 || decision === 'waiting') firstHeldMs = Math.min(firstHeldMs, heldSinceMs);
   }
   return {
-    cluster,
+    cluster: site,
     counts: {
       waiting,
       kept: sum('kept'),
@@ -195,13 +203,13 @@ function siteOf(
       answering: sum('answering'),
       notAnswering: sum('notAnswering'),
     },
-    copies: sources.copiesOf(cluster),
-    listed: sources.listedAt?.(cluster),
+    copies: sources.copiesOf(site),
+    listed: sources.listedAt?.(site),
     services: groups.filter(({ row }) => row.counts.waiting > 0).length,
     losing: groups.filter(({ row }) => isLosing(row)).length,
     firstHeldMs,
     lastHeldMs,
-    ...causeOfHeld(cluster, firstHeldMs, sources.incidents()),
+    ...causeOfHeld(site, firstHeldMs, sources.incidents()),
   };
 }
 

@@ -60,18 +60,18 @@ export interface Losses {
 
 export class MassLosses {
   readonly #clock: Clock;
-  /** By cluster and name. */
+  /** By site and name. */
   readonly #levels = new Map<string, Map<string, Level>>();
   readonly #changed = new Set<Level>();
-  /** By cluster: from when its rises count. `Infinity` while it is unsure; missing if it has never been sure. */
+  /** By site: from when its rises count. `Infinity` while it is unsure; missing if it has never been sure. */
   readonly #countFromMs = new Map<string, number>();
   readonly #unheard = new Set<string>();
-  /** By cluster and copy id: removals without a tombstone. */
+  /** By site and copy id: removals without a tombstone. */
   readonly #removed = new Map<
     string,
     Map<string, { readonly atMs: number; readonly name: string }>
   >();
-  /** By cluster and copy id: since when the copy has been missing. */
+  /** By site and copy id: since when the copy has been missing. */
   readonly #missing = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(clock: Clock) {
@@ -79,14 +79,14 @@ export class MassLosses {
   }
 
   /**
-   * Notes that a cluster exports `count` instances of a service, of which `copies` are here. `departed` of the copies have
+   * Notes that a site exports `count` instances of a service, of which `copies` are here. `departed` of the copies have
    * got a tombstone since the last call.
    */
-  named(cluster: string, keyText: string, count: number, copies: number, departed = 0): void {
-    const levels = entryOf(this.#levels, cluster, () => new Map<string, Level>());
+  named(site: string, keyText: string, count: number, copies: number, departed = 0): void {
+    const levels = entryOf(this.#levels, site, () => new Map<string, Level>());
     const level = entryOf(levels, withoutVersion(keyText), () => {
       return {
-        cluster,
+        cluster: site,
         versions: new Map<string, number>(),
         last: 0,
         highs: [],
@@ -104,7 +104,7 @@ export class MassLosses {
     if (count + copies === 0) level.versions.delete(keyText);
     if (before === count) return;
     // The rise has lasted until now, so it counts.
-    if (level.pending !== undefined && this.#risesCount(cluster)) {
+    if (level.pending !== undefined && this.#risesCount(site)) {
       level.last = level.pending;
       level.pending = undefined;
     }
@@ -113,11 +113,11 @@ export class MassLosses {
     if (count + copies > 0) level.versions.set(keyText, count);
   }
 
-  /** Yields the clusters that had instances or copies of a service when it was last planned. */
+  /** Yields the sites that had instances or copies of a service when it was last planned. */
   *clustersOf(keyText: string): Iterable<string> {
     const name = withoutVersion(keyText);
-    for (const [cluster, levels] of this.#levels) {
-      if (levels.get(name)?.versions.has(keyText) === true) yield cluster;
+    for (const [site, levels] of this.#levels) {
+      if (levels.get(name)?.versions.has(keyText) === true) yield site;
     }
   }
 
@@ -126,24 +126,24 @@ export class MassLosses {
    * exporting what may have left, beside what has replaced it. Such a rise counts once the site has been sure for some
    * time.
    */
-  settle(certaintyOf: (cluster: string) => Certainty = () => 'sure'): void {
+  settle(certaintyOf: (site: string) => Certainty = () => 'sure'): void {
     const atMs = this.#clock.monotonicMs();
-    for (const [cluster, levels] of this.#levels) {
-      const certainty = certaintyOf(cluster);
+    for (const [site, levels] of this.#levels) {
+      const certainty = certaintyOf(site);
       if (certainty === 'unheard') {
         // What it listed until now counts, even if it is unsure when it returns.
-        if (!this.#unheard.has(cluster)) for (const level of levels.values()) level.rises = [];
-        this.#unheard.add(cluster);
+        if (!this.#unheard.has(site)) for (const level of levels.values()) level.rises = [];
+        this.#unheard.add(site);
         continue;
       }
       if (certainty === 'partial') continue;
-      this.#unheard.delete(cluster);
-      const fromMs = this.#countFromMs.get(cluster);
+      this.#unheard.delete(site);
+      const fromMs = this.#countFromMs.get(site);
       if (certainty === 'sure') {
-        if (fromMs === undefined) this.#countFromMs.set(cluster, atMs);
-        if (fromMs === Infinity) this.#countFromMs.set(cluster, atMs + uncertaintyMarginMs);
+        if (fromMs === undefined) this.#countFromMs.set(site, atMs);
+        if (fromMs === Infinity) this.#countFromMs.set(site, atMs + uncertaintyMarginMs);
       } else if (fromMs !== undefined && fromMs < Infinity) {
-        this.#countFromMs.set(cluster, Infinity);
+        this.#countFromMs.set(site, Infinity);
         for (const level of levels.values()) this.#takeBack(level, atMs - uncertaintyMarginMs);
       }
     }
@@ -168,8 +168,8 @@ export class MassLosses {
     }
   }
 
-  #risesCount(cluster: string): boolean {
-    return this.#clock.monotonicMs() >= (this.#countFromMs.get(cluster) ?? Infinity);
+  #risesCount(site: string): boolean {
+    return this.#clock.monotonicMs() >= (this.#countFromMs.get(site) ?? Infinity);
   }
 
   /** Forgets the rises since `fromMs`, until the site is sure again. */
@@ -183,19 +183,19 @@ export class MassLosses {
   }
 
   /** Notes the removal of a copy without a tombstone. */
-  noteRemoval(cluster: string, { copyId, keyText }: MissingCopyRef): void {
-    const gone = entryOf(this.#removed, cluster, () => new Map<string, never>());
+  noteRemoval(site: string, { copyId, keyText }: MissingCopyRef): void {
+    const gone = entryOf(this.#removed, site, () => new Map<string, never>());
     gone.set(copyId, { atMs: this.#clock.monotonicMs(), name: withoutVersion(keyText) });
   }
 
-  /** Returns the losses of a cluster: what is missing now, together with what was removed within the window. */
-  of(cluster: string, absent: readonly MissingCopyRef[], windowMs: number): Losses {
+  /** Returns the losses of a site: what is missing now, together with what was removed within the window. */
+  of(site: string, absent: readonly MissingCopyRef[], windowMs: number): Losses {
     const nowMs = this.#clock.monotonicMs();
-    const gone = this.#removed.get(cluster) ?? new Map<string, never>();
+    const gone = this.#removed.get(site) ?? new Map<string, never>();
     for (const [copyId, { atMs }] of gone) if (atMs < nowMs - windowMs) gone.delete(copyId);
-    const before = this.#missing.get(cluster);
+    const before = this.#missing.get(site);
     const since = new Map(absent.map(({ copyId }) => [copyId, before?.get(copyId) ?? nowMs]));
-    this.#missing.set(cluster, since);
+    this.#missing.set(site, since);
     /** By name: how many are missing, and since when the first one has been. */
     const missing = new Map<string, { count: number; sinceMs: number }>();
     const add = (name: string, atMs: number): void => {
@@ -209,7 +209,7 @@ export class MassLosses {
     for (const { name } of gone.values()) add(name, nowMs);
     const lost = new Map<string, number>();
     for (const [name, { count, sinceMs }] of missing) {
-      lost.set(name, Math.min(count, this.#fallOf(cluster, name, sinceMs, windowMs)));
+      lost.set(name, Math.min(count, this.#fallOf(site, name, sinceMs, windowMs)));
     }
     return {
       total: sumOf(lost.values()),
@@ -222,8 +222,8 @@ export class MassLosses {
    * Returns how far the number has fallen from its highest value since `windowMs` before the loss. We may learn of the
    * loss long after it happened, for example after a pause, but there has been a surplus of copies ever since.
    */
-  #fallOf(cluster: string, name: string, sinceMs: number, windowMs: number): number {
-    const level = this.#levels.get(cluster)?.get(name);
+  #fallOf(site: string, name: string, sinceMs: number, windowMs: number): number {
+    const level = this.#levels.get(site)?.get(name);
     if (level === undefined) return Infinity;
     const fromMs = Math.min(sinceMs, ...level.surplusSinceMs.values()) - windowMs;
     const highest = level.highs.find(({ atMs }) => atMs >= fromMs)?.count ?? 0;

@@ -1,7 +1,7 @@
 // One more proof that a copy may go if its instance is missing at the origin: its endpoints refuse connections.
 //
 // A refusal alone proves nothing. A firewall may refuse, too, and if both sites use the same private addresses, a
-// different machine answers. So a refusal only counts while a neighbour answers: another copy from the same cluster
+// different machine answers. So a refusal only counts while a neighbour answers: another copy from the same site
 // that its origin still exports, on the same host, or in the same subnet on the same port. Then the route works, and
 // it is the host that refuses, because nothing listens there. Silence proves nothing.
 //
@@ -64,8 +64,8 @@ export class RefusedEndpoints {
     return verdict === false ? undefined : verdict;
   }
 
-  /** Probes some of the missing copies of a cluster. */
-  async probe(cluster: string, missing: readonly LocalCopy[]): Promise<void> {
+  /** Probes some of the missing copies of a site. */
+  async probe(site: string, missing: readonly LocalCopy[]): Promise<void> {
     if (!this.#lane.isIdle) return;
     this.#verdicts.purgeStale();
     this.#answers.purgeStale();
@@ -77,7 +77,7 @@ export class RefusedEndpoints {
     const due = [...untried, ...tried];
     this.#lane.wakeAfter(due.length > roundSize ? roundPauseMs : verdictTtlMs);
     if (due.length === 0) return;
-    const neighbours = this.#neighboursOf(cluster, new Set(missing.map(idOf)));
+    const neighbours = this.#neighboursOf(site, new Set(missing.map(idOf)));
     const proofs = await this.#lane.run((round) =>
       Promise.all(due.slice(0, roundSize).map((copy) => this.#judge(copy, neighbours, round))),
     );
@@ -88,7 +88,7 @@ export class RefusedEndpoints {
   async #judge(copy: LocalCopy, neighbours: Neighbours, round: ProbeRound): Promise<boolean> {
     this.#verdicts.set(idOf(copy), false);
     const endpoints = directEndpoints(copy);
-    const targets = this.#options.prober.targetsOf(copy.stamp.originCluster, endpoints);
+    const targets = this.#options.prober.chooseTargets(copy.stamp.originCluster, endpoints);
     const [first] = targets;
     const mayProbe = first !== undefined && targets.length === endpoints.length;
     this.#answers.set(idOf(copy), mayProbe && (await round.probe(first)));
@@ -103,14 +103,14 @@ export class RefusedEndpoints {
     return true;
   }
 
-  /** Returns the addresses of copies that their cluster still exports. */
-  #neighboursOf(cluster: string, missing: ReadonlySet<string>): Neighbours {
+  /** Returns the addresses of copies that their site still exports. */
+  #neighboursOf(site: string, missing: ReadonlySet<string>): Neighbours {
     const { view, prober } = this.#options;
     const neighbours = new Map<string, readonly ProbeTarget[]>();
-    for (const keyText of view.keysWithCopiesOf(cluster)) {
+    for (const keyText of view.keysWithCopiesOf(site)) {
       for (const copy of view.byKey(keyText)?.copies.values() ?? []) {
-        if (copy.stamp.originCluster !== cluster || missing.has(idOf(copy))) continue;
-        for (const target of prober.targetsOf(cluster, directEndpoints(copy))) {
+        if (copy.stamp.originCluster !== site || missing.has(idOf(copy))) continue;
+        for (const target of prober.chooseTargets(site, directEndpoints(copy))) {
           for (const key of neighbourhoodsOf(target)) {
             const found = neighbours.get(key) ?? [];
             if (found.length < maxControlProbes) neighbours.set(key, [...found, target]);

@@ -54,8 +54,8 @@ export function isLocalHost(host: string): boolean {
 }
 
 /**
- * Whether we may connect to `host`, which a cluster exports. `policy` is the setting `reach.try`: `off`, networks, or
- * `near` for the networks of the cluster's own syncers, whose addresses are `syncers`. `near` is the default, so that
+ * Whether we may connect to `host`, which a site exports. `policy` is the setting `reach.try`: `off`, networks, or
+ * `near` for the networks of the site's own syncers, whose addresses are `syncers`. `near` is the default, so that
  * no peer can make us probe other networks.
  */
 export function mayProbe(

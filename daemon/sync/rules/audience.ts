@@ -28,11 +28,11 @@ export function audienceOf(offeredTo: Rule['to']): { to: Rule['to']; except: rea
   };
 }
 
-/** Whether the list admits `cluster`. Without a list, everything is offered to everybody. */
-export function admits(offeredTo: Rule['to'], cluster: string): boolean {
+/** Whether the list admits `site`. Without a list, everything is offered to everybody. */
+export function admits(offeredTo: Rule['to'], site: string): boolean {
   if (offeredTo === undefined) return true;
-  if (offeredTo.includes(notPrefix + cluster)) return false;
-  return offeredTo.some((pattern) => compilePattern(pattern)(cluster) !== undefined);
+  if (offeredTo.includes(notPrefix + site)) return false;
+  return offeredTo.some((pattern) => compilePattern(pattern)(site) !== undefined);
 }
 
 /** Returns the list without the successors of sites that it does not admit, unless it has their exact names. */

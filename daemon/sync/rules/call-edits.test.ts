@@ -12,9 +12,9 @@ import { allowCalls, revokeCalls, routeCalls } from './call-edits.ts';
 import { compileRules, nameUnder, verdictOn } from './rules.ts';
 
 const sites = ['lab-1', 'lab-2'];
-const at = (cluster: string) =>
+const at = (site: string) =>
   ['bank/pay-in 1', 'bank/pay-in 2', 'shop/pay-out 1', 'shop/orders 1'].map((title) =>
-    subjectAt(cluster, title, '10.1.0.1'),
+    subjectAt(site, title, '10.1.0.1'),
   );
 const natives = at('').map(({ service }) => service);
 

@@ -76,7 +76,7 @@ describe('copyHash', () => {
 });
 
 describe('copyInstanceId', () => {
-  it('distinguishes instances with the same id in different clusters and services', () => {
+  it('distinguishes instances with the same id in different sites and services', () => {
     const origin = { cluster: 'b', serviceId: 's', instanceId: 'i' };
     const ids = [
       origin,

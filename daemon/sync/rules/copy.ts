@@ -16,7 +16,7 @@ import { hash52 } from '../../support/hash.ts';
 import { ownText } from '../../support/compact-strings.ts';
 import { rewriteEndpoints } from './rewrites.ts';
 
-/** An instance's identity across clusters. */
+/** An instance's identity across sites. */
 export interface Origin {
   readonly cluster: string;
   readonly serviceId: string;
@@ -25,7 +25,7 @@ export interface Origin {
 
 /**
  * Returns the id of the copy: 32 hex digits derived from its origin. So registering it again after a loss is
- * idempotent, and instances of two clusters never collide, even if their ids are equal.
+ * idempotent, and instances of two sites never collide, even if their ids are equal.
  */
 export function copyInstanceId(origin: Origin): string {
   const text = [origin.cluster, origin.serviceId, origin.instanceId].join('\n');

@@ -62,7 +62,7 @@ export class FormerIndex {
   }
 
   /** Returns the services of the old registry with this name, in any app or environment. */
-  namesakesOf(service: Registered): readonly FormerService[] {
+  withSameName(service: Registered): readonly FormerService[] {
     return this.#byName.size === 0 ? [] : (this.#byName.get(bareName(service)) ?? []);
   }
 
@@ -74,14 +74,14 @@ export class FormerIndex {
 
   /** Returns all services of the old registry that could register like this one. */
   candidatesOf(service: Registered, assumeMoved = false): readonly FormerService[] {
-    const namesakes = this.namesakesOf(service);
-    if (namesakes.length === 0) return namesakes;
+    const sameNamed = this.withSameName(service);
+    if (sameNamed.length === 0) return sameNamed;
     const text = nameText(service);
     const hasMoved = this.#names.hasMoved[text];
     if (hasMoved === false) return [];
-    const same = namesakes.filter((former) => nameText(former.registered ?? former) === text);
+    const same = sameNamed.filter((former) => nameText(former.registered ?? former) === text);
     if (same.length > 0 || !this.#names.isOtherKind) return same;
-    return namesakes.filter((former) =>
+    return sameNamed.filter((former) =>
       mayBe(service, former.registered ?? former, hasMoved ?? assumeMoved),
     );
   }
@@ -112,11 +112,11 @@ export class FormerIndex {
   alternativesOf(service: Registered): readonly FormerService[] {
     // Dubbo's consumers ask for nothing but the name.
     if (isDubbo(service)) return [];
-    const namesakes = this.namesakesOf(service);
+    const sameNamed = this.withSameName(service);
     const known = this.known(service);
-    if (!namesakes.some((former) => nameText(former) === nameText(known))) return namesakes;
+    if (!sameNamed.some((former) => nameText(former) === nameText(known))) return sameNamed;
     if (!this.#names.isOtherKind) return [];
-    return namesakes.filter((former) =>
+    return sameNamed.filter((former) =>
       nameText(former) === nameText(known)
         ? known.version === defaultKey.version && former.version !== known.version
         : former.name === known.name && mayBe(service, former, false),

@@ -50,7 +50,7 @@ describe('a service that has moved', () => {
       'default/stock 0.0.1',
       0,
     ],
-    ['a namesake in another group', [stock()], grouped, {}, 'SHOP/stock 0.0.1', 1],
+    ['the same name in another group', [stock()], grouped, {}, 'SHOP/stock 0.0.1', 1],
     ['one of two apps', [shop, stock({ app: 'bank' })], stock(), {}, 'default/stock 0.0.1', 2],
     [
       'one of two versions',
@@ -175,10 +175,10 @@ describe('rules that name the predecessor of a site', () => {
 it.each([{ predecessor: 'other' }, { successor: { site: 'other', services: [] } }])(
   'calls the other site of a move directly, unless the rule names it (%j)',
   (move) => {
-    const viaUnder = (cluster: string, site: string) =>
+    const viaUnder = (siteName: string, site: string) =>
       compileRules({
         ...defaultRules,
-        import: [{ match: { cluster }, action: 'include', via: 'pool' }],
+        import: [{ match: { cluster: siteName }, action: 'include', via: 'pool' }],
         moves: { successions: new Map(), ...move },
       }).importVerdict(blankService, site).via;
     expect([viaUnder('*', 'other'), viaUnder('*', 'edge'), viaUnder('other', 'other')]).toEqual([

@@ -9,7 +9,7 @@ import type { RuleVerdict, Tagged } from './verdict.ts';
 
 /** `registered` is the same service under the name that it has here. */
 type ExportVerdicts = (service: Tagged, registered?: Tagged) => RuleVerdict;
-type ImportVerdicts = (service: Tagged, cluster: string) => RuleVerdict;
+type ImportVerdicts = (service: Tagged, site: string) => RuleVerdict;
 
 export function exportingMoved(
   plain: ExportVerdicts,
@@ -20,8 +20,8 @@ export function exportingMoved(
   const { isSuccessor = false, predecessor } = moves;
   const renamed = variant(({ rename, ruleName }) => ({
     ruleName: ruleName || 'move',
-    rename: (service, cluster) =>
-      rename?.(isSuccessor ? former.known(service) : service, cluster) ?? former.known(service),
+    rename: (service, site) =>
+      rename?.(isSuccessor ? former.known(service) : service, site) ?? former.known(service),
   }));
   const returned = variant(({ included, offeredTo }) => {
     if (predecessor === undefined) return {};
@@ -73,9 +73,9 @@ export function importingMoved(
     variant(() => ({ ...whole, rename: undefined })),
     variant(() => ({ ...whole, rename })),
   ];
-  return (service, cluster) => {
-    const verdict = plain(service, cluster);
-    const own = cluster === site ? ownKeyOf(service) : undefined;
+  return (service, siteName) => {
+    const verdict = plain(service, siteName);
+    const own = siteName === site ? ownKeyOf(service) : undefined;
     // A rule that names the successor was written for this move.
     if (own === undefined || verdict.sources.some(({ match }) => match.cluster === site))
       return verdict;
@@ -91,9 +91,9 @@ export function directWithinMove(
   const other = moves?.successor?.site ?? moves?.predecessor;
   if (other === undefined) return plain;
   const direct = variant(() => ({ via: undefined }));
-  return (service, cluster) => {
-    const verdict = plain(service, cluster);
-    if (cluster !== other || verdict.via === undefined) return verdict;
+  return (service, site) => {
+    const verdict = plain(service, site);
+    if (site !== other || verdict.via === undefined) return verdict;
     return verdict.sources.some(({ match }) => match.cluster === other) ? verdict : direct(verdict);
   };
 }

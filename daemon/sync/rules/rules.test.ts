@@ -183,10 +183,10 @@ describe('rules on single instances', () => {
 
 describe('renaming', () => {
   const service = { ...key, serviceId: 's', alias: 'front', properties: {} } as Service;
-  const named = (rule: Omit<Rule, 'action'>, cluster = 'east'): object => {
+  const named = (rule: Omit<Rule, 'action'>, site = 'east'): object => {
     const compiled = compileRules({ ...defaultRules, import: [{ ...rule, action: 'include' }] });
-    const { rename } = compiled.importVerdict(service, cluster);
-    return rename?.(service, cluster) ?? service;
+    const { rename } = compiled.importVerdict(service, site);
+    return rename?.(service, site) ?? service;
   };
 
   it.each<[string, Omit<Rule, 'action'>, Partial<Service>]>([

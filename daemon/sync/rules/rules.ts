@@ -26,13 +26,13 @@ export interface CompiledRules {
   readonly former: FormerIndex;
   /** Returns what happens to a native service on its way out. */
   exportVerdict(service: Tagged): RuleVerdict;
-  /** Returns what happens to a service of `cluster` on its way in; `service` has the names that the peer uses. */
-  importVerdict(service: Tagged, cluster: string): RuleVerdict;
+  /** Returns what happens to a service of `site` on its way in; `service` has the names that the peer uses. */
+  importVerdict(service: Tagged, site: string): RuleVerdict;
   /**
-   * Returns the absence policies that may apply to the copies of `cluster` in this local service. There may be several
+   * Returns the absence policies that may apply to the copies of `site` in this local service. There may be several
    * because the service may have its name from a rule.
    */
-  policiesOf(service: Tagged, cluster: string): readonly [AbsencePolicy, ...AbsencePolicy[]];
+  policiesOf(service: Tagged, site: string): readonly [AbsencePolicy, ...AbsencePolicy[]];
   /** All absence policies that may apply to copies. */
   readonly policies: readonly AbsencePolicy[];
   /** Whether some copies exist only while too few native instances are up. */
@@ -41,7 +41,7 @@ export interface CompiledRules {
   readonly hasCalls: boolean;
   readonly hasVia: boolean;
   /** Whether some import rule may request calls of this site, whatever its services are. */
-  hasViaFor(cluster: string): boolean;
+  hasViaFor(site: string): boolean;
   /** Whether other export rules may apply to a service after its tags or properties have changed. */
   readonly readServices: boolean;
 }
@@ -79,29 +79,29 @@ export function compileRules(rules: Rules): CompiledRules {
     former,
     exportVerdict: exportingMoved(exported, former, rules.moves),
     importVerdict: imported,
-    policiesOf: (service, cluster) => [
-      imported(service, cluster).absence,
+    policiesOf: (service, site) => [
+      imported(service, site).absence,
       ...renaming.flatMap(({ mayName, verdict }) =>
-        mayName(service, cluster) ? [verdict.absence] : [],
+        mayName(service, site) ? [verdict.absence] : [],
       ),
     ],
     policies: [rules.absence, ...importing.map(({ verdict }) => verdict.absence)],
     hasFallbacks: rules.import.some(({ reserve }) => reserve !== undefined),
     hasCalls: exporting.some(({ verdict }) => verdict.calls !== undefined),
     hasVia: routing.length > 0,
-    hasViaFor: (cluster) => routing.some(({ matchesSite }) => matchesSite(cluster)),
+    hasViaFor: (site) => routing.some(({ matchesSite }) => matchesSite(site)),
     readServices: rules.export.some(({ match }) => (match.tag ?? match.property) !== undefined),
   };
 }
 
-/** Returns what happens to a service of `cluster` on its way in or, if `cluster` is empty, to our own on its way out. */
-export function verdictOn(rules: CompiledRules, service: Tagged, cluster: string): RuleVerdict {
-  return cluster === '' ? rules.exportVerdict(service) : rules.importVerdict(service, cluster);
+/** Returns what happens to a service of `site` on its way in or, if `site` is empty, to our own on its way out. */
+export function verdictOn(rules: CompiledRules, service: Tagged, site: string): RuleVerdict {
+  return site === '' ? rules.exportVerdict(service) : rules.importVerdict(service, site);
 }
 
 /** Returns the service with the names that it has at the end of that way. */
-export function nameUnder(rules: CompiledRules, service: Service, cluster: string): Service {
-  return verdictOn(rules, service, cluster).rename?.(service, cluster) ?? service;
+export function nameUnder(rules: CompiledRules, service: Service, site: string): Service {
+  return verdictOn(rules, service, site).rename?.(service, site) ?? service;
 }
 
 /** Returns the verdict on an instance: its own if rules choose single instances, otherwise that of its service. */
@@ -109,15 +109,15 @@ export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tag
   return verdict.choose?.(instance, service) ?? verdict;
 }
 
-/** Whether a service with this `offeredTo` goes to `cluster`. */
-export function isOfferedTo(cluster: string, patterns: readonly string[] | undefined): boolean {
-  return admits(patterns, cluster);
+/** Whether a service with this `offeredTo` goes to `site`. */
+export function isOfferedTo(site: string, patterns: readonly string[] | undefined): boolean {
+  return admits(patterns, site);
 }
 
 interface CompiledRule {
   readonly service: ServiceMatch['service'];
-  readonly matches: (service: Tagged, cluster: string) => boolean;
-  readonly matchesSite: (cluster: string) => boolean;
+  readonly matches: (service: Tagged, site: string) => boolean;
+  readonly matchesSite: (site: string) => boolean;
   /** Whether the rule may have given a service of `cluster` this name. */
   readonly mayName: CompiledRule['matches'];
   /** Whether the rule applies to an instance; `undefined` if it applies to whole services. */
@@ -132,15 +132,14 @@ interface CompiledRule {
 function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
   /** One object per combination, because verdicts are compared by identity. */
   const combined = new Map<string, RuleVerdict>();
-  return (service: Tagged, cluster: string, registered?: Tagged): RuleVerdict => {
+  return (service: Tagged, site: string, registered?: Tagged): RuleVerdict => {
     const choosing: CompiledRule[] = [];
     /** Positions instead of names, because two rules may have the same name. */
     const positions: number[] = [];
     let verdict = otherwise;
     for (const [position, rule] of rules.entries()) {
       const isNamed = registered !== undefined && rule.service === registered.name;
-      if (!rule.matches(service, cluster) && !(isNamed && rule.matches(registered, cluster)))
-        continue;
+      if (!rule.matches(service, site) && !(isNamed && rule.matches(registered, site))) continue;
       positions.push(position);
       if (rule.fits === undefined) {
         ({ verdict } = rule);
@@ -175,16 +174,16 @@ function compileRule(
   const level = rules.compatibility;
   const successions = rules.moves?.successions;
   const inherited = side === 'import' ? inheritedNames(rule, successions) : undefined;
-  const bySite = <Given, Result>(judge: (service: Given, cluster: string) => Result) =>
+  const bySite = <Given, Result>(judge: (service: Given, site: string) => Result) =>
     inherited === undefined
       ? judge
-      : (service: Given, cluster: string) => judge(service, inherited.get(cluster) ?? cluster);
+      : (service: Given, site: string) => judge(service, inherited.get(site) ?? site);
   const rename = compileRename(rule, level);
   return {
     service: rule.match.service,
     matches: bySite(compileMatch(rule.match, level, rule.action)),
-    matchesSite: (cluster) =>
-      compilePattern(rule.match.cluster ?? '*')(inherited?.get(cluster) ?? cluster) !== undefined,
+    matchesSite: (site) =>
+      compilePattern(rule.match.cluster ?? '*')(inherited?.get(site) ?? site) !== undefined,
     mayName: bySite(compileNewNames(rule, level)),
     fits: compileChoice(rule, level),
     verdict: {
@@ -268,10 +267,10 @@ function compileRename(rule: Rule, level: Level): ServiceNamer | undefined {
     hasChange(level, 'rename-dubbo-group') &&
     rename.app !== undefined &&
     !rename.app.includes('{app');
-  return (service, cluster) => {
+  return (service, site) => {
     const matched = matchedName(rule, service, level);
     const read = ({ field, star }: Placeholder): string => {
-      const own = field === 'cluster' ? cluster : service[partOf[field]];
+      const own = field === 'cluster' ? site : service[partOf[field]];
       const value = field === 'service' ? (matched ?? own) : own;
       return star === 0 ? value : (compilePattern(match[field] ?? '')(value)?.[star - 1] ?? '');
     };
@@ -312,11 +311,11 @@ export function compileMatch(
     const fits = compilePattern(pattern);
     tests.push(({ tags }) => fits(tags?.[name] ?? '') !== undefined);
   }
-  const { cluster: clusterPattern } = match;
-  const fitsCluster = clusterPattern === undefined ? undefined : compilePattern(clusterPattern);
-  return (service, cluster) =>
+  const { cluster: sitePattern } = match;
+  const fitsSite = sitePattern === undefined ? undefined : compilePattern(sitePattern);
+  return (service, site) =>
     tests.every((test) => test(service)) &&
-    (fitsCluster === undefined || fitsCluster(cluster) !== undefined);
+    (fitsSite === undefined || fitsSite(site) !== undefined);
 }
 
 function compileChoice(

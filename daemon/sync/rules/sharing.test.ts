@@ -12,9 +12,9 @@ import { choiceFor, compileRules, isOfferedTo, nameUnder, verdictOn } from './ru
 import { sharingEdits } from './sharing.ts';
 
 const sites = ['shanghai', 'partner-a', 'partner-b'];
-const subjects = ['', ...sites].flatMap((cluster) =>
+const subjects = ['', ...sites].flatMap((site) =>
   ['bank/pay-in 1', 'bank/pay-in 2', 'bank/pay-out 1', 'shop/pay-in 1', 'shop/orders 1'].map(
-    (title) => subjectAt(cluster, title, '10.1.0.1', '10.2.0.1'),
+    (title) => subjectAt(site, title, '10.1.0.1', '10.2.0.1'),
   ),
 );
 

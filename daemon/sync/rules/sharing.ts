@@ -35,7 +35,7 @@ export function sharingEdits(
   }
   const compiled = compileRules(rules);
   const level = rules.compatibility;
-  const cluster = direction === 'export' ? '' : site;
+  const siteName = direction === 'export' ? '' : site;
   const wanted = defined({
     service: sharing.name,
     app: sharing.app,
@@ -45,10 +45,10 @@ export function sharingEdits(
   const isWanted = compileMatch(wanted, level);
   const present = subjects.filter(
     (subject) =>
-      subject.cluster === cluster &&
+      subject.cluster === siteName &&
       isWanted(
-        cluster === '' ? subject.service : nameUnder(compiled, subject.service, cluster),
-        cluster,
+        siteName === '' ? subject.service : nameUnder(compiled, subject.service, siteName),
+        siteName,
       ),
   );
   // The rules of a successor know a service that has moved by its former name.
@@ -70,7 +70,7 @@ export function sharingEdits(
   const deciding = new Set(
     present.map(
       ({ service }) =>
-        rules[direction][verdictOn(compiled, service, cluster).position ?? -1] ?? fallback,
+        rules[direction][verdictOn(compiled, service, siteName).position ?? -1] ?? fallback,
     ),
   );
 

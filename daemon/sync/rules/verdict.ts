@@ -4,8 +4,8 @@ import type { Level } from '../../../proto/compatibility.ts';
 import type { AbsencePolicy, EndpointRewrite, Rule, UnreachablePolicy } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 
-/** Renames a service; `cluster` is its origin, empty for our own. */
-export type ServiceNamer = (service: Service, cluster: string) => Service;
+/** Renames a service; `site` is its origin, empty for our own. */
+export type ServiceNamer = (service: Service, site: string) => Service;
 
 export interface RuleVerdict {
   readonly included: boolean;
@@ -22,7 +22,7 @@ export interface RuleVerdict {
   readonly reserve: number | undefined;
   /** Sharing its name here with another service is intended. */
   readonly merge: boolean;
-  /** The clusters that it is offered to (audience.ts); `undefined` if it is offered to all. */
+  /** The sites that it is offered to (audience.ts); `undefined` if it is offered to all. */
   readonly offeredTo: readonly string[] | undefined;
   /** Those of them that may call it through the pool, in the same form; `undefined` if none may. */
   readonly calls: readonly string[] | undefined;

@@ -35,7 +35,7 @@ export interface PlanView {
   readonly unchanged: number;
   /** Known from peers and left out, by reason. */
   readonly leftOut: readonly { readonly reason: Reason; readonly count: number }[];
-  /** For a plan with other rules: native services that other clusters would lose, with the number of instances. */
+  /** For a plan with other rules: native services that other sites would lose, with the number of instances. */
   readonly withdrawn?: readonly { readonly service: ServiceKey; readonly count: number }[];
   readonly offers?: readonly Offer[];
 }

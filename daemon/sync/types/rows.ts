@@ -17,7 +17,7 @@ export interface ServiceRow extends ServiceKey {
   /** Who made the service in the local registry; `native` for an application. */
   readonly madeBy: string;
   readonly nativeInstances: number;
-  /** Cluster → copies of its instances. */
+  /** Site → copies of its instances. */
   readonly foreignInstances: Readonly<Record<string, number>>;
 }
 
@@ -33,7 +33,7 @@ export interface KnownService extends ServiceKey {
   readonly included: boolean;
   /** Name of the rule that decided this, or its path in the configuration; empty if none matched. */
   readonly rule: string;
-  /** Set if an export rule offers it to some clusters only. */
+  /** Set if an export rule offers it to some sites only. */
   readonly offeredTo?: readonly string[] | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface Rewritten {
 export interface InstanceRow {
   readonly key: ServiceKey;
   readonly instance: Instance;
-  /** Our own cluster's name for a native one. */
+  /** Our own site's name for a native one. */
   readonly originCluster: string;
   readonly originServiceId: string;
   readonly originInstanceId: string;

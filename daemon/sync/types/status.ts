@@ -11,7 +11,7 @@ import type { AwaitedGrant, Move } from '../../model/move.ts';
 import type { ObjectiveStatus } from '../../model/objective.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { StreamState, ReportedImport } from '../../model/records.ts';
-import type { BlindSpots, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
+import type { UnexportedPlaces, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
 
 /** An export that was refused. Both numbers count services and instances. */
 export interface Excess {
@@ -105,7 +105,7 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly merged?: number;
   readonly impairedExample?: ViewExample | undefined;
   readonly renamedExample?: ViewExample | undefined;
-  /** Its links to other sites; missing if it does not report them. */
+  /** Its streams to other sites; missing if it does not report them. */
   readonly links?: readonly ReportedImport[] | undefined;
   /** Missing if it does not report it. */
   readonly registryVersion?: string | undefined;
@@ -124,8 +124,8 @@ export interface SyncStatus {
   /** The names under which consumers here get services that are apart at home. */
   readonly merges?: readonly Merge[];
   readonly invisible?: readonly InvisibleServices[];
-  readonly blindSpots?: BlindSpots | undefined;
-  /** The blind spots that no export rule withholds anyway. */
+  readonly blindSpots?: UnexportedPlaces | undefined;
+  /** The unexported places that no export rule withholds anyway. */
   readonly unexported?: readonly UnexportedService[];
   readonly condition: RegistryCondition;
   readonly conditionSinceMs: number;
@@ -180,13 +180,13 @@ export interface SyncStatus {
   readonly moves?: readonly Move[];
   /** Copies that somebody else removes or changes again and again; missing if there are none. */
   readonly contested?: TamperFigures | undefined;
-  /** One entry for each cluster. */
+  /** One entry for each site. */
   readonly refusedWrites?: readonly RefusedWrites[];
   /** What is wrong with the store (disk full, ...), if anything. */
-  readonly storeTrouble: string | undefined;
+  readonly storeProblem: string | undefined;
 }
 
-/** Writes for a cluster that the registry refuses until somebody changes its limits, permissions or policies. */
+/** Writes for a site that the registry refuses until somebody changes its limits, permissions or policies. */
 export interface RefusedWrites {
   readonly cluster: string;
   readonly count: number;

@@ -7,12 +7,12 @@ import type { WriteQueue } from '../apply/write-queue.ts';
 /** Writes are a backlog when the oldest has waited for this long. */
 const backlogAfterMs = 10_000;
 
-/** Returns the backlog of one cluster's changes, or of all. A registry that does not answer has its own condition. */
+/** Returns the backlog of one site's changes, or of all. A registry that does not answer has its own condition. */
 export function backlogOf(
   { state, queue }: { readonly state: SyncState; readonly queue: WriteQueue },
-  cluster?: string,
+  site?: string,
 ): Pick<ImportReport, 'backlogWrites' | 'backlogMs'> {
   if (!state.isAnswering || queue.waiting + queue.inFlight === 0) return {};
-  const { count, ageMs } = queue.due(cluster);
+  const { count, ageMs } = queue.due(site);
   return ageMs < backlogAfterMs ? {} : { backlogWrites: count, backlogMs: ageMs };
 }

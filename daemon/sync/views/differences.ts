@@ -7,20 +7,20 @@ import type { Unwanted } from '../plan/plan.ts';
 import type { PlanSummary } from '../plan/plans.ts';
 import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
 import { leftOutRow, unreachableSinceMs, unwantedRow, WantedRow, type RowSources } from './rows.ts';
-import { unplannedOf } from './unplanned.ts';
+import { findUnplanned } from './unplanned.ts';
 
-/** Yields the differences for one cluster, or for all, service by service. */
+/** Yields the differences for one site, or for all, service by service. */
 export function* listDifferences(
   sources: RowSources,
-  cluster: string | undefined,
+  site: string | undefined,
 ): Iterable<Difference> {
   for (const summary of sources.plans.all()) {
     for (const found of differencesIn(sources, summary)) {
-      if (cluster === undefined || found.row.originCluster === cluster) yield found;
+      if (site === undefined || found.row.originCluster === site) yield found;
     }
   }
   for (const peer of sources.state.peers.all.values()) {
-    if (cluster === undefined || peer.cluster === cluster) yield* unplannedOf(sources.state, peer);
+    if (site === undefined || peer.cluster === site) yield* findUnplanned(sources.state, peer);
   }
 }
 

@@ -26,7 +26,7 @@ export function explain(facts: ExplainFacts): Explanation {
     );
     const count = facts.instances.length - instanceProvenance.length;
     if (count > 0) steps.push(step('more', because('more-of-id', { count })));
-    const verdict = instanceProvenance.flatMap(({ row }) => verdictOf(row));
+    const verdict = instanceProvenance.flatMap(({ row }) => explainRow(row));
     return { subject, found: 'instance', verdict, steps, history };
   }
   const invalid = facts.invalidRecords.map((record) =>
@@ -47,10 +47,10 @@ export function explain(facts: ExplainFacts): Explanation {
   return { subject, found: 'service', verdict: [verdict], steps, history };
 }
 
-function verdictOf(row: InstanceRow): readonly Reason[] {
-  const { state, stateReason, originCluster: cluster } = row;
+function explainRow(row: InstanceRow): readonly Reason[] {
+  const { state, stateReason, originCluster: site } = row;
   if (state === 'native') return [because('verdict-native')];
-  const verdict = because(`verdict-${state}`, { cluster });
+  const verdict = because(`verdict-${state}`, { cluster: site });
   const differences = row.view?.differences.map(({ reason }) => reason) ?? [];
   return [verdict, ...(stateReason === undefined ? [] : [stateReason]), ...differences];
 }
@@ -70,19 +70,19 @@ function copySteps(
   provenance: CopyProvenance,
 ): readonly ExplainStep[] {
   const { row, losses } = provenance;
-  const { originCluster: cluster } = row;
+  const { originCluster: siteName } = row;
   const steps = [originStep(provenance)];
   const imported = services.find(
-    (each) => each.cluster === cluster && each.originServiceId === row.originServiceId,
+    (each) => each.cluster === siteName && each.originServiceId === row.originServiceId,
   );
   if (imported !== undefined) steps.push(importStep(imported));
-  steps.push(...losses.map((loss) => lossStep(loss, cluster)));
+  steps.push(...losses.map((loss) => lossStep(loss, siteName)));
   const differences = row.view?.differences ?? [];
   steps.push(...differences.map(({ kind, reason }) => step(kind, reason)));
-  const site = sites.find((each) => each.cluster === cluster);
+  const site = sites.find((each) => each.cluster === siteName);
   if (site !== undefined && site.link !== 'connected') {
     const detail = site.linkReason === '' ? 'none' : site.linkReason;
-    steps.push(step('peer', because('peer-away', { cluster, state: site.link, detail })));
+    steps.push(step('peer', because('peer-away', { cluster: siteName, state: site.link, detail })));
   }
   const equal = because(
     losses.length + differences.length === 0 ? 'copy-in-sync' : 'copy-equals-rest',
@@ -96,20 +96,23 @@ function copySteps(
 }
 
 function originStep({
-  row: { originCluster: cluster },
+  row: { originCluster: site },
   record,
   removal,
 }: CopyProvenance): ExplainStep {
   if (record !== undefined) {
     return step(
       'received',
-      because('received', { revision: record.revision, cluster }),
+      because('received', { revision: record.revision, cluster: site }),
       record.originTimeMs,
     );
   }
-  if (removal === undefined) return step('stamped', because('stamped', { cluster }));
+  if (removal === undefined) return step('stamped', because('stamped', { cluster: site }));
   const { proof, revision, atMs } = removal;
-  const reason = because(proof === 'tombstone' ? 'told-gone' : 'absent-at', { cluster, revision });
+  const reason = because(proof === 'tombstone' ? 'told-gone' : 'absent-at', {
+    cluster: site,
+    revision,
+  });
   return step('removed-at-origin', reason, atMs);
 }
 
@@ -169,9 +172,9 @@ function importStep(service: KnownService): ExplainStep {
   );
 }
 
-function lossStep({ of, field, value }: Loss, cluster: string): ExplainStep {
+function lossStep({ of, field, value }: Loss, site: string): ExplainStep {
   const shown = value.length > maxValueLength ? `${value.slice(0, maxValueLength)}…` : value;
-  return step('lost', because(`lost-of-${of}`, { field, value: shown, cluster }));
+  return step('lost', because(`lost-of-${of}`, { field, value: shown, cluster: site }));
 }
 
 function step(code: string, text: Reason, timeMs?: number): ExplainStep {

@@ -32,7 +32,7 @@ export function createCallQueries(
       if (last?.revision !== revision) last = { revision, calls: importedCalls(sources) };
       return last.calls;
     },
-    callChains: (row) => chainsOf(sources, row),
+    callChains: (row) => buildChains(sources, row),
   };
 }
 
@@ -112,7 +112,7 @@ function remoteNative({ view }: SyncState): string | undefined {
   return undefined;
 }
 
-function chainsOf({ portKeeper, router }: CallSources, row: InstanceRow): readonly CallChain[] {
+function buildChains({ portKeeper, router }: CallSources, row: InstanceRow): readonly CallChain[] {
   const { originCluster: site, originInstanceId, instance } = row;
   const claim = portKeeper
     .claimsIn(serviceKeyText(row.key))

@@ -53,10 +53,10 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
       updated.push({ ...instanceItem('update', wanted, reason, changes), endpointsBefore });
     }
     if (local === undefined) continue;
-    const cluster = local.madeBy ?? '';
+    const site = local.madeBy ?? '';
     if (plan.release) {
       const reason = because('application-in-it');
-      updated.push(serviceItem('release-service', cluster, local.service, reason));
+      updated.push(serviceItem('release-service', site, local.service, reason));
     }
     for (const unwanted of plan.unwanted) {
       const held = options.isHeld(unwanted);
@@ -65,7 +65,7 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
     }
     if (plan.remove) {
       const reason = because('service-empty');
-      removed.push(serviceItem('remove-service', cluster, local.service, reason));
+      removed.push(serviceItem('remove-service', site, local.service, reason));
     }
   }
   return {
@@ -133,13 +133,13 @@ function removalItem({ copy, cause }: Unwanted, local: LocalService, held: boole
 
 function serviceItem(
   action: PlanItem['action'],
-  cluster: string,
+  site: string,
   service: ServiceKey,
   reason: Reason,
 ): PlanItem {
   return {
     action,
-    cluster,
+    cluster: site,
     service: keyOf(service),
     originInstanceId: '',
     instanceId: '',

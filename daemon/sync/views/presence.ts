@@ -28,7 +28,10 @@ interface Cached {
 const cache = new WeakMap<LocalService | ServicePlan, Cached>();
 
 /** With `visibility`, copies that no application here can see count as impaired. */
-export function presenceOf(sources: Sources, visibility?: Pick<Visibility, 'hides'>): Presence {
+export function computePresence(
+  sources: Sources,
+  visibility?: Pick<Visibility, 'hides'>,
+): Presence {
   const { state, plans } = sources;
   const { view, rules } = state;
   const services: ServicePresence[] = [];

@@ -3,7 +3,7 @@
 import type { Rules } from '../../model/rules.ts';
 import type { Steps } from '../../support/steps.ts';
 import type { DesiredState } from '../plan/desired-state.ts';
-import { planOf, type ServicePlan } from '../plan/plan.ts';
+import { computePlan, type ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { CompiledRules } from '../rules/rules.ts';
@@ -28,7 +28,7 @@ export function* previewPlan(
   const services = [...view.services()];
   const keys = new Set([...desired.keys(), ...services.map(({ keyText }) => keyText)]);
   const plans = function* (): Iterable<ServicePlan> {
-    for (const keyText of keys) yield planOf(state, keyText, desired);
+    for (const keyText of keys) yield computePlan(state, keyText, desired);
   };
   const plan = yield* planView({
     plans: plans(),
@@ -36,13 +36,13 @@ export function* previewPlan(
     isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
     build: (wanted) => desired.build(wanted, role.epoch, ''),
   });
-  const clusters = [...peers.all.keys()];
+  const sites = [...peers.all.keys()];
   // If there is no other site yet, show what the first one would lose.
-  const losers = clusters.length === 0 ? [''] : clusters;
+  const losers = sites.length === 0 ? [''] : sites;
   return {
     ...plan,
     withdrawn: other === undefined ? [] : yield* withdrawn(state.rules, other, services, losers),
-    offers: yield* offersUnder(desired.rules, services, clusters),
+    offers: yield* offersUnder(desired.rules, services, sites),
   };
 }
 

@@ -207,9 +207,9 @@ function lossesOf(
 
 function contributionOf(
   state: SyncState,
-  cluster: string,
+  site: string,
   serviceId: string,
 ): Contribution | undefined {
-  const source = state.peers.all.get(cluster)?.service(serviceId);
+  const source = state.peers.all.get(site)?.service(serviceId);
   return source && state.desired.contributionOf(source);
 }

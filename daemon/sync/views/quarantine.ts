@@ -5,15 +5,15 @@ import { serviceTitle } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
 import type { SyncState } from '../plan/state.ts';
 
-export function quarantineEffect({ view, peers }: SyncState, cluster: string): QuarantineResponse {
-  const peer = peers.all.get(cluster);
+export function quarantineEffect({ view, peers }: SyncState, site: string): QuarantineResponse {
+  const peer = peers.all.get(site);
   const effect: QuarantineResponse = { copies: 0, losing: [], unlisted: 0 };
-  for (const keyText of view.keysWithCopiesOf(cluster)) {
+  for (const keyText of view.keysWithCopiesOf(site)) {
     const local = view.byKey(keyText);
     if (local === undefined) continue;
     let hasOther = [...local.natives.values()].some(({ status }) => status === 'UP');
     for (const { instance, stamp } of local.copies.values()) {
-      if (stamp.originCluster !== cluster) hasOther ||= instance.status === 'UP';
+      if (stamp.originCluster !== site) hasOther ||= instance.status === 'UP';
       else if (!isAlias(instance)) {
         effect.copies += 1;
         const source = peer?.service(stamp.originService);

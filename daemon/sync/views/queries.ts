@@ -34,7 +34,7 @@ import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
 import { createCallQueries, type CallSources } from './imported-calls.ts';
-import { countServicesDown, presenceOf } from './presence.ts';
+import { countServicesDown, computePresence } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
 import { quarantineEffect } from './quarantine.ts';
@@ -43,7 +43,7 @@ import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { copiedServices, siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
-import { originalEndpoints, rewrittenAt, traceOf } from './traces.ts';
+import { originalEndpoints, rewrittenAt, buildTrace } from './traces.ts';
 import { countUnreadable } from './unplanned.ts';
 
 /** The parts of the engine that the answers need. */
@@ -94,20 +94,20 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state.view)],
-    presence: (isStrict) => presenceOf(rows, isStrict === true ? deps.visibility : undefined),
+    presence: (isStrict) => computePresence(rows, isStrict === true ? deps.visibility : undefined),
     servicesDown: () => countServicesDown(state),
     outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),
-    siteServices: (cluster) => siteServices(state, cluster),
+    siteServices: (site) => siteServices(state, site),
     copiedServices: () => copiedServices(state),
     knowsMove: () => state.moves.isAnyKnown,
     toolCopies: () => state.driver.builtIn?.toolCopies.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),
-    differences: (cluster) => listDifferences(rows, cluster),
+    differences: (site) => listDifferences(rows, site),
     prepareDifferences: () => deps.consumerViews.compareMore(),
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
-    trace: (row) => traceOf(state, deps.driver, row),
+    trace: (row) => buildTrace(state, deps.driver, row),
     ...calls,
     tryAddresses: createAddressTrial(
       deps.prober,
@@ -116,7 +116,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       { ...calls, routeProber: deps.routeProber },
     ),
     rewrittenAt: (host) => rewrittenAt(state, host),
-    originalEndpoints: (cluster) => originalEndpoints(state, deps.plans, cluster),
+    originalEndpoints: (site) => originalEndpoints(state, deps.plans, site),
     plan: (rules) => finish(previewPlan(deps, rules)),
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {
@@ -125,11 +125,11 @@ export function createQueries(deps: QueryDependencies): Queries {
       const gone = { service: '', endpoint: '' };
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
-    quarantineEffect: (cluster) => quarantineEffect(state, cluster),
-    closing: (cluster) => closingServices(state, cluster),
+    quarantineEffect: (site) => quarantineEffect(state, site),
+    closing: (site) => closingServices(state, site),
     lookup: (service, instance) => lookupExport(log, service, instance),
-    lookupOffered: (cluster, ...asked) =>
-      lookupOffered(cluster === state.cluster ? log : state.peers.all.get(cluster), ...asked),
+    lookupOffered: (site, ...asked) =>
+      lookupOffered(site === state.cluster ? log : state.peers.all.get(site), ...asked),
     exported: (key) => log.record(key),
   };
   return engine;

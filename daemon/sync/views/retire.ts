@@ -5,12 +5,12 @@ import type { LocalService } from '../local/local-view.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { ClosingService } from '../types.ts';
 
-/** Returns the services with copies from `cluster`, or from all other clusters if it is `undefined`. */
+/** Returns the services with copies from `site`, or from all other sites if it is `undefined`. */
 export function closingServices(
   { view, desired, cluster: own }: Pick<SyncState, 'view' | 'desired' | 'cluster'>,
-  cluster: string | undefined,
+  site: string | undefined,
 ): readonly ClosingService[] {
-  const isClosing = (name: string): boolean => (cluster ?? name) === name && name !== own;
+  const isClosing = (name: string): boolean => (site ?? name) === name && name !== own;
   const isNeeded = (local: LocalService): boolean =>
     local.natives.size > 0 ||
     [...local.copies.values()].some(({ stamp }) => !isClosing(stamp.originCluster)) ||

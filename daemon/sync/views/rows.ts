@@ -53,7 +53,7 @@ export function* serviceRows(view: LocalView): Iterable<ServiceRow> {
   }
 }
 
-/** Yields each service once for every cluster that has it. */
+/** Yields each service once for every site that has it. */
 export function* knownServices({
   cluster,
   view,
@@ -107,8 +107,8 @@ export function* instanceRows(
   for (const { plan } of plans.all()) {
     if (isOther(plan.keyText)) continue;
     for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
-      const isOfCluster = cluster === undefined || row.originCluster === cluster;
-      if (isOfCluster && isInState(row, wantedState)) yield row;
+      const isOfSite = cluster === undefined || row.originCluster === cluster;
+      if (isOfSite && isInState(row, wantedState)) yield row;
     }
   }
 }

@@ -56,12 +56,8 @@ export function inventoryOf({
   return { cluster, rules, subjects, sites, unknownSites, compareCopies };
 }
 
-/** Returns a service such as `shop/orders 1.0` with an instance at each host; `cluster` is empty for this site. */
-export function subjectAt(
-  cluster: string,
-  title: string,
-  ...hosts: readonly string[]
-): RuleSubject {
+/** Returns a service such as `shop/orders 1.0` with an instance at each host; `site` is empty for this site. */
+export function subjectAt(site: string, title: string, ...hosts: readonly string[]): RuleSubject {
   const [app = '', name = '', version = '1'] = title.split(/[/ ]/);
   const key = { domain: 'default', project: 'default', environment: '', app, name, version };
   const instances = hosts.map((host) => {
@@ -79,5 +75,5 @@ export function subjectAt(
     tags: {},
     properties: {},
   } as Partial<Service> as Service;
-  return { cluster, service, size: hosts.length, instances: () => instances };
+  return { cluster: site, service, size: hosts.length, instances: () => instances };
 }

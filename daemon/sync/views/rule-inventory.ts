@@ -11,7 +11,7 @@ import type {
 import type { Rules } from '../../model/rules.ts';
 import { serviceKeyText, type Instance } from '../../model/service.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
-import { planOf, type ServicePlan } from '../plan/plan.ts';
+import { computePlan, type ServicePlan } from '../plan/plan.ts';
 import { inAllSpellings } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
@@ -102,8 +102,8 @@ function* compareCopies(
     yield {
       service,
       natives: local?.natives.size ?? 0,
-      before: copiesAfter(planOf(state, keyText)),
-      after: copiesAfter(planOf(state, keyText, desired)),
+      before: copiesAfter(computePlan(state, keyText)),
+      after: copiesAfter(computePlan(state, keyText, desired)),
     };
   }
 }

@@ -233,8 +233,8 @@ function* summarise(
   const isLeft = (key: string): boolean => remaining.has(key) || provided.has(key);
   return {
     ...effect,
-    losses: listOf(counted, 'before', isLeft),
-    gains: listOf(counted, 'after', isLeft),
+    losses: listAffected(counted, 'before', isLeft),
+    gains: listAffected(counted, 'after', isLeft),
   };
 }
 
@@ -247,7 +247,7 @@ interface Counted {
 }
 
 /** Lists the services with instances that exist only `when`: first those with none left, then the largest changes. */
-function listOf(
+function listAffected(
   counted: readonly Counted[],
   when: 'before' | 'after',
   isLeft: (nameKey: string) => boolean,

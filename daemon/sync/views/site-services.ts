@@ -22,8 +22,8 @@ import { isOfferedTo } from '../rules/rules.ts';
 import { payloadOf } from './rows.ts';
 
 /** Yields the services of this site, or those that a peer exports. Services without instances are left out. */
-export function siteServices(state: SyncState, cluster: string): Iterable<SiteService> {
-  return cluster === state.cluster ? ownServices(state) : peerServices(state, cluster);
+export function siteServices(state: SyncState, site: string): Iterable<SiteService> {
+  return site === state.cluster ? ownServices(state) : peerServices(state, site);
 }
 
 /** Returns the services that have copies here, except those of closed sites. */
@@ -78,9 +78,9 @@ function* ownServices({ view, rules, driver }: SyncState): Iterable<SiteService>
 
 function* peerServices(
   { peers, desired, view, driver }: SyncState,
-  cluster: string,
+  siteName: string,
 ): Iterable<SiteService> {
-  for (const source of peers.all.get(cluster)?.services() ?? []) {
+  for (const source of peers.all.get(siteName)?.services() ?? []) {
     const contribution = desired.contributionOf(source);
     const { serviceId, instances } = source;
     if (contribution === undefined || instances.size === 0) continue;
@@ -90,7 +90,7 @@ function* peerServices(
       here,
       exported,
       instances: instances.size,
-      isVisibleTo: (site) => site === cluster || contribution.peer.health.limited !== true,
+      isVisibleTo: (site) => site === siteName || contribution.peer.health.limited !== true,
       consumerName() {
         const copies = Array.from(
           view.byKey(keyText)?.copies.values() ?? [],

@@ -57,7 +57,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     else foreignServices++;
   }
   let foreignInstances = 0;
-  for (const cluster of view.clusters()) foreignInstances += view.copiesOf(cluster);
+  for (const site of view.clusters()) foreignInstances += view.copiesOf(site);
   return {
     cluster: state.cluster,
     role: sources.role,
@@ -107,7 +107,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
     refusedWrites: sources.plans.refusedWrites(),
-    storeTrouble: sources.store.writeError,
+    storeProblem: sources.store.writeError,
   };
 }
 

@@ -13,7 +13,7 @@ import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { InstanceRow, Rewritten, Trace } from '../types.ts';
 
-export function traceOf(
+export function buildTrace(
   state: SyncState,
   { builtIn }: Pick<RegistryDriver, 'builtIn'>,
   row: InstanceRow,
@@ -62,16 +62,12 @@ export function* rewrittenAt(state: SyncState, host: string): Iterable<Rewritten
 }
 
 /** Yields the endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
-export function* originalEndpoints(
-  state: SyncState,
-  plans: Plans,
-  cluster: string,
-): Iterable<string> {
-  for (const keyText of state.view.keysWithCopiesOf(cluster)) {
+export function* originalEndpoints(state: SyncState, plans: Plans, site: string): Iterable<string> {
+  for (const keyText of state.view.keysWithCopiesOf(site)) {
     for (const { wanted } of plans.of(keyText)?.plan.unchanged ?? []) {
       const { peer, verdict } = wanted.contribution;
       const isOriginal = verdict.endpoints.length === 0 && verdict.via === undefined;
-      if (peer.cluster === cluster && isOriginal) yield* wanted.endpoints;
+      if (peer.cluster === site && isOriginal) yield* wanted.endpoints;
     }
   }
 }

@@ -11,7 +11,7 @@ import { payloadOf } from './rows.ts';
 
 type Source = Pick<PeerInstance, 'instanceId' | 'payload' | 'originTimeMs'>;
 
-export function* unplannedOf({ desired }: SyncState, peer: PeerState): Iterable<Difference> {
+export function* findUnplanned({ desired }: SyncState, peer: PeerState): Iterable<Difference> {
   // A retired site is no longer expected here.
   if (peer.closed === 'retired') return;
   const differs = (kind: DifferenceKind, reason: Reason, serviceId: string, source: Source) => {

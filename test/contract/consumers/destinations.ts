@@ -16,7 +16,7 @@ import { encodeSlice } from '../../../daemon/registry/drivers/kubernetes/codec.t
 import { consumerViewOf as kubernetesView } from '../../../daemon/registry/drivers/kubernetes/consumer-view.ts';
 import { asServiceName } from '../../../daemon/registry/drivers/kubernetes/service-id.ts';
 import {
-  shapeOf,
+  chooseShape,
   sliceTargetOf,
 } from '../../../daemon/registry/drivers/kubernetes/shape/service-shape.ts';
 import { manager, owner, serviceShape } from '../../../daemon/registry/drivers/kubernetes/wire.ts';
@@ -26,7 +26,7 @@ import * as nacosId from '../../../daemon/registry/drivers/nacos/service-id.ts';
 import { fitInstance, fitService } from '../../../daemon/registry/drivers/servicecenter/codec.ts';
 import { consumerView as serviceCenterView } from '../../../daemon/registry/drivers/servicecenter/consumer-view.ts';
 import { consumerViewOf as zookeeperView } from '../../../daemon/registry/drivers/zookeeper/consumer-view.ts';
-import { urlOf, urlText } from '../../../daemon/registry/drivers/zookeeper/layouts/dubbo-url.ts';
+import { buildUrl, urlText } from '../../../daemon/registry/drivers/zookeeper/layouts/dubbo-url.ts';
 import { writeChassis } from '../../../daemon/registry/drivers/zookeeper/layouts/java-chassis.ts';
 import { writeSpring } from '../../../daemon/registry/drivers/zookeeper/layouts/spring-cloud.ts';
 import { targetIn } from '../native-application.ts';
@@ -116,7 +116,7 @@ const atNacos: Destination = (copy, service, { name, provider }) => {
 
 const atZooKeeper: Destination = (copy, service, { name, provider, protocol }) => {
   const view = zookeeperView(copy, service);
-  const url = urlOf(copy, 0);
+  const url = buildUrl(copy, 0);
   if (url !== undefined) {
     const { target, parameters } = read.dubboProviderIn(urlText(url));
     const isFound = provider !== undefined && read.isProvider(parameters, provider);
@@ -147,7 +147,7 @@ const atZooKeeper: Destination = (copy, service, { name, provider, protocol }) =
 const atKubernetes: Destination = (copy, key, { name }) => {
   const families = ['IPv4'];
   const place = { namespace: 'default', name: asServiceName(key.name) };
-  const { spec, labels } = shapeOf([copy], { headless: false, families });
+  const { spec, labels } = chooseShape([copy], { headless: false, families });
   const json = {
     metadata: { ...place, labels: { ...labels, [manager]: owner } },
     spec: { ...spec, ipFamilies: families },

@@ -89,9 +89,9 @@ describe('the leader of three is cut off', () => {
     await nothingHappened(guide, site, proof, etcd?.clientUrl);
 
     const again = await guide.watchNothingGoes();
-    const blind = await hasLeader(site);
-    heal = cut(hostOf(blind), [registryHost()]);
-    await nextLeader(site, blind);
+    const withoutRegistry = await hasLeader(site);
+    heal = cut(hostOf(withoutRegistry), [registryHost()]);
+    await nextLeader(site, withoutRegistry);
     await goesOn(guide, 'while-blind');
     heal();
     await nothingHappened(guide, site, again, etcd?.clientUrl);

@@ -53,14 +53,14 @@ it('two reachable sites use a relay while a firewall separates them', async (con
   await expectPath(east, west, hub);
   await expectPath(hub, east, 'direct');
 
-  const trouble = watchLogs(machines, /^snapshot of |^member failed/);
+  const problem = watchLogs(machines, /^snapshot of |^member failed/);
   open();
   await printDuration('direct again', () => expectPath(east, west, 'direct'));
   await changesCross(machines);
   internet.block(eastHost, westHost);
   await printDuration('in sync after the firewall has closed', () => changesCross(machines));
   await expectPath(east, west, hub);
-  expect(trouble()).toEqual([]);
+  expect(problem()).toEqual([]);
   await expectCopiesKept(machines);
 });
 

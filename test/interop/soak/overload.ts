@@ -113,7 +113,7 @@ export async function runOverload(
   const signal = AbortSignal.any([ended.signal, options.signal]);
   const phase = (ms: number): Promise<void> => wait(ms * scale, undefined, { signal });
   const outage = async (what: string, site: string, cause: () => Promise<void>): Promise<void> => {
-    const over = log.trouble({ what, sites: [site] });
+    const over = log.fault({ what, sites: [site] });
     announce(`${site}: ${what}`);
     await cause();
     over();

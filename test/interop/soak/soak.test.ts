@@ -41,7 +41,7 @@ const seed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000);
 const patience = Number(process.env.SOAK_PATIENCE ?? (availableParallelism() < 4 ? 2 : 1));
 /** Only some kinds, and only some faults (a pattern, or `none`), to investigate a failure. */
 const only = process.env.SOAK_KINDS?.split(',');
-const wanted = process.env.SOAK_TROUBLES;
+const wanted = process.env.SOAK_FAULTS;
 const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
 const missing = [
   consulMissing,
@@ -71,7 +71,7 @@ const droppedAfterMs = 300_000;
 /** Between two faults, every server answers within this time. */
 const answersWithinMs = 60_000;
 
-interface PossibleTrouble {
+interface PossibleFault {
   readonly what: string;
   readonly site: string;
   /** Resolves when the fault is over. */
@@ -88,7 +88,7 @@ it.skipIf(missing.length > 0)(
     const log = createConsumersLog({
       nowMs: () => performance.now(),
       allowanceMs: 3_000 * patience,
-      // An instance that leaves while its syncer is blind waits for its lease (life.ts).
+      // An instance that leaves while its syncer is cut off waits for its lease (life.ts).
       recoveryMs: 25_000 * patience,
     });
 
@@ -105,10 +105,10 @@ it.skipIf(missing.length > 0)(
     const { daemons, startSyncer, keepLog } = pool;
 
     // Refuses a mistyped pattern now, and not minutes later.
-    if (wanted !== 'none') anyTrouble();
+    if (wanted !== 'none') anyFault();
 
     const ended = new AbortController();
-    const first = log.trouble({ what: 'the start', sites: sites.map(({ kind }) => kind) });
+    const first = log.fault({ what: 'the start', sites: sites.map(({ kind }) => kind) });
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
@@ -136,7 +136,7 @@ it.skipIf(missing.length > 0)(
     const upgrades = sites.flatMap(upgradesOf);
     /** Spread evenly, so that a cluster runs with old, mixed and new versions. */
     const upgradeEveryMs = (minutes * 60_000) / (upgrades.length + 1);
-    const troubling = (async () => {
+    const injecting = (async () => {
       while (performance.now() < endMs) {
         await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
@@ -147,37 +147,37 @@ it.skipIf(missing.length > 0)(
         await Promise.all(sites.map(keepLog));
         if (performance.now() >= endMs || wanted === 'none') continue;
         const upgradeIsDue = endMs - performance.now() < upgrades.length * upgradeEveryMs;
-        await cause(upgradeIsDue ? upgrades.shift()! : anyTrouble());
+        await cause(upgradeIsDue ? upgrades.shift()! : anyFault());
       }
     })();
     // Applications stop after the faults, or earlier with an error.
-    await Promise.race([troubling, ...living]).finally(() => ended.abort());
+    await Promise.race([injecting, ...living]).finally(() => ended.abort());
     await Promise.all([...living, looking]);
     process.stdout.write(`${tableOf(log).join('\n')}\n`);
 
     await pool.keepResults(log.episodes);
 
-    function anyTrouble(): PossibleTrouble {
-      const all = sites.flatMap(troublesOf);
+    function anyFault(): PossibleFault {
+      const all = sites.flatMap(possibleFaults);
       const possible = all.filter(({ what }) => new RegExp(wanted ?? '').test(what));
       if (possible.length === 0) {
         const names = all.map(({ what }) => what).join('\n');
-        throw new Error(`SOAK_TROUBLES: '${wanted ?? ''}' matches none of these:\n${names}`);
+        throw new Error(`SOAK_FAULTS: '${wanted ?? ''}' matches none of these:\n${names}`);
       }
       return possible[Math.floor(random() * possible.length)]!;
     }
 
-    async function cause({ what, site, run, forgets }: PossibleTrouble): Promise<void> {
-      const over = log.trouble({ what, sites: [site], forgets });
+    async function cause({ what, site, run, forgets }: PossibleFault): Promise<void> {
+      const over = log.fault({ what, sites: [site], forgets });
       process.stdout.write(`${new Date().toISOString()} ${what}\n`);
       await run();
       over();
     }
 
-    function troublesOf(site: SoakSite): readonly PossibleTrouble[] {
+    function possibleFaults(site: SoakSite): readonly PossibleFault[] {
       const daemon = daemons.get(site)!;
       const { kind } = site;
-      const troubles: Readonly<Record<string, () => Promise<void>>> = {
+      const faults: Readonly<Record<string, () => Promise<void>>> = {
         'its syncer was killed': () => pool.kill(site, () => wait(2_000)),
         'its syncer was restarted': async () => {
           await daemon.stop();
@@ -189,7 +189,7 @@ it.skipIf(missing.length > 0)(
           daemon.signal('SIGCONT');
         },
       };
-      const ofSyncer = Object.entries(troubles).map(([what, run]) => {
+      const ofSyncer = Object.entries(faults).map(([what, run]) => {
         return { what: `${kind}: ${what}`, site: kind, run, forgets: [] };
       });
       const ofServers = site.servers.flatMap(({ restart, freeze }, at) => {
@@ -208,7 +208,7 @@ it.skipIf(missing.length > 0)(
   (minutes + 15) * 60_000,
 );
 
-function upgradesOf({ kind, servers }: SoakSite): PossibleTrouble[] {
+function upgradesOf({ kind, servers }: SoakSite): PossibleFault[] {
   return servers.flatMap(({ upgrade }, at) => {
     const what = `${kind}: server ${at} of its registry was upgraded`;
     return upgrade === undefined ? [] : [{ what, site: kind, run: upgrade, forgets: [kind] }];

@@ -123,8 +123,8 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
   sites.forEach(changeIdentity);
   site.machines[0]!.hasLostKey = false;
   for (const other of sites.filter((one) => one !== site)) {
-    if (other.standing !== 'member') {
-      Object.assign(other, { standing: 'uninvited', expulsion: undefined });
+    if (other.membership !== 'member') {
+      Object.assign(other, { membership: 'uninvited', expulsion: undefined });
       continue;
     }
     for (const [first, ...replicas] of Map.groupBy(

@@ -55,7 +55,7 @@ export class Settler {
     const pool = this.#pool;
     const conditions = new Map<string, { dueMs: number; attempts: number }>();
     const advise = async (views: readonly View[]): Promise<boolean> => {
-      for (const view of views.filter(({ site }) => site.standing === 'member')) {
+      for (const view of views.filter(({ site }) => site.membership === 'member')) {
         for (const condition of view.conditions) {
           const follow = adviceFor({ ...view, pool, condition });
           const key = `${view.syncer.name} ${condition.code} ${condition.subject}`;
@@ -142,7 +142,7 @@ export class Settler {
 function unrecovered(model: Model, view: View): readonly Finding[] {
   const { sites } = model;
   const { site, state, isGreen, conditions, differences } = view;
-  if (site.standing !== 'member') return [];
+  if (site.membership !== 'member') return [];
   const findings = differences.map(({ kind, barrier, detail, origin }) =>
     findingAt(view, barrier === undefined ? `stuck:${kind}` : `leak:${barrier}`, detail, origin),
   );
@@ -156,7 +156,7 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     const other = sites.find(({ names }) => names.includes(subject));
     // It is right to warn of a site that is outside, and keeps trying.
     const isAboutOutsider = other
-      ? other.standing !== 'member'
+      ? other.membership !== 'member'
       : code === 'pool-key-mismatch' && !sites.every(isMember);
     // The last release has no other way to show a pause of both directions.
     const isAboutPause =

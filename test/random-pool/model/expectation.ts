@@ -126,7 +126,7 @@ export function barriersBetween(
 function locksOut(site: Site, other: Site): Answer {
   if (isMember(other)) return 'no';
   if (site === other) return 'maybe';
-  const isKnown = other.standing === 'uninvited' || other.expulsion?.knownAt.includes(site.id);
+  const isKnown = other.membership === 'uninvited' || other.expulsion?.knownAt.includes(site.id);
   return isKnown === true && isMember(site) ? 'yes' : 'maybe';
 }
 

@@ -73,7 +73,7 @@ export interface Site {
   /** The last release has started a move, whose two daemons have rules and pauses of their own. */
   hasReleasedMove?: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
-  standing: 'member' | 'uninvited' | 'expelled' | 'unknown';
+  membership: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
   /** One of these is in force. There are several after a command that failed, because it may have taken effect. */
   decisions: readonly Decisions[];
@@ -134,7 +134,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
     leader: id,
     isReleased: layout.isReleased === true,
-    standing: layout.isUninvited === true ? 'uninvited' : 'member',
+    membership: layout.isUninvited === true ? 'uninvited' : 'member',
     expulsion: undefined,
     decisions,
     undo: undefined,
@@ -207,8 +207,8 @@ export const removesSoon = ({ absence }: Site): boolean => ['drop', 'grace 15s']
 export const registriesOf = ({ name, movingTo }: Site): readonly string[] =>
   movingTo === undefined ? [name] : [name, movingTo];
 
-export const isMember = ({ standing, machines }: Site): boolean =>
-  standing === 'member' && machines.some(({ hasLostKey }) => !hasLostKey);
+export const isMember = ({ membership, machines }: Site): boolean =>
+  membership === 'member' && machines.some(({ hasLostKey }) => !hasLostKey);
 
 export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean =>
   isRegistryDown ||
@@ -241,7 +241,7 @@ export function recover({ sites }: Model): void {
       Object.assign(machine, createMachine(machine.name));
     }
   }
-  for (const { standing, expulsion } of sites) {
-    if (standing === 'expelled') expulsion!.knownAt = sites.filter(isMember).map(({ id }) => id);
+  for (const { membership, expulsion } of sites) {
+    if (membership === 'expelled') expulsion!.knownAt = sites.filter(isMember).map(({ id }) => id);
   }
 }

@@ -56,7 +56,7 @@ function forget(place: Place): void {
   for (const other of model.sites) {
     if (other.expulsion === undefined) continue;
     other.expulsion.knownAt = other.expulsion.knownAt.filter((id) => id !== site.id);
-    if (other.expulsion.knownAt.length === 0) other.standing = 'unknown';
+    if (other.expulsion.knownAt.length === 0) other.membership = 'unknown';
   }
 }
 

@@ -13,7 +13,7 @@ import { within } from '../pool/console.ts';
 import { admit, gossipKey, Inconclusive, required } from '../pool/set-up.ts';
 import { command, others, outcomeOf, values, when, type Operations } from './operation.ts';
 
-const isOutside = ({ standing }: Site): boolean => ['uninvited', 'expelled'].includes(standing);
+const isOutside = (site: Site): boolean => ['uninvited', 'expelled'].includes(site.membership);
 
 export const membership: Operations = {
   admit: {
@@ -32,7 +32,7 @@ export const membership: Operations = {
       if (other.expulsion?.removesCopies === true) {
         for (const { recent } of model.sites) (recent.retired ??= []).push(other.id);
       }
-      Object.assign(other, { standing: 'member', expulsion: undefined });
+      Object.assign(other, { membership: 'member', expulsion: undefined });
       changeIdentity(other);
     },
   },
@@ -52,7 +52,7 @@ export const membership: Operations = {
     run: ({ syncer, other, value }) =>
       outcomeOf(syncer.run(`expel ${other.name} --yes ${value}`.trim())),
     apply({ site, other, value }, isCertain) {
-      other.standing = isCertain ? 'expelled' : 'unknown';
+      other.membership = isCertain ? 'expelled' : 'unknown';
       // The other daemons of the site learn of it like any member.
       const isKnown = isCertain && (!hasReplicas(site) || isHealthy(site));
       other.expulsion = { knownAt: isKnown ? [site.id] : [], removesCopies: value !== '' };

@@ -27,8 +27,8 @@ export class MemoryExport implements ExportSource {
   #digests = new DigestTable();
   readonly #listeners = new Set<() => void>();
 
-  constructor(cluster: string, epoch = 'epoch-1') {
-    this.cluster = cluster;
+  constructor(site: string, epoch = 'epoch-1') {
+    this.cluster = site;
     this.epoch = epoch;
   }
 

@@ -1,4 +1,4 @@
-// What an importing cluster holds of a peer, in memory: keeps the contract of `ImportSink`, and
+// What an importing site holds of a peer, in memory: keeps the contract of `ImportSink`, and
 // remembers what it was told, so that tests can judge it.
 
 import { bucketOf, DigestTable } from '../../../daemon/model/digest.ts';
@@ -45,8 +45,8 @@ export class MemoryImport implements ImportSink {
   onSnapshotEnd: (() => void) | undefined;
   #named: Set<string> | undefined;
 
-  constructor(cluster: string) {
-    this.cluster = cluster;
+  constructor(site: string) {
+    this.cluster = site;
   }
 
   get state(): StreamState | undefined {
@@ -103,7 +103,7 @@ export class MemoryImport implements ImportSink {
     if (this.beats.length > 1_000) this.beats = this.beats.slice(-100);
   }
 
-  link(state: StreamState, reason: string): void {
+  setStreamState(state: StreamState, reason: string): void {
     this.links.push({ state, reason });
   }
 

@@ -17,7 +17,7 @@ export interface Site extends AsyncDisposable {
   readonly replication: Replication;
   readonly port: number;
   readonly address: string;
-  sink(cluster: string): MemoryImport;
+  sink(site: string): MemoryImport;
 }
 
 /** State that outlives a site, as a restart keeps it. */
@@ -26,8 +26,8 @@ export interface SiteState {
   readonly sinks: Map<string, MemoryImport>;
 }
 
-export function newState(cluster: string): SiteState {
-  return { source: new MemoryExport(cluster), sinks: new Map() };
+export function newState(site: string): SiteState {
+  return { source: new MemoryExport(site), sinks: new Map() };
 }
 
 export async function startSite(
@@ -35,9 +35,9 @@ export async function startSite(
   { tls, ...options }: Partial<ReplicationOptions> & Pick<TransportOptions, 'tls'> = {},
 ): Promise<Site> {
   const { source, sinks } = state;
-  const sink = (cluster: string): MemoryImport => {
-    const known = sinks.get(cluster) ?? new MemoryImport(cluster);
-    sinks.set(cluster, known);
+  const sink = (site: string): MemoryImport => {
+    const known = sinks.get(site) ?? new MemoryImport(site);
+    sinks.set(site, known);
     return known;
   };
   const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;

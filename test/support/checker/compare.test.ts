@@ -23,7 +23,7 @@ function instance(id: string, more: Partial<FoundInstance> = {}): FoundInstance 
 }
 
 function copyOf(
-  cluster: string,
+  siteName: string,
   native: FoundInstance,
   id = `c-${native.instanceId}`,
 ): FoundInstance {
@@ -32,7 +32,7 @@ function copyOf(
     instanceId: id,
     properties: {
       ...native.properties,
-      'syncer-origin-cluster': cluster,
+      'syncer-origin-cluster': siteName,
       'syncer-origin-service': native.serviceId,
       'syncer-origin-instance': native.instanceId,
       'syncer-epoch': '1',
@@ -40,9 +40,9 @@ function copyOf(
   };
 }
 
-function site(cluster: string, instances: FoundInstance[], services = [service('s')]): Site {
+function site(siteName: string, instances: FoundInstance[], services = [service('s')]): Site {
   return {
-    cluster,
+    cluster: siteName,
     content: { services: new Map(services.map((one) => [one.serviceId, one])), instances },
   };
 }

@@ -59,22 +59,22 @@ export function nativesOf(content: RegistryContent): readonly FoundInstance[] {
 function copiesByOrigin(site: Site, findings: Finding[]): Map<string, FoundInstance> {
   const copies = new Map<string, FoundInstance>();
   for (const instance of site.content.instances) {
-    const cluster = instance.properties[`${stampPrefix}origin-cluster`];
-    if (cluster === undefined) continue;
+    const siteName = instance.properties[`${stampPrefix}origin-cluster`];
+    if (siteName === undefined) continue;
     const id = [
-      cluster,
+      siteName,
       instance.properties[`${stampPrefix}origin-service`],
       instance.properties[`${stampPrefix}origin-instance`],
     ].join('/');
-    if (cluster === site.cluster) findings.push({ kind: 'echo', site: site.cluster, detail: id });
+    if (siteName === site.cluster) findings.push({ kind: 'echo', site: site.cluster, detail: id });
     if (copies.has(id)) findings.push({ kind: 'duplicate', site: site.cluster, detail: id });
     copies.set(id, instance);
   }
   return copies;
 }
 
-function originId(cluster: string, native: FoundInstance): string {
-  return [cluster, native.serviceId, native.instanceId].join('/');
+function originId(site: string, native: FoundInstance): string {
+  return [site, native.serviceId, native.instanceId].join('/');
 }
 
 function compareInstance(

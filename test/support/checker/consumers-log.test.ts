@@ -68,7 +68,7 @@ describe('the log of what consumers could read', () => {
   });
 
   it('accepts a stopped syncer as a reason for late and dead instances, but not for vanished ones', () => {
-    const over = log.trouble({ what: 'killed', sites: ['east'] });
+    const over = log.fault({ what: 'killed', sites: ['east'] });
     log.lives('west', address);
     look(4);
     look(1, address);
@@ -95,7 +95,7 @@ describe('the log of what consumers could read', () => {
   it('does not accept a fault as a reason long after its end', () => {
     log.lives('west', address);
     look(3, address);
-    const over = log.trouble({ what: 'killed', sites: ['west'] });
+    const over = log.fault({ what: 'killed', sites: ['west'] });
     log.ends(address, 'left');
     atHome = false;
     look(4, address);

@@ -2,7 +2,7 @@
 // origin. It counts every second in which a running instance was missing elsewhere, or a dead one was still
 // there, and whether a fault that the test caused explains it.
 
-export interface Trouble {
+export interface InjectedFault {
   readonly what: string;
   /** Sites that may send or receive changes late, during the fault and for a while after it. */
   readonly sites: readonly string[];
@@ -33,7 +33,7 @@ export interface ConsumersLog {
   /** Records its end. After a crash, the instance counts as alive until its own registry drops it. */
   ends(address: string, how: 'left' | 'crashed'): void;
   /** Records the start of a fault. Returns a function that records its end. */
-  trouble(trouble: Trouble): () => void;
+  fault(fault: InjectedFault): () => void;
   /**
    * Records what a consumer reads from a server of a site. Do not call it if the server does not answer. The reading took
    * `tookMs`, so it may lack changes of that time.
@@ -73,7 +73,7 @@ interface Life {
   readonly listedBy: Set<string>;
 }
 
-interface Made extends Trouble {
+interface Made extends InjectedFault {
   endedMs: number | undefined;
 }
 
@@ -81,7 +81,7 @@ interface Made extends Trouble {
 export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   const { allowanceMs, recoveryMs } = options;
   const lives = new Map<string, Life>();
-  const troubles: Made[] = [];
+  const faults: Made[] = [];
   const open = new Map<string, Episode>();
   const episodes: Episode[] = [];
   /** The episodes of copies that had gone, and came back. */
@@ -91,7 +91,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   let lookedSeconds = 0;
 
   const isExplained = (kind: Episode['kind'], site: string, origin: string): boolean =>
-    troubles.some(
+    faults.some(
       ({ endedMs, sites, forgets = [] }) =>
         (endedMs === undefined || options.nowMs() - endedMs < recoveryMs) &&
         (kind === 'vanished'
@@ -179,9 +179,9 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
       Array.from({ length: servers }, (_, server) => `${site}/${server}`).filter(
         (reader) => options.nowMs() - (lastLookMs.get(reader) ?? -Infinity) > forMs,
       ),
-    trouble(trouble) {
-      const made: Made = { ...trouble, endedMs: undefined };
-      troubles.push(made);
+    fault(fault) {
+      const made: Made = { ...fault, endedMs: undefined };
+      faults.push(made);
       return () => (made.endedMs = options.nowMs());
     },
     look(site, server, addresses, tookMs = 0) {

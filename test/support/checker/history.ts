@@ -71,13 +71,13 @@ export function judgeHistory(changes: readonly PastChange[]): HistoryVerdict {
     if (instance === undefined || !kind.startsWith('instance-')) continue;
     const properties = instance.properties ?? {};
     const said = `${seq}: ${kind} ${instance.instanceId} (${cause}, ${what}, ${who})`;
-    const cluster = properties['syncer-origin-cluster'];
-    if (cluster === undefined) {
+    const site = properties['syncer-origin-cluster'];
+    if (site === undefined) {
       if (cause !== 'call' || who !== applicationAgent) verdict.touched.push(said);
       continue;
     }
     const origin = [
-      cluster,
+      site,
       properties['syncer-origin-service'],
       properties['syncer-origin-instance'],
     ].join('/');

@@ -16,7 +16,7 @@ export interface TestClock extends Clock {
   /** Waits this long by the clock. */
   pass(forMs: number): Promise<void>;
   /** Waits for `event`. The clock is fast for the first `atMostMs` of that. */
-  hurry<T>(event: Promise<T>, atMostMs: number): Promise<T>;
+  fastForward<T>(event: Promise<T>, atMostMs: number): Promise<T>;
   /** Tells it whether a process is frozen, and so cannot follow. */
   setFrozen(pid: number, isFrozen: boolean): void;
   close(): void;
@@ -25,7 +25,7 @@ export interface TestClock extends Clock {
 export const realTime: TestClock = {
   ...systemClock,
   pass: (forMs) => wait(forMs),
-  hurry: (event) => event,
+  fastForward: (event) => event,
   setFrozen: () => undefined,
   close: () => undefined,
 };
@@ -85,7 +85,7 @@ export async function startSharedClock(): Promise<TestClock> {
     monotonicMs: () => clock.monotonicMs(),
     after: (delayMs, run) => clock.after(delayMs, run),
     pass: (forMs) => pass(forMs),
-    hurry(event, atMostMs) {
+    fastForward(event, atMostMs) {
       let isOver = false;
       void pass(atMostMs, () => isOver);
       return event.finally(() => (isOver = true));

@@ -21,26 +21,26 @@ import { auditOf, logsOf } from './record.ts';
 import { replicasOf } from './replicas.ts';
 import { ruleInventoryOf, rulesTextOf } from './rules.ts';
 import { siteHistoryOf } from './site-history.ts';
-import { ownCluster } from './sites.ts';
+import { ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 export interface BackendOptions {
   /** Takes the files: configuration and tokens. */
   readonly folder: string;
   /** Who may take part in the pool. */
-  readonly standing: 'open' | 'closed';
+  readonly securityMode: 'open' | 'closed';
   /** Returns the port of the host's web server. */
   readonly webPort: () => number;
 }
 
-const node = `${ownCluster}-1`;
+const node = `${ownSiteName}-1`;
 
 export function backendOf(situation: Situation, options: BackendOptions): ControlBackend {
   const { scenario, clock, startMs } = situation;
-  const { folder, standing } = options;
+  const { folder, securityMode } = options;
   const startedMs = startMs - 7_320_000;
   const configuration = openConfiguration(folder, rulesTextOf(scenario));
-  const poolAdmin = poolAdminOf(situation, standing);
+  const poolAdmin = poolAdminOf(situation, securityMode);
   const ownSyncers = replicasOf(situation, (request) => poolAdmin.join(request));
   const { siteServices, ...move } = moveOf(situation);
   const members = () => membersOf(situation, ownSyncers.replicas === undefined ? 1 : 3);
@@ -70,7 +70,7 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
     ...base,
     ...move,
     gateway: calls?.gateway,
-    identity: { cluster: ownCluster, node, version, startedMs, dataDirectory: '/var/lib/syncer' },
+    identity: { cluster: ownSiteName, node, version, startedMs, dataDirectory: '/var/lib/syncer' },
     clock,
     auth: createAuth(folder, clock, base.logger),
     sites: createSiteViews({
@@ -79,13 +79,13 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
       // A scenario changes without events, so each request gets a new one.
       get directory() {
         return directoryWith({
-          site: ownCluster,
+          site: ownSiteName,
           node,
           // It expects the sites of the pool from the time when it is made.
           clock: { ...clock, nowMs: () => startedMs },
           members,
-          admitted: standing === 'closed' ? poolAdmin.view().sites : undefined,
-          links: standing === 'closed' ? linksOf(situation) : undefined,
+          admitted: securityMode === 'closed' ? poolAdmin.view().sites : undefined,
+          links: securityMode === 'closed' ? linksOf(situation) : undefined,
           imports: importStatuses(),
         }).directory;
       },
@@ -166,14 +166,14 @@ function addressesToCheck(
   port: number,
 ): Partial<CheckContext> {
   const own = { host: '127.0.0.1', port };
-  const isTroubled = scenario === 'loaded';
+  const isUnhealthy = scenario === 'loaded';
   const sync = engine.status();
   const registry = { ...sync.registry, address: `http://${own.host}:${port}` };
   return {
     bind: own,
     rpc: own,
-    advertise: isTroubled ? undefined : { host: '203.0.113.10', port: 30_190 },
-    joinAddresses: isTroubled ? [`${own.host}:${port}`] : [],
+    advertise: isUnhealthy ? undefined : { host: '203.0.113.10', port: 30_190 },
+    joinAddresses: isUnhealthy ? [`${own.host}:${port}`] : [],
     others: {
       sites: sites.map(({ name, link }) => ({
         cluster: name,

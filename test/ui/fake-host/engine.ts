@@ -16,7 +16,7 @@ import { heldOf } from './held.ts';
 import { makeServices, oncePerRows, servicesDown } from './instances.ts';
 import { heardSites, peerOf } from './peers.ts';
 import { knownServices, makePresence } from './services.ts';
-import { nativeCount, ownCluster, ownKindOf } from './sites.ts';
+import { nativeCount, ownSiteName, ownKindOf } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 /** `changed` is called after each command. */
@@ -48,12 +48,12 @@ export function engineOf(situation: Situation, changed: () => void) {
       changed();
       return chosen.map(({ key }) => `${key.app}/${key.name}`);
     },
-    originalEndpoints: (cluster) =>
+    originalEndpoints: (site) =>
       situation.sites.flatMap(({ name, privateEndpoint = [] }) =>
-        name === cluster ? privateEndpoint : [],
+        name === site ? privateEndpoint : [],
       ),
-    lookupOffered(cluster, name) {
-      const found = [...filtered(situation.rows, { cluster })].filter(
+    lookupOffered(site, name) {
+      const found = [...filtered(situation.rows, { cluster: site })].filter(
         ({ key }) => key.name === name,
       );
       return found.slice(0, 1).map(({ key, instance: { serviceId } }) => ({
@@ -63,10 +63,10 @@ export function engineOf(situation: Situation, changed: () => void) {
     },
     explain: async (subject) => explain(situation.rows, subject, activity),
     /** Opens no connection: only the addresses of connected sites answer. */
-    tryAddresses: async (services, cluster) => ({
+    tryAddresses: async (services, siteName) => ({
       omitted: 0,
       addresses: services.flatMap((service) =>
-        [...filtered(situation.rows, { service, ...(cluster && { cluster }) })].flatMap(
+        [...filtered(situation.rows, { service, ...(siteName && { cluster: siteName }) })].flatMap(
           ({ originCluster: site, instance }) => {
             const isAway = situation.sites.some(
               ({ name, link }) => name === site && link !== 'connected',
@@ -80,9 +80,9 @@ export function engineOf(situation: Situation, changed: () => void) {
       ),
     }),
     held: () => heldOf(situation),
-    differences: (cluster) =>
+    differences: (site) =>
       heldRows()
-        .filter(({ originCluster }) => cluster === undefined || originCluster === cluster)
+        .filter(({ originCluster }) => site === undefined || originCluster === site)
         .map((row) => ({ kind: 'held', row, reason: reasonOf(row), sinceMs: row.sinceMs })),
     plan: () => ({
       items: heldRows().map((row) => ({
@@ -98,9 +98,9 @@ export function engineOf(situation: Situation, changed: () => void) {
       unchanged: situation.rows.length - heldRows().length,
       leftOut: [],
     }),
-    closing(cluster) {
+    closing(site) {
       const copies = situation.rows.filter(({ originCluster }) =>
-        cluster === undefined ? originCluster !== ownCluster : originCluster === cluster,
+        site === undefined ? originCluster !== ownSiteName : originCluster === site,
       );
       return Array.from(Map.groupBy(copies, ({ key }) => key.name).values(), (group) => ({
         ...group[0]!.key,
@@ -120,29 +120,27 @@ export function engineOf(situation: Situation, changed: () => void) {
       changed();
       return ids.length;
     },
-    pause(cluster = '', untilMs, _by, direction) {
+    pause(site = '', untilMs, _by, direction) {
       const stopsExport =
-        direction === undefined
-          ? pauses.get(cluster)?.stopsExport
-          : direction === 'both' || undefined;
-      pauses.set(cluster, {
-        sinceMs: pauses.get(cluster)?.sinceMs ?? clock.nowMs(),
+        direction === undefined ? pauses.get(site)?.stopsExport : direction === 'both' || undefined;
+      pauses.set(site, {
+        sinceMs: pauses.get(site)?.sinceMs ?? clock.nowMs(),
         untilMs,
         stopsExport,
       });
       changed();
     },
-    resume(cluster) {
-      if (cluster === undefined) pauses.clear();
-      else pauses.delete(cluster);
+    resume(site) {
+      if (site === undefined) pauses.clear();
+      else pauses.delete(site);
       changed();
     },
-    quarantine(cluster, isOn) {
-      situation.quarantined[isOn ? 'add' : 'delete'](cluster);
+    quarantine(site, isOn) {
+      situation.quarantined[isOn ? 'add' : 'delete'](site);
       changed();
     },
-    quarantineEffect(cluster) {
-      const names = Array.from(filtered(situation.rows, { cluster }), ({ key }) => key.name);
+    quarantineEffect(site) {
+      const names = Array.from(filtered(situation.rows, { cluster: site }), ({ key }) => key.name);
       return { copies: names.length, losing: [...new Set(names)].slice(0, 2), unlisted: 0 };
     },
     async stopWaiting() {
@@ -165,7 +163,7 @@ function statusOf(situation: Situation): SyncStatus {
   const copies = peers.reduce((sum, peer) => sum + peer.copies, 0);
   const missing = { instances: 12, services: 1, untilMs: startMs + 95_000 };
   return {
-    cluster: ownCluster,
+    cluster: ownSiteName,
     role: 'leader',
     registry: {
       kind: ownKindOf(scenario),
@@ -202,7 +200,7 @@ function statusOf(situation: Situation): SyncStatus {
     peers,
     conflicts: 0,
     moves: situation.move === undefined ? [] : [situation.move],
-    storeTrouble: undefined,
+    storeProblem: undefined,
   };
 }
 
@@ -211,7 +209,7 @@ const countsOf = oncePerRows((rows) => ({
   down: servicesDown(rows),
 }));
 
-const reasonOf = ({ originCluster: cluster }: InstanceRow) => because('absent', { cluster });
+const reasonOf = ({ originCluster: site }: InstanceRow) => because('absent', { cluster: site });
 
 function* filtered(rows: readonly InstanceRow[], filter: InstanceFilter): Iterable<InstanceRow> {
   const text = filter.text?.toLowerCase() ?? '';

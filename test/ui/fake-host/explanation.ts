@@ -16,7 +16,7 @@ export function explain(
     const verdict = textOf('reason.verdict-nothing');
     return { subject, found: 'nothing', verdict: [verdict], steps: [], history: [] };
   }
-  const { key, originCluster: cluster, originServiceId, sinceMs, state } = row;
+  const { key, originCluster: site, originServiceId, sinceMs, state } = row;
   const history = activity.filter(({ instance }) => instance === row.instance.instanceId);
   const place = `${key.app}/${key.name}`;
   const revision = 47_902;
@@ -28,14 +28,14 @@ export function explain(
           step('exported', textOf('reason.exported', { revision, epoch: '01JDFB3Z8W' }), sinceMs),
         ]
       : [
-          step('received', textOf('reason.received', { revision, cluster }), sinceMs),
+          step('received', textOf('reason.received', { revision, cluster: site }), sinceMs),
           step(
             'import',
-            textOf('reason.import', { cluster, id: originServiceId.slice(0, 12), place }),
+            textOf('reason.import', { cluster: site, id: originServiceId.slice(0, 12), place }),
           ),
           step(state, row.stateReason ?? textOf('reason.copy-in-sync')),
           step('lease', textOf('reason.lease-end'), row.leaseUntilMs),
         ];
-  const verdict = textOf(`reason.verdict-${state}`, state === 'native' ? {} : { cluster });
+  const verdict = textOf(`reason.verdict-${state}`, state === 'native' ? {} : { cluster: site });
   return { subject, found: 'instance', verdict: [verdict], steps, history };
 }

@@ -26,7 +26,7 @@ export function heldSourcesOf(situation: Situation, incidents: readonly Incident
   const rows = () => situation.rows;
   const atStart = heldOf(situation);
   const counts = [...Map.groupBy(atStart, ({ cluster }) => cluster)];
-  const there = Object.fromEntries(counts.map(([cluster, some]) => [cluster, some.length]));
+  const there = Object.fromEntries(counts.map(([site, some]) => [site, some.length]));
   // Every fourth address refuses.
   const answers = new Map(
     atStart.map(({ id }, at) => [id, at % 4 === 3 ? 'refused' : 'open'] as const),
@@ -47,8 +47,7 @@ export function heldSourcesOf(situation: Situation, incidents: readonly Incident
           };
         },
       ),
-    copiesOf: (cluster) =>
-      rows().filter((row) => isHere(row) && row.originCluster === cluster).length,
+    copiesOf: (site) => rows().filter((row) => isHere(row) && row.originCluster === site).length,
     awaited: () =>
       situation.isWaiting
         ? {

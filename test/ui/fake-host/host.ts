@@ -27,7 +27,7 @@ export interface FakeHostOptions {
   /** Folder of the built page. */
   readonly pageFolder: string;
   /** Who may take part in the pool. */
-  readonly standing?: 'open' | 'closed' | undefined;
+  readonly securityMode?: 'open' | 'closed' | undefined;
   /** The time of day, which then stands still: for pictures that are compared. */
   readonly frozenMs?: number;
   /** 0: any free one. */
@@ -36,12 +36,12 @@ export interface FakeHostOptions {
 
 /** Starts both servers on this machine only. */
 export async function startFakeHost(options: FakeHostOptions): Promise<FakeHost> {
-  const { scenario, pageFolder, standing = 'closed', frozenMs, port = 0 } = options;
+  const { scenario, pageFolder, securityMode = 'closed', frozenMs, port = 0 } = options;
   await using stack = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'syncer-host-'));
   stack.defer(() => rm(folder, { recursive: true, force: true }));
   const situation = situationOf(scenario, frozenMs);
-  const backend = backendOf(situation, { folder, standing, webPort: () => web.port });
+  const backend = backendOf(situation, { folder, securityMode, webPort: () => web.port });
   const control = await startControlServer(controlAddress(folder), backend);
   stack.defer(() => control.stop());
   const { clock, logger, auth, identity } = backend;

@@ -5,7 +5,7 @@ import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts
 import type { InstanceRow, ServiceRow } from '../../../daemon/sync/types.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { randomOf, type Scenario } from './scenario.ts';
-import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
+import { nativeCount, ownSiteName, sitesOf, type Site } from './sites.ts';
 
 const names = [
   'orders',
@@ -35,12 +35,12 @@ export function makeInstances(scenario: Scenario, nowMs: number): readonly Insta
   for (const site of sitesOf(scenario)) {
     for (let at = 0; at < site.instances; at++) rows.push(copyRow(site, at, nowMs, random));
   }
-  const isTroubled = ['loaded', 'error', 'sites-14'].includes(scenario);
-  return isTroubled ? withTroubles(rows, nativeCount(scenario)) : rows;
+  const isUnhealthy = ['loaded', 'error', 'sites-14'].includes(scenario);
+  return isUnhealthy ? withProblems(rows, nativeCount(scenario)) : rows;
 }
 
 /** The last natives become a service with nothing up, one instance is starting, and one service runs only at a silent site. */
-function withTroubles(rows: readonly InstanceRow[], natives: number): readonly InstanceRow[] {
+function withProblems(rows: readonly InstanceRow[], natives: number): readonly InstanceRow[] {
   const lastKept = rows.findLastIndex(({ state }) => state === 'kept');
   return rows.map((row, at) => {
     if (at >= natives - 6 && at < natives) return moved(row, 'bank', 'refunds', 'DOWN');
@@ -106,7 +106,7 @@ export function makeServices(rows: readonly InstanceRow[]): readonly ServiceRow[
 }
 
 function nativeRow(at: number, nowMs: number, random: () => number): InstanceRow {
-  const row = rowOf(ownCluster, at, random, perService);
+  const row = rowOf(ownSiteName, at, random, perService);
   return {
     ...row,
     originServiceId: row.instance.serviceId,
@@ -155,13 +155,13 @@ type Common = Omit<
   'state' | 'stateReason' | 'leaseUntilMs' | 'expiresAtMs' | 'sinceMs'
 >;
 
-function rowOf(cluster: string, at: number, random: () => number, each: number): Common {
+function rowOf(site: string, at: number, random: () => number, each: number): Common {
   const service = Math.floor(at / each);
   const name = `${names[service % names.length] ?? ''}${service < names.length ? '' : `-${Math.floor(service / names.length)}`}`;
   const version = `1.${service % 5}.0`;
   const serviceId = hex(random, 20);
   const octet = (): number => Math.floor(random() * 250) + 2;
-  const host = `${cluster}-node-${String(Math.floor(random() * 40) + 1).padStart(2, '0')}`;
+  const host = `${site}-node-${String(Math.floor(random() * 40) + 1).padStart(2, '0')}`;
   const ids = { instance: hex(random, 16), origin: hex(random, 16) };
   return {
     key: {
@@ -180,14 +180,14 @@ function rowOf(cluster: string, at: number, random: () => number, each: number):
       ],
       hostName: host,
       status: 'UP',
-      properties: { zone: cluster, build: `2026.11.${1 + (at % 24)}`, weight: '100' },
+      properties: { zone: site, build: `2026.11.${1 + (at % 24)}`, weight: '100' },
       healthCheck: { mode: 'push', port: 0, interval: 30, times: 3, url: '' },
-      dataCenterInfo: { name: cluster, region: 'cn-north', availableZone: `az-${1 + (at % 3)}` },
+      dataCenterInfo: { name: site, region: 'cn-north', availableZone: `az-${1 + (at % 3)}` },
       version,
     },
-    originCluster: cluster,
+    originCluster: site,
     originServiceId: serviceId,
-    originInstanceId: cluster === ownCluster ? ids.instance : ids.origin,
+    originInstanceId: site === ownSiteName ? ids.instance : ids.origin,
   };
 }
 

@@ -7,7 +7,7 @@ import { SyncerError, type ErrorCode } from '../../../proto/errors.ts';
 import type { FinishedMove, MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';
 import { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { moveServicesOf } from './move-services.ts';
-import { newSite, ownCluster } from './sites.ts';
+import { newSite, ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 const directory = '/var/lib/syncer/new-site';
@@ -19,7 +19,7 @@ export function moveOf(situation: Situation) {
   const services: { old?: readonly SiteService[]; new?: readonly SiteService[] } = {};
 
   const siteServices = (site: string): readonly SiteService[] => {
-    const side = site === ownCluster ? 'old' : 'new';
+    const side = site === ownSiteName ? 'old' : 'new';
     return (services[side] ??= moveServicesOf(scenario, side));
   };
   /** One entry for each instance. One service does not look anything up there yet. */
@@ -30,9 +30,9 @@ export function moveOf(situation: Situation) {
       .flatMap(({ here, instances }) => Array<string>(instances).fill(here.name));
   /** Only the new registry names its clients. */
   const moveFacts = async (site: string): Promise<MoveFacts> => ({
-    ...(site === ownCluster
+    ...(site === ownSiteName
       ? MoveFacts.create({ answering: true, callers: 'never', content: {} })
-      : telling(ownCluster, { invoices: subscribers(site) })),
+      : telling(ownSiteName, { invoices: subscribers(site) })),
     missingCopies: 0,
     provenAgoMs: 8_000,
   });
@@ -53,7 +53,7 @@ export function moveOf(situation: Situation) {
         const detail = 'connect ECONNREFUSED';
         throw new SyncerError('move.no-registry', { address: registry, detail });
       }
-      const move = { from: from || ownCluster, to: to || newSite.name, sinceMs: clock.nowMs() };
+      const move = { from: from || ownSiteName, to: to || newSite.name, sinceMs: clock.nowMs() };
       situation.move = move;
       if (registry !== '') situation.sites = [...situation.sites, { ...newSite, name: move.to }];
       return { move, secondDaemon: undefined, steps: [] };

@@ -3,11 +3,11 @@
 import type { ControlBackend, ExportStatus } from '../../../daemon/api/control/ports.ts';
 import { withInfo } from '../../../daemon/mesh/directory/members.ts';
 import { writeTags } from '../../../daemon/mesh/directory/tags.ts';
-import type { LinksStatus, Member } from '../../../daemon/mesh/directory/types.ts';
+import type { RoutingStatus, Member } from '../../../daemon/mesh/directory/types.ts';
 import type { LagFigures } from '../../../daemon/model/import-report.ts';
 import type { PeerStatus } from '../../../daemon/sync/types.ts';
 import { coverageAt } from './services.ts';
-import { nativeCount, ownCluster, type Site } from './sites.ts';
+import { nativeCount, ownSiteName, type Site } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 /** Of all syncers. */
@@ -111,7 +111,7 @@ export function importStatusesOf(
 }
 
 /** The links of a closed pool. */
-export function linksOf({ scenario, sites, startMs }: Situation): LinksStatus {
+export function linksOf({ scenario, sites, startMs }: Situation): RoutingStatus {
   const uplink = {
     site: 'shanghai',
     node: 'shanghai-1',
@@ -134,9 +134,9 @@ export function linksOf({ scenario, sites, startMs }: Situation): LinksStatus {
 /** `own` is the number of syncers at our own site. */
 export function membersOf({ sites, startMs }: Situation, own: number): readonly Member[] {
   const ours = Array.from({ length: own }, (_, at) => ({
-    node: `${ownCluster}-${at + 1}`,
+    node: `${ownSiteName}-${at + 1}`,
     status: 'alive' as const,
-    cluster: ownCluster,
+    cluster: ownSiteName,
   }));
   const others = sites.flatMap(({ name, replicas }) =>
     replicas.map((replica) => ({ ...replica, cluster: name })),

@@ -2,15 +2,24 @@
 
 import type { PoolAdmin } from '../../../daemon/mesh/pool-admin.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { ownCluster } from './sites.ts';
+import { ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 const code = '44DG8-ZR000-0TFYD-BMJPZ-338RN-72EWD-Z1GXA-R1T5S-A3EDE-71VFG';
 
-export function poolAdminOf({ sites, clock }: Situation, standing: 'open' | 'closed'): PoolAdmin {
+export function poolAdminOf(
+  { sites, clock }: Situation,
+  securityMode: 'open' | 'closed',
+): PoolAdmin {
   const others = sites.map(({ name }) => name);
-  const admitted = standing === 'closed' ? [ownCluster, ...others] : [];
-  let pool: Pool = { standing, sites: admitted, waiting: [], expelledBy: '', expelled: [] };
+  const admitted = securityMode === 'closed' ? [ownSiteName, ...others] : [];
+  let pool: Pool = {
+    standing: securityMode,
+    sites: admitted,
+    waiting: [],
+    expelledBy: '',
+    expelled: [],
+  };
   let made = 0;
   return {
     view: () => pool,

@@ -6,13 +6,13 @@ import type { ReplicaGuide } from '../../../daemon/ha/guide/guide.ts';
 import type { ClusterOperations, ClusterView } from '../../../daemon/ha/operations.ts';
 import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { version } from './peers.ts';
-import { hasReplicas, ownCluster } from './sites.ts';
+import { hasReplicas, ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 /** What happens on the other machines. A test changes it. */
 export const others = { arrived: 0, hasFirewall: false, failsToSwitch: false };
 
-const nodes = [1, 2, 3].map((number) => `${ownCluster}-${number}`);
+const nodes = [1, 2, 3].map((number) => `${ownSiteName}-${number}`);
 const [own = ''] = nodes;
 const codes = [
   '44DG8-ZR000-0TFYD-BMJPZ-338RN-72EWD-Z1GXA-R1T5S-A3EDE-71VFG',
@@ -35,7 +35,7 @@ const viewUnder = (leader: string): ClusterView => ({
   etcd: { state: 'answering', detail: '', version: '3.5.21', members: 3, bytes: 1_200_000 },
   encryption: { encrypted: true, reason: 'none', nodes: [] },
   mapping: { state: 'following', detail: '', revision: 812, waiting: 0, unreadable: [] },
-  trouble: undefined,
+  problem: undefined,
   spare: { type: 'yes' },
   leaderlessMs: undefined,
 });

@@ -6,7 +6,7 @@ import { serviceKeyText, type Service } from '../../../daemon/model/service.ts';
 import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { inventoryOf } from '../../../daemon/sync/views/rule-inventory.fixture.ts';
 import type { Scenario } from './scenario.ts';
-import { ownCluster } from './sites.ts';
+import { ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 const noRules = 'rules:\n  export: []\n  import: []\n';
@@ -33,7 +33,7 @@ export function rulesTextOf(scenario: Scenario): string {
 
 export function ruleInventoryOf({ sites, rows }: Situation, rules: Rules): RuleInventory {
   const names = sites.map(({ name }) => name).sort();
-  return inventoryOf({ cluster: ownCluster, rules, sites: names, subjects: subjectsOf(rows) });
+  return inventoryOf({ cluster: ownSiteName, rules, sites: names, subjects: subjectsOf(rows) });
 }
 
 function subjectsOf(rows: readonly InstanceRow[]): readonly RuleSubject[] {

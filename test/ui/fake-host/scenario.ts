@@ -16,7 +16,7 @@ export const scenarios = [
   'sites-5',
   /** One site holds removals, one is silent, and one is paused. */
   'sites-14',
-  /** Most are behind two relays, and four are in trouble. */
+  /** Most are behind two relays, and four have a problem. */
   'sites-180',
   /** This site dials out through a proxy. Two edges are behind relays, and one site is not heard. */
   'edge',

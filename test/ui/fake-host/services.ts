@@ -5,14 +5,14 @@ import type { OriginCounts, Presence } from '../../../daemon/model/service-prese
 import type { InstanceRow, KnownService } from '../../../daemon/sync/types.ts';
 import { oncePerRows } from './instances.ts';
 import type { Situation } from './situation.ts';
-import { ownCluster, type Site } from './sites.ts';
+import { ownSiteName, type Site } from './sites.ts';
 
 export function makePresence({ sites, rows, isWaiting }: Situation): Presence {
   const connected = sites.filter(({ link }) => link === 'connected').map(({ name }) => name);
   return {
-    site: ownCluster,
+    site: ownSiteName,
     peers: sites.map(({ name }) => name),
-    current: new Set(isWaiting ? connected : [ownCluster, ...connected]),
+    current: new Set(isWaiting ? connected : [ownSiteName, ...connected]),
     limited: new Set(),
     services: servicesOf(rows),
   };
@@ -33,7 +33,7 @@ function countsOf(site: string, serviceId: string, rows: readonly InstanceRow[])
   const count = (isUp: boolean, has: (state: InstanceRow['state']) => boolean): number =>
     rows.filter(({ instance, state }) => has(state) && (!isUp || instance.status === 'UP')).length;
   const leftOut = count(false, (state) => state === 'left-out');
-  const isRestricted = site === ownCluster && rows[0]?.key.name === 'refunds';
+  const isRestricted = site === ownSiteName && rows[0]?.key.name === 'refunds';
   return {
     site,
     serviceIds: [serviceId],
@@ -52,11 +52,11 @@ function countsOf(site: string, serviceId: string, rows: readonly InstanceRow[])
 /** Returns each service once for every site that has it. */
 export function* knownServices(rows: readonly InstanceRow[]): Iterable<KnownService> {
   const seen = new Set<string>();
-  for (const { key, originCluster: cluster } of rows) {
-    const id = `${cluster} ${key.name} ${key.version}`;
+  for (const { key, originCluster: site } of rows) {
+    const id = `${site} ${key.name} ${key.version}`;
     if (seen.has(id)) continue;
     seen.add(id);
-    yield { ...key, cluster, origin: key, instances: 1, included: true, rule: '' };
+    yield { ...key, cluster: site, origin: key, instances: 1, included: true, rule: '' };
   }
 }
 
@@ -65,6 +65,10 @@ export function coverageAt(site: Site, sites: readonly Site[]): Pick<ImportRepor
   if (site.name.startsWith('lab')) return {};
   const leftOut = site === sites[0] ? [serviceDigest('s-sessions-1.1.0')] : [];
   const others = sites.length > 24 ? [] : sites.map(({ name }) => name);
-  const origins = [ownCluster, ...others].map((cluster) => ({ cluster, leftOut, incomplete: [] }));
+  const origins = [ownSiteName, ...others].map((siteName) => ({
+    cluster: siteName,
+    leftOut,
+    incomplete: [],
+  }));
   return { coverage: { origins } };
 }

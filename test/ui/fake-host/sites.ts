@@ -30,7 +30,7 @@ export interface Site {
   readonly isPaused?: boolean;
 }
 
-export const ownCluster = 'beijing';
+export const ownSiteName = 'beijing';
 
 export function ownKindOf(scenario: Scenario): string {
   return scenario.startsWith('move') ? 'eureka' : 'servicecenter';

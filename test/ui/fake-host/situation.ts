@@ -6,7 +6,7 @@ import { systemClock, type Clock } from '../../../daemon/support/clock.ts';
 import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { makeInstances } from './instances.ts';
 import type { Scenario } from './scenario.ts';
-import { ownCluster, sitesOf, type Site } from './sites.ts';
+import { ownSiteName, sitesOf, type Site } from './sites.ts';
 import { makeActivity } from './story.ts';
 
 interface Pause {
@@ -42,7 +42,7 @@ export function situationOf(scenario: Scenario, frozenMs: number | undefined): S
   const pause = { sinceMs: startMs - 6_720_000, untilMs: startMs + 4_080_000 };
   const paused = sites.filter(({ isPaused }) => isPaused === true);
   const isMoving = scenario.startsWith('move') || scenario === 'crowded';
-  const move = { from: ownCluster, to: sites[0]?.name ?? '', sinceMs: startMs - 9 * 86_400_000 };
+  const move = { from: ownSiteName, to: sites[0]?.name ?? '', sinceMs: startMs - 9 * 86_400_000 };
   return {
     scenario,
     clock,

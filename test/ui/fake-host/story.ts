@@ -42,11 +42,11 @@ function makeIncidents(
   rows: readonly InstanceRow[],
   nowMs: number,
 ): readonly AuditEntry[] {
-  const entry = (minutesAgo: number, action: string, cluster: string, reason: Text): AuditEntry => {
+  const entry = (minutesAgo: number, action: string, site: string, reason: Text): AuditEntry => {
     return {
       timeMs: nowMs - minutesAgo * 60_000,
       action,
-      cluster,
+      cluster: site,
       reason,
       service: '',
       instance: '',
@@ -54,18 +54,18 @@ function makeIncidents(
     };
   };
   const held = rows.filter(({ state }) => state === 'held');
-  const losses = [...new Set(held.map((row) => row.originCluster))].flatMap((cluster) => [
+  const losses = [...new Set(held.map((row) => row.originCluster))].flatMap((site) => [
     entry(
       18,
       'origin-away',
-      cluster,
+      site,
       textOf('reason.registry-away', { cause: 'unreachable', detail: 'none' }),
     ),
-    entry(16, 'origin-waits', cluster, textOf('reason.registry-waits')),
-    entry(13.1, 'origin-back', cluster, textOf('reason.registry-back')),
+    entry(16, 'origin-waits', site, textOf('reason.registry-waits')),
+    entry(13.1, 'origin-back', site, textOf('reason.registry-back')),
   ]);
-  const holds = held.map(({ originCluster: cluster, key, instance }) => ({
-    ...entry(13, 'held', cluster, textOf('reason.absent', { cluster })),
+  const holds = held.map(({ originCluster: site, key, instance }) => ({
+    ...entry(13, 'held', site, textOf('reason.absent', { cluster: site })),
     service: key.name,
     instance: instance.instanceId,
   }));

@@ -29,7 +29,7 @@ export interface Opened {
 
 interface Wish extends Partial<FakeDesktopOptions> {
   /** Who may take part in the pool. */
-  readonly standing?: 'open' | 'closed';
+  readonly securityMode?: 'open' | 'closed';
   /** In a browser, with the role Viewer. */
   readonly viewer?: boolean;
 }
@@ -60,8 +60,8 @@ export const it = itWithBrowser.extend<{ open: Open }>({
     if (shared === undefined) return skip(missing);
     const { browser, pageFolder } = shared;
     await using opened = new AsyncDisposableStack();
-    await use(async (scenario, address, { standing, viewer = false, ...desktop } = {}) => {
-      const host = opened.use(await startFakeHost({ scenario, standing, pageFolder }));
+    await use(async (scenario, address, { securityMode, viewer = false, ...desktop } = {}) => {
+      const host = opened.use(await startFakeHost({ scenario, securityMode, pageFolder }));
       const context = opened.use(
         await browser.newContext({
           viewport: { width: 1_000, height: 700 },

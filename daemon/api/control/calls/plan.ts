@@ -30,7 +30,7 @@ const actions = ['request', 'cancel', 'allow', 'revoke'];
 export async function planCalls(backend: ControlBackend, change: CallsChange): Promise<CallsPlan> {
   const { action, site } = change;
   const begins = action === 'request' || action === 'allow';
-  const cluster = action === 'request' || action === 'cancel' ? site : '';
+  const siteName = action === 'request' || action === 'cancel' ? site : '';
   const text = backend.config.rulesText();
   const inventory = backend.engine.ruleInventory();
   const sites = backend.sites.status(true).peers.map((peer) => peer.cluster);
@@ -44,9 +44,9 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
   if (!loaded.ok) throw new SyncerError('config.invalid', { count: loaded.problems.length });
   const rules = { ...inventory.rules, export: loaded.rules.export, import: loaded.rules.import };
   const before = compileRules(rules);
-  const subjects = inventory.subjects.filter((subject) => subject.cluster === cluster);
+  const subjects = inventory.subjects.filter((subject) => subject.cluster === siteName);
   const crossing = subjects.filter(({ service }) => {
-    const { included, offeredTo } = verdictOn(before, service, cluster);
+    const { included, offeredTo } = verdictOn(before, service, siteName);
     return included && admits(offeredTo, site);
   });
   const wanted = begins ? await wantedAmong(crossing, before, change, backend, inventory) : [];
@@ -66,7 +66,7 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
 
   const after = compileRules(draft.after);
   const isCalled = (under: CompiledRules, { service }: RuleSubject): boolean => {
-    const { via, calls = [] } = verdictOn(under, service, cluster);
+    const { via, calls = [] } = verdictOn(under, service, siteName);
     return via !== undefined || admits(calls, site);
   };
   const skipped = wanted.filter((each) => !isCalled(after, each));
@@ -106,7 +106,7 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
     serve,
     serveAdded,
     serveRemoved,
-    endedCalls: (cluster === '' ? open?.incoming : open?.outgoing)?.counts?.open ?? 0,
+    endedCalls: (siteName === '' ? open?.incoming : open?.outgoing)?.counts?.open ?? 0,
     rules: edited,
     skipped: skipped.map(titleOf),
     namesSites: patternsIn(after) < patternsIn(before),

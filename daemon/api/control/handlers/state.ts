@@ -4,12 +4,12 @@ import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { withLostServices } from '../../../model/outage.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
-import { topologyOf } from '../../../../proto/status/topology.ts';
+import { deriveTopology } from '../../../../proto/status/topology.ts';
 import { listActivity, listIncidents } from '../activity-list.ts';
 import { openCallsWith, requestedBy, siteCalls } from '../calls/state.ts';
 import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
-import { impactOf } from '../impact.ts';
+import { assessImpact } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -35,7 +35,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     getRequestedCalls: serve.unary(async ({ site }) => ({
       serviceIds: await requestedBy(backend, site),
     })),
-    getTopology: serve.unary(async () => topologyOf(await viewSiteState(backend))),
+    getTopology: serve.unary(async () => deriveTopology(await viewSiteState(backend))),
     listServices: serve.unary((request) => {
       const { rows, total } = listServices(engine, request);
       return { rows: rows.map(viewService), total };
@@ -72,7 +72,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
         leader === undefined
           ? undefined
           : await replicaCalls?.call(leader, 'getImpact', request).catch(() => undefined);
-      const impact = leading ?? (await impactOf(backend, request, signal));
+      const impact = leading ?? (await assessImpact(backend, request, signal));
       return { ...impact, openCalls: await openCallsWith(backend, request.cluster) };
     }),
     getServiceUse: serve.unary(({ id }, signal) => {

@@ -26,10 +26,10 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
         .map((held) => ({ ...held })),
     })),
     approve: serve.unary(async (selection, _signal, by) => ({
-      count: await engine.approve(selectionOf(backend, selection), by),
+      count: await engine.approve(parseSelection(backend, selection), by),
     })),
     keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
-      count: await engine.keep(selectionOf(backend, selection), untilMs, by),
+      count: await engine.keep(parseSelection(backend, selection), untilMs, by),
     })),
     pause: serve.unary(async ({ cluster, untilMs, direction: asked }, _signal, by) => {
       const [site, direction] = [knownPeer(backend, cluster), directionOf(asked)];
@@ -84,24 +84,24 @@ function endOfPause(untilMs: number | undefined, nowMs: number): number | undefi
   );
 }
 
-/** Throws for an unknown cluster, so that a typing mistake does not look like a success. */
-function knownPeer({ engine }: ControlBackend, cluster: string): string | undefined {
-  if (cluster === '') return undefined;
+/** Throws for an unknown site, so that a typing mistake does not look like a success. */
+function knownPeer({ engine }: ControlBackend, site: string): string | undefined {
+  if (site === '') return undefined;
   const status = engine.status();
-  if (status.peers.some((peer) => peer.cluster === cluster)) return cluster;
-  throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+  if (status.peers.some((peer) => peer.cluster === site)) return site;
+  throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
 }
 
-function pausedNow({ engine }: ControlBackend, cluster: string): PauseResponse {
+function pausedNow({ engine }: ControlBackend, site: string): PauseResponse {
   const status = engine.status();
   return {
     pausedAll: status.pausedAll,
-    exportPaused: (status.peers.find((peer) => peer.cluster === cluster) ?? status).exportPaused,
+    exportPaused: (status.peers.find((peer) => peer.cluster === site) ?? status).exportPaused,
     pausedClusters: status.peers.filter((peer) => peer.paused).map((peer) => peer.cluster),
   };
 }
 
-function selectionOf(
+function parseSelection(
   { heldSources }: ControlBackend,
   message: HeldSelectionMessage | undefined,
 ): HeldSelection {

@@ -21,7 +21,7 @@ function textsOf(report: MoveReport): string {
     .flatMap((t) => [
       words.moveVerdict(report, t),
       words.moveChecks(report, t),
-      words.blindSpotText(report, t),
+      words.unseenCallersText(report, t),
       report.obstacles.map((obstacle) => words.obstacleText(obstacle, report, t)),
       [...report.services, words.movedSummary(report)].map((service) => [
         words.asksText(service, report, t),

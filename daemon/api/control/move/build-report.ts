@@ -11,11 +11,11 @@ import type { Move, SiteService } from '../../../model/move.ts';
 import { compareStrings } from '../../../support/compare-strings.ts';
 import { pageOf } from '../page-request.ts';
 import { takePage } from '../page.ts';
-import { tellsCallers } from './caller-survey.ts';
+import { tellsCallers } from './caller-index.ts';
 import { clientFinder } from './clients.ts';
 import { gapsBetween, type KnownNames } from './content.ts';
 import { matchServices, type Match, type Matches, type Side } from './match-services.ts';
-import { rowOf, type ServiceRow } from './service-rows.ts';
+import { buildRow, type ServiceRow } from './service-rows.ts';
 import { judgeMove } from './verdict.ts';
 
 export interface ReportSide extends Side, Pick<MoveSide, 'state' | 'hidden'> {
@@ -51,7 +51,7 @@ export function buildReport(
   const named = Map.groupBy(fresh.facts?.services ?? [], ({ origins: [origin = 0] }) =>
     matches.byOrigin.get(origin),
   );
-  const rows = listed.map((match) => rowOf(match, atOld, atNew, named.get(match) ?? []));
+  const rows = listed.map((match) => buildRow(match, atOld, atNew, named.get(match) ?? []));
   const [oldContent, newContent] = [old.facts?.content, fresh.facts?.content];
   const counts = countsOf(rows);
   const from = sideOf(
@@ -95,7 +95,7 @@ export function buildReport(
     counts,
     services: page.rows.map(({ onlyNew: _counted, ...row }) => row),
     total: page.total,
-    otherCallers: atOld.strangers.slice(0, maxOtherCallers),
+    otherCallers: atOld.unknownCallers.slice(0, maxOtherCallers),
     leftOut: leftOutNames.sort(),
   };
 }

@@ -11,7 +11,7 @@ export interface Clients {
   /** All clients. */
   readonly names: ReadonlySet<string>;
   /** Those that belong to no service. */
-  readonly strangers: readonly string[];
+  readonly unknownCallers: readonly string[];
   /** Services of which at least one instance is a client. */
   readonly some: ReadonlySet<Match>;
   /** Services of which every instance asks for another service. */
@@ -25,21 +25,21 @@ export function clientFinder(
 ): (side: Side) => Clients {
   let index: Index | undefined;
   // Built when it is first needed, because all instances have to be decoded.
-  const owners = (): Index => (index ??= indexOf(matches.all));
-  return (side) => clientsOf(side, matches, owners, isIgnored);
+  const owners = (): Index => (index ??= buildIndex(matches.all));
+  return (side) => identifyClients(side, matches, owners, isIgnored);
 }
 
 /** The services that the name or the address of a client stands for. */
 type Index = Readonly<Record<'byName' | 'byHost', ReadonlyMap<string, ReadonlySet<Match>>>>;
 
-function clientsOf(
+function identifyClients(
   { facts, kind }: Side,
   { byOrigin }: Matches,
   owners: () => Index,
   isIgnored: (name: string) => boolean,
 ): Clients {
   const callers = new Map<Match, Set<string>>();
-  const [names, strangers] = [new Set<string>(), new Set<string>()];
+  const [names, unknownCallers] = [new Set<string>(), new Set<string>()];
   const [some, all] = [new Set<Match>(), new Set<Match>()];
   const hosts = new Map<Match, Set<string>>();
   for (const service of facts?.services ?? []) {
@@ -52,7 +52,7 @@ function clientsOf(
       const { byName, byHost } = owners();
       const named = byName.get(name.toLowerCase());
       const found = named ?? byHost.get(name.toLowerCase());
-      if (found === undefined) strangers.add(name);
+      if (found === undefined) unknownCallers.add(name);
       for (const match of found ?? []) {
         some.add(match);
         // Some clients subscribe to their own service without looking anything up.
@@ -68,10 +68,10 @@ function clientsOf(
       hostsOf(provider).some((host) => listed.has(host));
     if (providersOf(match.new).every(isListed)) all.add(match);
   }
-  return { callers, names, strangers: [...strangers].sort(), some, all };
+  return { callers, names, unknownCallers: [...unknownCallers].sort(), some, all };
 }
 
-function indexOf(matches: readonly Match[]): Index {
+function buildIndex(matches: readonly Match[]): Index {
   const [byName, byHost] = [new Map<string, Set<Match>>(), new Map<string, Set<Match>>()];
   const ports = new Map<string, Set<string>>();
   for (const match of matches) {

@@ -14,10 +14,10 @@ import { isLoopback, readAddress } from '../../../support/address.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
 import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
-import { CallerSurvey, tellsCallers } from './caller-survey.ts';
+import { CallerIndex, tellsCallers } from './caller-index.ts';
 import { originDigest, readPlaces, thirdSiteCopies } from './content.ts';
 import type { FactSources } from './fact-sources.ts';
-import { namesOf } from './new-names.ts';
+import { resolveNames } from './new-names.ts';
 import { reused } from './reused.ts';
 
 /**
@@ -28,7 +28,7 @@ export function createMoveFacts(
   sources: FactSources,
 ): (request: MoveFactsRequest, asker: 'here' | 'peer') => Promise<MoveFacts> {
   const { engine, clock } = sources;
-  const survey = new CallerSurvey(sources);
+  const callerIndex = new CallerIndex(sources);
   const askPlaces = reused(clock, () => readPlaces(sources));
   return async ({ other, wantsPlaces, site }, asker) => {
     const { cluster, registry, move } = engine.status();
@@ -36,14 +36,14 @@ export function createMoveFacts(
     const isAllowed = asker === 'here' || (isRecorded && isBetween(move, cluster, other));
     const isTold = tellsCallers(registry.kind);
     const [answer, places] = await Promise.all([
-      isTold && isAllowed ? survey.read() : undefined,
+      isTold && isAllowed ? callerIndex.read() : undefined,
       wantsPlaces ? askPlaces() : [],
     ]);
     const copied = engine.copiedServices();
     const status = engine.status();
     const { unreadable = [], unreachable = [], unexported = [] } = status.blindSpots ?? {};
     const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
-    const { services, callerNames, isCut } = servicesOf(
+    const { services, callerNames, isCut } = collectServices(
       engine,
       status,
       other,
@@ -67,7 +67,7 @@ export function createMoveFacts(
       callers: isCut ? 'not-asked' : (answer?.coverage ?? (isTold ? 'not-asked' : 'never')),
       services: [
         ...services,
-        ...(isTarget && peer !== '' ? namesOf(engine, status, other, copied, peer) : []),
+        ...(isTarget && peer !== '' ? resolveNames(engine, status, other, copied, peer) : []),
       ],
       callerNames,
       content: {
@@ -102,7 +102,7 @@ function missingCopies(
   return missing;
 }
 
-function servicesOf(
+function collectServices(
   engine: FactSources['engine'],
   { cluster, registry }: SyncStatus,
   other: string,

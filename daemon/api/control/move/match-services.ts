@@ -4,7 +4,7 @@ import type { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/repl
 import type { SiteService } from '../../../model/move.ts';
 import { defaultKey } from '../../../registry/codec/service-ids.ts';
 import { allScopes, lookupName, namingOf, type Naming } from '../../../sync/plan/lookup-names.ts';
-import { twinsOf } from '../../../sync/plan/twins.ts';
+import { matchTwins } from '../../../sync/plan/twins.ts';
 import { originDigest } from './content.ts';
 
 export interface Side {
@@ -100,7 +100,7 @@ function joinDefaults(groups: Groups, matches: Iterable<Match>, naming: Naming):
 }
 
 function shareInstance(some: readonly SiteService[], others: readonly SiteService[]): boolean {
-  return twinsOf(providersOf(some), providersOf(others)).size > 0;
+  return matchTwins(providersOf(some), providersOf(others)).size > 0;
 }
 
 export function providersOf(services: readonly SiteService[]) {

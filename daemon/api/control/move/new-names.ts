@@ -10,7 +10,7 @@ import { originDigest } from './content.ts';
 import type { FactSources } from './fact-sources.ts';
 
 /** `old` is the old site. `peer` is the site that asks, unless it is ours. */
-export function namesOf(
+export function resolveNames(
   engine: FactSources['engine'],
   { cluster, registry }: SyncStatus,
   old: string,

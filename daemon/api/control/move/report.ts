@@ -15,7 +15,7 @@ import type { PeerStatus, SyncStatus } from '../../../sync/types.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { InTurn } from '../serve.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
-import { tellsCallers } from './caller-survey.ts';
+import { tellsCallers } from './caller-index.ts';
 import { resolveHosts, withResolvedHosts } from './host-names.ts';
 
 export type ReportSources = Pick<ControlBackend, 'importStatuses' | 'moveFacts'> & {
@@ -25,7 +25,7 @@ export type ReportSources = Pick<ControlBackend, 'importStatuses' | 'moveFacts'>
 };
 
 /** How long to wait for a site that asks its registry about every service. */
-const surveyTimeoutMs = 50_000;
+const callersTimeoutMs = 50_000;
 /** The same for one that need not, or that pushes its export, probably because it cannot be dialled. */
 const shortTimeoutMs = 5_000;
 
@@ -48,11 +48,11 @@ export async function moveReport(
   const { from, to } = chosenPair(before, request);
   const factsOf = async (site: string, other: string): Promise<MoveFacts | undefined> => {
     const asked = { other, wantsPlaces: site === from, site: before.cluster };
-    if (site === before.cluster) return sources.moveFacts(site, asked, surveyTimeoutMs);
+    if (site === before.cluster) return sources.moveFacts(site, asked, callersTimeoutMs);
     if (peerOf(before, site)?.link !== 'connected') return undefined;
-    const link = sources.importStatuses().find(({ cluster }) => cluster === site);
-    const isSlow = link?.via !== 'push' && tellsCallers(link?.registryKind ?? '');
-    const timeoutMs = isSlow ? surveyTimeoutMs : shortTimeoutMs;
+    const stream = sources.importStatuses().find(({ cluster }) => cluster === site);
+    const isSlow = stream?.via !== 'push' && tellsCallers(stream?.registryKind ?? '');
+    const timeoutMs = isSlow ? callersTimeoutMs : shortTimeoutMs;
     // An earlier version does not know the request, and some sites cannot be dialled. The report says what is unknown then.
     return sources.moveFacts(site, asked, timeoutMs).catch(() => undefined);
   };

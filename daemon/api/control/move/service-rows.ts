@@ -5,7 +5,7 @@ import type { MoveServiceFacts } from '../../../../proto/gen/syncer/replication/
 import type { Provider } from '../../../model/move.ts';
 import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
 import { dubboName } from '../../../sync/rules/dubbo-names.ts';
-import { twinsOf } from '../../../sync/plan/twins.ts';
+import { matchTwins } from '../../../sync/plan/twins.ts';
 import type { Clients } from './clients.ts';
 import { providersOf, type Match } from './match-services.ts';
 
@@ -27,7 +27,7 @@ const maxCallers = 20;
 const keepsDeadEntries: readonly string[] = ['consul', 'nacos'];
 
 /** `named` is what the new site has told about its names. */
-export function rowOf(
+export function buildRow(
   match: Match,
   old: Evidence,
   fresh: Evidence,
@@ -48,8 +48,8 @@ export function rowOf(
     if (old.some.has(match)) return ['yes', 'listed'];
     if (onlyOld > notUpAtNew) return ['probably', atNew === 0 ? 'only-old' : 'partly-old'];
     // The old registry names a client that may be this one.
-    if (isTold(old) && old.strangers.length === 0) return ['unlikely', 'not-listed'];
-    if (old.strangers.length > 0) return ['unknown', 'unnamed-clients'];
+    if (isTold(old) && old.unknownCallers.length === 0) return ['unlikely', 'not-listed'];
+    if (old.unknownCallers.length > 0) return ['unknown', 'unnamed-clients'];
     if (fresh.all.has(match)) return ['unlikely', 'subscribes'];
     return ['unknown', isTold(fresh) ? 'not-subscribed' : 'untold'];
   };
@@ -107,7 +107,7 @@ function countInstances(match: Match, keepsDead: boolean) {
     };
   }
   const [entries, fresh] = [providersOf(match.old), providersOf(match.new)];
-  const twins = twinsOf(entries, fresh);
+  const twins = matchTwins(entries, fresh);
   const mayBeDead = keepsDead || fresh.some(({ isUp }) => isUp);
   const { dead = [], old = [] } = Object.groupBy(entries, (each) =>
     mayBeDead && each.isDown && !twins.has(each) ? 'dead' : 'old',

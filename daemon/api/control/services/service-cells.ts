@@ -30,10 +30,10 @@ export class ServiceCells {
 
   constructor(
     presence: Presence,
-    links: readonly Pick<ExportStatus, 'cluster' | 'state' | 'report'>[],
+    streams: readonly Pick<ExportStatus, 'cluster' | 'state' | 'report'>[],
   ) {
     this.#presence = presence;
-    for (const { cluster, state, report } of links) {
+    for (const { cluster, state, report } of streams) {
       if (state !== 'connected' || report === undefined || !presence.current.has(cluster)) continue;
       const gaps = gapsOf(report, presence.site);
       this.#gaps.set(cluster, gaps);

@@ -20,7 +20,7 @@ const columns: Columns<ListedService> = {
   made_by: (row) => row.madeBy,
 };
 
-/** Returns the number of copies of a service from all clusters. */
+/** Returns the number of copies of a service from all sites. */
 function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
   return Object.values(row.foreignInstances).reduce((sum, count) => sum + count, 0);
 }
@@ -39,7 +39,7 @@ export function listServices(
   const origins = new Map(presence.services.map((each) => [each.serviceId, each.origins]));
   const rows = engine
     .services()
-    .filter((row) => matchesText(row, text) && matchesCluster(row, request.cluster, presence.site))
+    .filter((row) => matchesText(row, text) && matchesSite(row, request.cluster, presence.site))
     .map((row) => ({ ...row, found: foundHere(origins.get(row.serviceId) ?? [], presence) }));
   return takeSortedPage(rows, request.page, columns, byIdentity);
 }
@@ -49,10 +49,10 @@ function matchesText(row: ServiceRow, text: string): boolean {
   return [row.name, row.app, row.serviceId].some((field) => field.toLowerCase().includes(text));
 }
 
-function matchesCluster(row: ServiceRow, cluster: string, own: string): boolean {
-  if (cluster === '') return true;
-  if (cluster === own) return row.nativeInstances > 0;
-  return (row.foreignInstances[cluster] ?? 0) > 0;
+function matchesSite(row: ServiceRow, site: string, own: string): boolean {
+  if (site === '') return true;
+  if (site === own) return row.nativeInstances > 0;
+  return (row.foreignInstances[site] ?? 0) > 0;
 }
 
 function byIdentity(left: ServiceRow, right: ServiceRow): number {

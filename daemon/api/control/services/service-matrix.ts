@@ -55,10 +55,10 @@ let last: WeakRef<Overview> | undefined;
 
 export function serviceMatrix(
   presence: Presence,
-  links: ConstructorParameters<typeof ServiceCells>[1],
+  streams: ConstructorParameters<typeof ServiceCells>[1],
   request: ServiceMatrixRequest,
 ): ServiceMatrix {
-  const cells = new ServiceCells(presence, links);
+  const cells = new ServiceCells(presence, streams);
   const views: Readonly<Record<string, (row: Row) => boolean>> = {
     all: () => true,
     attention: ({ rank }) => rank < attentionRanks,
@@ -69,7 +69,7 @@ export function serviceMatrix(
   if (view === undefined) throw wrongArgument('view', request.view, Object.keys(views).join(', '));
   const page = pageOf({ ...request, sortBy: '', descending: false });
 
-  const { all, sites, healths, hasEnvironments, apps } = overviewOf(presence);
+  const { all, sites, healths, hasEnvironments, apps } = buildOverview(presence);
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
   return {
@@ -89,7 +89,7 @@ export function serviceMatrix(
   };
 }
 
-function overviewOf(presence: Presence): Overview {
+function buildOverview(presence: Presence): Overview {
   const known = last?.deref();
   const changes = known && changesBetween(known.presence, presence);
   if (known !== undefined && changes?.size === 0) return known;

@@ -214,7 +214,7 @@ describe(
   fuzzOptions,
   () => {
     it('datagrams: all are read, and the member still answers afterwards', async () => {
-      // The rate limit for strangers would drop nearly all of them before they are decoded.
+      // The rate limit for unknown senders would drop nearly all of them before they are decoded.
       const { limits } = memberlistConfig('local', { name: 'a', bind: { host: '', port: 0 } });
       const unlimited = { ...limits, unknownSourceRate: 1_000_000 };
       const [a, b] = [await start('a', { limits: unlimited }), await start('b')];

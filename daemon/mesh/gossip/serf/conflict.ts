@@ -55,7 +55,7 @@ interface ConflictPort {
   memberOf(name: string): Member | undefined;
   isRunning(): boolean;
   report(problem: PoolProblem): void;
-  namesake(other: PoolMember): void;
+  nameConflict(other: PoolMember): void;
   /** Called if the majority knows another holder of our name. */
   lost(detail: string): void;
 }
@@ -78,7 +78,7 @@ export class NameConflicts {
     const { name } = existing;
     const holder = formatAddress(socketAddress(existing));
     const rival = formatAddress(socketAddress(other));
-    if (name === this.#port.self) this.#reportNamesake(other);
+    if (name === this.#port.self) this.#reportNameConflict(other);
     if (this.#open.has(name) || this.#open.size >= maxNames) return;
     this.#open.add(name);
     const resolving =
@@ -88,14 +88,20 @@ export class NameConflicts {
       .finally(() => this.#open.delete(name));
   }
 
-  #reportNamesake(other: Node): void {
+  #reportNameConflict(other: Node): void {
     const { bind, clock } = this.#port;
     const { host: address, port } = socketAddress(other);
     // An address that we had before, and still listen on: a ping would reach ourselves.
     if (isWildcard(bind.host) && port === this.#port.localNode().port && isOwnAddress(address))
       return;
     const seen = { status: 'alive', roundTripMs: undefined, sinceMs: clock.nowMs() } as const;
-    this.#port.namesake({ name: other.name, address, port, tags: decodeTags(other.meta), ...seen });
+    this.#port.nameConflict({
+      name: other.name,
+      address,
+      port,
+      tags: decodeTags(other.meta),
+      ...seen,
+    });
   }
 
   /**

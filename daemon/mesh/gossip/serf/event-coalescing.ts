@@ -45,7 +45,7 @@ export class EventCoalescer {
         this.#addUserEvent(event);
         break;
       case 'problem':
-      case 'namesake':
+      case 'name-conflict':
       case 'evicted': {
         this.#emit(event);
         return;

@@ -125,7 +125,7 @@ export class SerfState {
       isRunning: host.isRunning,
       report: (problem) => this.#emit({ type: 'problem', problem }),
       bind: options.memberlist.bind,
-      namesake: (other) => this.#emit({ type: 'namesake', other }),
+      nameConflict: (other) => this.#emit({ type: 'name-conflict', other }),
       lost: host.evict,
     });
     this.#delegate = new SerfDelegate({

@@ -12,7 +12,7 @@ const failBelowMib = 200;
 export const diskSpace: Check = {
   id: 'disk-space',
   async run({ dataDirectory }) {
-    const { bavail, bsize } = await statfsOf(dataDirectory);
+    const { bavail, bsize } = await statClosestFolder(dataDirectory);
     const mib = Math.floor((bavail * bsize) / mebibyte);
     const values = { mib, directory: dataDirectory };
     if (mib < failBelowMib)
@@ -24,12 +24,12 @@ export const diskSpace: Check = {
 };
 
 /** Before the first start, the directory does not exist, so the closest existing parent is used. */
-async function statfsOf(directory: string): Promise<{ bavail: number; bsize: number }> {
+async function statClosestFolder(directory: string): Promise<{ bavail: number; bsize: number }> {
   try {
     return await statfs(directory);
   } catch (error) {
     const parent = dirname(directory);
     if (parent === directory) throw error;
-    return statfsOf(parent);
+    return statClosestFolder(parent);
   }
 }

@@ -16,8 +16,8 @@ export const relays: Check = {
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { routes = noRoutes, through = [], sync } = running;
     if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes, sync.cluster);
-    const trouble = pinnedTrouble(through, routes, sync);
-    if (trouble !== undefined) return trouble;
+    const problem = pinnedProblem(through, routes, sync);
+    if (problem !== undefined) return problem;
     if (routes.dialsOut === true) return ofEdge(routes, through, sync);
     const count = [...routes.sites.values()].filter(({ dialsOut }) => dialsOut).length;
     const isOnlyHub = [...routes.sites.values()].every(
@@ -44,7 +44,7 @@ function cutOff(routes: Routes, own: string): CheckFinding {
   };
 }
 
-function pinnedTrouble(
+function pinnedProblem(
   through: readonly string[],
   routes: Routes,
   sync: SyncStatus,

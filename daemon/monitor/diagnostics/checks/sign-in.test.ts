@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../../config/load.ts';
 import { client, startMockProvider } from '../../../api/auth/provider.fixture.ts';
 import { systemClock } from '../../../support/clock.ts';
-import { checkContextOf } from '../context.ts';
+import { createCheckContext } from '../context.ts';
 import { signIn } from './sign-in.ts';
 
 const url = new URL('/', client.redirectUri).href;
@@ -26,7 +26,7 @@ it.each([
     machine: { hostname: 'host', stateRoot: '/state' },
   });
   if (config === undefined) throw new Error(JSON.stringify(problems));
-  const context = checkContextOf(config, systemClock, undefined);
+  const context = createCheckContext(config, systemClock, undefined);
   const finding = await signIn.run(context, new AbortController().signal);
   expect(finding).toMatchObject({ status, text: { key } });
 });

@@ -17,13 +17,13 @@ export const site: Check = {
     }
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { cluster } = running.sync;
-    const { conflicts, doubles = [] } = running.pool ?? { conflicts: [] };
+    const { conflicts, sharedRegistries = [] } = running.pool ?? { conflicts: [] };
     const replication = selfReplication(running.sync.registry);
     const [found] = [
       ...conflicts.map(nameConflict),
-      ...doubles
+      ...sharedRegistries
         .filter(({ beside }) => beside === cluster && replication === undefined)
-        .map((double) => sameRegistry(double, cluster)),
+        .map((shared) => sameRegistry(shared, cluster)),
     ];
     if (found === undefined && replication !== undefined) {
       return { status: 'warn', text: replication.text, remedy: replication.remedy };

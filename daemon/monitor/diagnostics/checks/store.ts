@@ -14,7 +14,7 @@ const largestLiveBytes = 16 * 1024 * 1024;
 export const store: Check = {
   id: 'store',
   async run({ storeFile: file, running }) {
-    const problem = running?.sync.storeTrouble;
+    const problem = running?.sync.storeProblem;
     if (problem !== undefined) {
       return fail('doctor.text.store-trouble', 'doctor.remedy.store-trouble', {
         file,

@@ -26,14 +26,14 @@ it('notices at once that a snapshot was restored, which ends a query with its ol
   await watch.stop();
 });
 
-it('queries a server that changes all the time only once in each turn, and reports how long it was blind', async () => {
+it('queries a server that changes all the time only once in each turn, and reports how long it did not watch', async () => {
   const clock = new VirtualClock();
-  const blind: number[] = [];
+  const unwatched: number[] = [];
   const watch = createBlockingWatch<undefined>({
     clock,
     random: systemRandom,
     entries: () => 0,
-    changed: (blindMs) => blind.push(blindMs),
+    changed: (unwatchedMs) => unwatched.push(unwatchedMs),
     query: ({ index }) =>
       Promise.resolve({ ok: true, value: { index: index + 1, value: undefined } }),
     reset: () => undefined,
@@ -41,6 +41,6 @@ it('queries a server that changes all the time only once in each turn, and repor
   });
   watch.start();
   await clock.advanceAsync(2_500);
-  expect(blind).toEqual([0, 1_000, 1_000]);
+  expect(unwatched).toEqual([0, 1_000, 1_000]);
   await watch.stop();
 });

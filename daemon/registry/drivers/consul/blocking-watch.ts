@@ -25,10 +25,10 @@ export interface BlockingWatchOptions<T> {
   /** Returns the number of entries in a value. */
   entries(value: T): number;
   /**
-   * Called for a new value, after a failed query, and when queries succeed again. `blindMs` is the
+   * Called for a new value, after a failed query, and when queries succeed again. `unwatchedMs` is the
    * length of the pause before the query, in which no change was noticed.
    */
-  changed(blindMs: number): void;
+  changed(unwatchedMs: number): void;
   /** The index got smaller, so what is known of the server may be outdated. */
   reset(detail: string): void;
   /** After a change, the next query also waits for this. Rejects if `signal` aborts. */

@@ -94,10 +94,10 @@ export class ServiceWatches {
       random,
       query: (blocking) => api.serviceChange(name, blocking),
       entries: () => this.#options.sizeOf(name),
-      changed: (blindMs) => {
+      changed: (unwatchedMs) => {
         if (!watch.isWorking) this.failed();
         else if (this.#isUnread(name, watch)) {
-          informer.notified(blindMs);
+          informer.notified(unwatchedMs);
           informer.hint(name);
           this.#options.reported(watch.last?.index ?? 0);
         }

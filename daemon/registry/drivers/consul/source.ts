@@ -117,8 +117,8 @@ export class ConsulSource implements Source<EntryData> {
     const shared = {
       clock,
       random,
-      changed(blindMs: number) {
-        informer.notified(blindMs);
+      changed(unwatchedMs: number) {
+        informer.notified(unwatchedMs);
         informer.hint();
       },
       reset: (detail: string) => this.#indexWentBack(detail),

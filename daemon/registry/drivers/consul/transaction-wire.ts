@@ -60,7 +60,7 @@ export function encodeOperation(
   operation: Operation,
   settings: Pick<ConsulSettings, 'namespace' | 'partition'>,
 ): EncodedOperation {
-  return JSON.stringify(wireOf(operation, settings));
+  return JSON.stringify(toWire(operation, settings));
 }
 
 export function encodeTransaction(operations: readonly EncodedOperation[]): string {
@@ -88,7 +88,7 @@ export function decodeTransactionIndex(body: unknown): number {
   return Math.max(0, ...indexes);
 }
 
-function wireOf(
+function toWire(
   operation: Operation,
   { namespace, partition }: Pick<ConsulSettings, 'namespace' | 'partition'>,
 ): object {

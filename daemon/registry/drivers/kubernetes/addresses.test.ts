@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeShape, serviceShape, sliceShape, type ServiceObject } from './wire.ts';
 import { outsideInstances } from './exporting/outside-address.ts';
-import { offerOf, portsProperty, type Copy } from './shape/ports.ts';
+import { deriveOffer, portsProperty, type Copy } from './shape/ports.ts';
 import { slicePortsOf } from './shape/service-shape.ts';
 
 it('calls pods with two addresses at the one that their Service prefers, whichever slice changed last', () => {
@@ -65,7 +65,7 @@ it('offers both default ports, whatever the order of the endpoints', () => {
     { name: 'https', port: 443 },
   ];
   const portsOf = (...endpoints: string[]) =>
-    offerOf({ endpoints, properties: {} }).ports.map(({ name, port }) => ({ name, port }));
+    deriveOffer({ endpoints, properties: {} }).ports.map(({ name, port }) => ({ name, port }));
   expect(portsOf(plain, secure)).toEqual([http, https]);
   expect(portsOf(secure, plain)).toEqual([https, http]);
   // The API server rejects a name with a hyphen at its end.

@@ -5,14 +5,14 @@ import {
 } from '../../../driver-kit/conformance/native-application.ts';
 import type { Instance } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
-import { consumerViewOf, type Surroundings } from './consumer-view.ts';
+import { consumerViewOf, type ConsumerContext } from './consumer-view.ts';
 import { leftOut, type Selection } from './exporting/left-out.ts';
 import { serviceProperty } from './shape/service-property.ts';
 import { manager, owner, serviceShape, sliceShape } from './wire.ts';
 
 const options = { headless: false, reserve: true };
 
-function viewAt(change: Partial<Instance>, at: Partial<Surroundings> = {}, name = 'Orders') {
+function viewAt(change: Partial<Instance>, at: Partial<ConsumerContext> = {}, name = 'Orders') {
   const place = { namespace: 'apps', name: 'orders' };
   const copy = sampleInstance({ endpoints: ['rest://10.0.0.5:8080'], ...change });
   return consumerViewOf(copy, sampleService({ name }), {
@@ -23,7 +23,7 @@ function viewAt(change: Partial<Instance>, at: Partial<Surroundings> = {}, name 
   });
 }
 
-const defectsAt = (change: Partial<Instance>, at?: Partial<Surroundings>) =>
+const defectsAt = (change: Partial<Instance>, at?: Partial<ConsumerContext>) =>
   (viewAt(change, at).defects ?? []).map(({ effect, reason }) => `${effect} ${reason.key}`);
 const at = (...endpoints: string[]) => ({ endpoints });
 const described = (text: string) => ({ properties: { [serviceProperty]: text } });
@@ -60,7 +60,7 @@ const twoPorts = [
 ];
 const oldPod = { endpoints: [], hostName: 'a', properties: { [stampKeys.originInstance]: 'a' } };
 
-it.for<[string, Partial<Instance>, Partial<Surroundings>]>([
+it.for<[string, Partial<Instance>, Partial<ConsumerContext>]>([
   ['unusable reason.view-not-resolved', host, resolvedTo()],
   ['unusable reason.view-other-family', host, resolvedTo('fd00::1')],
   ['unusable reason.view-other-family', at('rest://[fd00::1]:80'), {}],
@@ -80,11 +80,11 @@ it.for<[string, Partial<Instance>, Partial<Surroundings>]>([
     described('web:80:0'),
     { options: { headless: true, reserve: true } },
   ],
-])('finds %s in %j', ([defect, change, surroundings]) => {
-  expect(defectsAt(change, surroundings)).toEqual([defect]);
+])('finds %s in %j', ([defect, change, context]) => {
+  expect(defectsAt(change, context)).toEqual([defect]);
 });
 
-it.for<[Partial<Instance>, Partial<Surroundings>]>([
+it.for<[Partial<Instance>, Partial<ConsumerContext>]>([
   [host, {}],
   [host, resolvedTo('10.0.0.1')],
   [at('rest://[fd00::1]:80'), { families: ['IPv4', 'IPv6'] }],
@@ -100,8 +100,8 @@ it.for<[Partial<Instance>, Partial<Surroundings>]>([
   [{}, { service: native(), version: 'unknown' }],
   [{}, { service: native(), version: 'v1.21.0', options: { headless: false, reserve: false } }],
   [{}, { version: 'v1.21.0' }],
-])('finds no defect in %j at %j', ([change, surroundings]) => {
-  expect(defectsAt(change, surroundings)).toEqual([]);
+])('finds no defect in %j at %j', ([change, context]) => {
+  expect(defectsAt(change, context)).toEqual([]);
 });
 
 it('gives a reason for each Service that is left out, and says whether the settings ask for it', () => {

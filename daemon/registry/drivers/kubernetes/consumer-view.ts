@@ -8,7 +8,13 @@ import { targetOf, viewOf } from '../../codec/consumer-view.ts';
 import { endpointPartsOf, mainEndpointOf } from '../../codec/endpoints.ts';
 import type { KubernetesOptions } from './options.ts';
 import { isOurs } from './ownership.ts';
-import { isCallable, offerOf, portsProperty, type Offer, type OfferedPort } from './shape/ports.ts';
+import {
+  isCallable,
+  deriveOffer,
+  portsProperty,
+  type Offer,
+  type OfferedPort,
+} from './shape/ports.ts';
 import type { ObjectName } from './service-id.ts';
 import { callableFamilies, familyOfAddress, hostOf, slicePortsOf } from './shape/service-shape.ts';
 import { objectKey, type ServiceObject, type SliceObject } from './wire.ts';
@@ -17,7 +23,7 @@ import { objectKey, type ServiceObject, type SliceObject } from './wire.ts';
 const failoverSince = 26;
 
 /** What the driver knows about the place of a copy. Whatever is missing is unknown, or does not exist yet. */
-export interface Surroundings {
+export interface ConsumerContext {
   readonly place: ObjectName;
   readonly options: Pick<KubernetesOptions, 'headless' | 'reserve'>;
   readonly service?: ServiceObject | undefined;
@@ -29,12 +35,12 @@ export interface Surroundings {
   readonly version?: string;
 }
 
-export function consumerViewOf(copy: Instance, key: ServiceKey, at: Surroundings): ConsumerView {
+export function consumerViewOf(copy: Instance, key: ServiceKey, at: ConsumerContext): ConsumerView {
   const { place, service } = at;
   // DNS ignores case.
   const isRenamed = place.name !== key.name.toLowerCase();
   const named = { name: `${place.name}.${place.namespace}`, ...(isRenamed && { isRenamed }) };
-  const offer = offerOf(copy);
+  const offer = deriveOffer(copy);
   const called = mainEndpointOf(copy.endpoints);
   const main = offer.ports.find(({ target }) => target.port === called?.port) ?? offer.ports.at(0);
   const native = service === undefined || isOurs(service) ? undefined : service;
@@ -43,7 +49,7 @@ export function consumerViewOf(copy: Instance, key: ServiceKey, at: Surroundings
   if (unusable !== undefined) {
     return viewOf(copy, { ...named, target: undefined }, { effect: 'unusable', reason: unusable });
   }
-  const changes = changesOf(copy, offer, main, at).map((reason): Defect => ({
+  const changes = findChanges(copy, offer, main, at).map((reason): Defect => ({
     effect: 'changed',
     reason,
   }));
@@ -66,7 +72,7 @@ function targetAt(
   );
 }
 
-function whyNoAddress(copy: Instance, offer: Offer, at: Surroundings): Reason | undefined {
+function whyNoAddress(copy: Instance, offer: Offer, at: ConsumerContext): Reason | undefined {
   const families = callableFamilies(at.service, at.families);
   const host = hostOf(offer, families);
   if (host === undefined) {
@@ -92,7 +98,7 @@ function whyNotCalled(
   copy: Instance,
   main: OfferedPort | undefined,
   native: ServiceObject,
-  { options, version = '' }: Surroundings,
+  { options, version = '' }: ConsumerContext,
 ): Reason | undefined {
   const service = objectKey(native.metadata);
   if (native.spec.clusterIP === 'None') {
@@ -110,11 +116,11 @@ function whyNotCalled(
 }
 
 /** Returns how a call differs from one to the Service at the origin. */
-function changesOf(
+function findChanges(
   copy: Instance,
   { declaration, ports, hosts: [host = ''] }: Offer,
   main: OfferedPort | undefined,
-  { service, options }: Surroundings,
+  { service, options }: ConsumerContext,
 ): readonly Reason[] {
   if (declaration === undefined && copy.properties[portsProperty] === undefined) return [];
   const missing = (declaration?.ports ?? []).filter(({ name, port }) =>

@@ -38,7 +38,7 @@ export async function runHelper(
   const cluster = provideClusterInfo === true ? clusterInfoOf(context) : undefined;
   const info = { apiVersion, kind: 'ExecCredential', spec: { interactive: false, cluster } };
   try {
-    return credentialIn(await outputOf(helper, JSON.stringify(info), signal));
+    return credentialIn(await runForOutput(helper, JSON.stringify(info), signal));
   } catch (error) {
     const reason = redact(errorMessage(error), secretsOf(helper)).slice(0, 500);
     const hint = installHint === undefined ? '' : ` (${installHint.trim()})`;
@@ -68,7 +68,11 @@ function clusterInfoOf({ server, ca, insecure, serverName, origin }: KubeContext
   };
 }
 
-async function outputOf(helper: ExecHelper, info: string, signal: AbortSignal): Promise<string> {
+async function runForOutput(
+  helper: ExecHelper,
+  info: string,
+  signal: AbortSignal,
+): Promise<string> {
   const program = programOf(helper);
   const variables = Object.fromEntries(helper.env.map(({ name, value }) => [name, value]));
   // Node starts a batch file only through the shell.

@@ -4,9 +4,14 @@ import { describe, expect, it } from 'vitest';
 import { stampKeys } from '../../../model/stamp.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { outsideInstances } from './exporting/outside-address.ts';
-import { hostAndPortsOf, offerOf, portsProperty, type Copy } from './shape/ports.ts';
+import { hostAndPortsOf, deriveOffer, portsProperty, type Copy } from './shape/ports.ts';
 import { serviceProperty } from './shape/service-property.ts';
-import { needsReplacing, shapeOf, slicePortsOf, type ShapeContext } from './shape/service-shape.ts';
+import {
+  needsReplacing,
+  chooseShape,
+  slicePortsOf,
+  type ShapeContext,
+} from './shape/service-shape.ts';
 import { ingressShape, manager, nodeShape, owner, serviceShape, sliceShape } from './wire.ts';
 
 interface Port {
@@ -59,7 +64,7 @@ function exported(ports: readonly Port[], { labels, annotations = {}, spec }: Mo
 const named = (...names: string[]): Port[] =>
   names.map((name, index) => ({ name, port: 7001 + 10 * index }));
 const shapeFor = (copies: readonly Copy[], context: Partial<ShapeContext> = {}) =>
-  shapeOf(copies, { headless: false, families: ['IPv4'], ...context });
+  chooseShape(copies, { headless: false, families: ['IPv4'], ...context });
 const ours = (spec: object, labels: object = {}) =>
   serviceShape.parse({ metadata: { name: 'web', labels: { ...labels, [manager]: owner } }, spec });
 const portsIn = (copies: readonly Copy[], context?: Partial<ShapeContext>) =>
@@ -157,7 +162,7 @@ describe('our Service', () => {
     const spec = { clusterIP: 'None' };
     const pods = exported([], { spec, annotations: { address: 'pod' } });
     expect(shapeFor(pods).spec).toMatchObject({ clusterIP: 'None', ports: [] });
-    expect(pods.map(offerOf)).toMatchObject([
+    expect(pods.map(deriveOffer)).toMatchObject([
       { hosts: ['10.1.0.1'], declaration: { hostname: 'web-0' } },
     ]);
     expect(shapeFor(exported(named('http'), { spec })).spec.clusterIP).toBeUndefined();
@@ -234,7 +239,7 @@ describe('our Service', () => {
     const properties = { [serviceProperty]: 'Web:80:0 a:70000:0 b:81:7 c:82:0:no! hostname=A_b' };
     const copy = { endpoints: ['rest://10.0.0.5:8080'], properties };
     expect(portsIn([copy])).toEqual(['http:80']);
-    expect(offerOf(copy).declaration?.hostname).toBeUndefined();
+    expect(deriveOffer(copy).declaration?.hostname).toBeUndefined();
   });
 });
 

@@ -15,7 +15,7 @@ import {
   type SourceStatus,
   type Tools,
 } from '../../assemble.ts';
-import type { BlindSpots, RegistryMemory } from '../../driver.ts';
+import type { UnexportedPlaces, RegistryMemory } from '../../driver.ts';
 import type { PluginEnvironment } from '../../plugin/definition.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { Client } from './client.ts';
@@ -65,7 +65,7 @@ export class KubernetesSource implements Source<Instance> {
     return this.#version;
   }
 
-  get blindSpots(): BlindSpots {
+  get blindSpots(): UnexportedPlaces {
     const { unreachable, unexported } = this.#problems;
     return { unreachable, unexported };
   }

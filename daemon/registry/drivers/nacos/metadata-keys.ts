@@ -98,7 +98,7 @@ export function hasStamp(metadata: StringMap): boolean {
   return contentKeys.from in metadata;
 }
 
-export function originClusterIn(metadata: StringMap): string | undefined {
+export function originSiteIn(metadata: StringMap): string | undefined {
   return unpacked(metadata[contentKeys.from])[stampKeys.originCluster];
 }
 

@@ -7,7 +7,7 @@ import {
   contentKeys,
   lengthOf,
   metadataLimit,
-  originClusterIn,
+  originSiteIn,
   identityKeys,
 } from './metadata-keys.ts';
 import { isInOwnGroup, providersPrefix } from './service-id.ts';
@@ -54,7 +54,7 @@ function impliedContent(location: ServiceLocation, metadata: StringMap): string 
   const { group, name } = location;
   if (!name.startsWith(providersPrefix) || !(identityKeys.name in metadata)) return undefined;
   return JSON.stringify({
-    from: originClusterIn(metadata),
+    from: originSiteIn(metadata),
     properties: {
       [dubboGroupKey]: isInOwnGroup(location) ? undefined : group,
       [dubboServiceKey]: name.slice(providersPrefix.length),

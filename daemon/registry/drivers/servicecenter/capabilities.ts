@@ -67,7 +67,7 @@ export async function findCapabilities(
       cache: config.enableCache !== false,
       batchHeartbeat,
       findWithoutVersion,
-      ...(await leaseSettingsOf(api, is2x)),
+      ...(await fetchLeaseSettings(api, is2x)),
       quota:
         typeof quota.service === 'number' && typeof quota.instance === 'number'
           ? { services: quota.service, instances: quota.instance }
@@ -132,7 +132,7 @@ async function probeFind(
  * Returns what the server does to every lease. 1.x shows its environment to administrators (§8),
  * and 2.x its settings. Only 2.x raises health checks.
  */
-async function leaseSettingsOf(
+async function fetchLeaseSettings(
   api: ServiceCenterApi,
   is2x: boolean,
 ): Promise<Pick<Capabilities, 'healthFloor' | 'floorIsSure' | 'ttlSeconds'>> {

@@ -62,7 +62,7 @@ export type EtcdSettings = Partial<
  * Returns how to connect to the etcd, or `undefined` if none is configured. Throws an error with
  * the key, the value and how to correct it.
  */
-export function etcdAccessOf(settings: EtcdSettings): EtcdAccess | undefined {
+export function resolveEtcdAccess(settings: EtcdSettings): EtcdAccess | undefined {
   const { etcd = [], etcdUser: user, etcdPassword: password } = settings;
   const endpoints = etcd.flatMap((text) => text.split(',')).map((text) => text.trim());
   if (endpoints.length === 0) return undefined;

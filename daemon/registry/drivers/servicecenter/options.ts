@@ -7,7 +7,7 @@ import {
   writeConnections,
 } from '../../default-options.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
-import { etcdAccessOf, etcdOptions } from './etcd-options.ts';
+import { resolveEtcdAccess, etcdOptions } from './etcd-options.ts';
 import { urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
@@ -39,7 +39,7 @@ export function serviceCenterSettings(options: unknown): ServiceCenterSettings {
   const settings = readSettings(servicecenter, options);
   return {
     ...settings,
-    etcdAccess: etcdAccessOf(settings),
+    etcdAccess: resolveEtcdAccess(settings),
     addresses: settings.addresses.map(originOf),
     tenants: checkedTenants(settings.tenants ?? [{ domain: 'default', projects: ['default'] }]),
   };

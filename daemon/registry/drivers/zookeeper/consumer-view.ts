@@ -14,13 +14,13 @@ import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import { dialOf } from '../../codec/endpoints.ts';
 import { defaultKey } from '../../codec/service-ids.ts';
 import type { Level } from './dubbo/levels.ts';
-import { urlOf } from './layouts/dubbo-url.ts';
+import { buildUrl } from './layouts/dubbo-url.ts';
 import { omitsContracts } from './layouts/java-chassis.ts';
 import type { DubboUrl } from './layouts/native.ts';
 import { layoutNames, type LayoutName } from './projection.ts';
 
 /** What the view depends on at this site. */
-export interface Surroundings {
+export interface ConsumerContext {
   /** The layouts in which copies are written. */
   layouts(): readonly LayoutName[];
   /** Whether applications here are known to read this layout. */
@@ -34,7 +34,7 @@ export interface Surroundings {
   disablingRule(url: DubboUrl): string | undefined;
 }
 
-const withoutApplications: Surroundings = {
+const withoutApplications: ConsumerContext = {
   layouts: () => layoutNames,
   isRead: () => false,
   closedFolder: () => undefined,
@@ -56,9 +56,9 @@ const keysOutsideQuery = new Set([
 export function consumerViewOf(
   copy: Instance,
   service: Service,
-  site: Surroundings = withoutApplications,
+  site: ConsumerContext = withoutApplications,
 ): ConsumerView {
-  const url = urlOf(copy, 0);
+  const url = buildUrl(copy, 0);
   if (url !== undefined) return dubboView(copy, url, site);
   // Nobody calls an application of Dubbo by its name. Its providers are services of their own.
   if (isDubboApplication(copy.properties))
@@ -66,7 +66,7 @@ export function consumerViewOf(
   return httpView(copy, service, site);
 }
 
-function dubboView(copy: Instance, url: DubboUrl, site: Surroundings): ConsumerView {
+function dubboView(copy: Instance, url: DubboUrl, site: ConsumerContext): ConsumerView {
   const { interface: api = '', version, group } = url.parameters;
   const name = `${group ? `${group}/` : ''}${api}${version ? `:${version}` : ''}`;
   const layouts = site.layouts();
@@ -95,7 +95,7 @@ function levelReason({ hiddenBy }: Level): Reason | undefined {
     : because('view-dubbo-level-folder', { application });
 }
 
-function httpView(copy: Instance, service: Service, site: Surroundings): ConsumerView {
+function httpView(copy: Instance, service: Service, site: ConsumerContext): ConsumerView {
   const { name } = service;
   const layouts = site.layouts();
   const forSpring = layouts.includes('spring-cloud');

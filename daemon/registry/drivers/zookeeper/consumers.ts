@@ -7,7 +7,7 @@ import { errors, ZooKeeperError } from './client/protocol.ts';
 import type { Context } from './context.ts';
 import { tryRead } from './failures.ts';
 
-export async function consumersOf(
+export async function readConsumers(
   context: Pick<Context, 'client' | 'index' | 'roots' | 'permissionsHelp'>,
   { serviceId }: Service,
   signal: AbortSignal,

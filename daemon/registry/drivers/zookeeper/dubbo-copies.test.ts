@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { fenced } from '../../background-writes.fixture.ts';
-import { consumersOf } from './consumers.ts';
+import { readConsumers } from './consumers.ts';
 import { FakeServer } from './fake-server.fixture.ts';
 import {
   dubboInstance,
@@ -87,7 +87,7 @@ describe('a Dubbo provider', () => {
       }
       await syncer.reconcile();
       const [copied] = syncer.services();
-      expect(await consumersOf(syncer.context, copied!, never)).toEqual([{ name: 'cart' }]);
+      expect(await readConsumers(syncer.context, copied!, never)).toEqual([{ name: 'cart' }]);
     },
   );
 

@@ -8,7 +8,7 @@ import {
   type OptionValues,
 } from '../../plugin/definition.ts';
 import type { Instance } from '../../../model/service.ts';
-import { consumersOf } from './consumers.ts';
+import { readConsumers } from './consumers.ts';
 import { createContext } from './context.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
 import { otherContent } from './other-content.ts';
@@ -17,7 +17,7 @@ import { consumerNameOf } from './service-id.ts';
 import { Session } from './session.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
-import { Survey } from './survey.ts';
+import { ApplicationIndex } from './application-index.ts';
 import { copiesPerCall } from './transactions.ts';
 
 export const driver = defineDriver({
@@ -64,13 +64,13 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         },
       });
       const reconciler = createReconciler(context, { background, clock, logger });
-      const survey = new Survey(context, consumerViewChanged);
+      const applicationIndex = new ApplicationIndex(context, consumerViewChanged);
       const source = new ZooKeeperSource(context, {
         session,
         informer,
         tools,
         reconciler,
-        survey,
+        applicationIndex,
         ownersWaitMs,
         clock,
         logger,
@@ -80,9 +80,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         sink: createSink(context),
         // With a login, each write first waits for the ACL of its folder, and is then sent alone.
         traits: { writesPerCall: settings.credentials === undefined ? copiesPerCall : 1 },
-        consumerView: (copy, service) => survey.consumerView(copy, service),
-        blindSpots: () => ({ unreadable: source.deniedSample(), unexported: survey.unexported }),
-        consumersOf: (service, signal) => consumersOf(context, service, signal),
+        consumerView: (copy, service) => applicationIndex.consumerView(copy, service),
+        blindSpots: () => ({
+          unreadable: source.deniedSample(),
+          unexported: applicationIndex.unexported,
+        }),
+        consumersOf: (service, signal) => readConsumers(context, service, signal),
         otherContent: (signal) => otherContent(settings, tools, signal),
         close: () => session.close(),
       };

@@ -112,7 +112,7 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
   }
   return {
     ...settings,
-    servers: serversOf(addresses),
+    servers: combineServers(addresses),
     secure: schemes.has(true)
       ? () => {
           const { insecure, serverName, ...texts } = renewed(tls);
@@ -120,13 +120,13 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
           return { ...texts, ...trustOptions({ ca: texts.ca, serverName, insecure }) };
         }
       : undefined,
-    roots: rootsOf(settings),
+    roots: resolveRoots(settings),
     layouts: layouts.map(layoutOf),
   };
 }
 
 /** Combines the addresses into one ensemble. Any of them can name its folder. */
-function serversOf(addresses: readonly string[]): string {
+function combineServers(addresses: readonly string[]): string {
   const ensembles = addresses.map((address) => {
     if (/^\w+:\/\/[^/]*@/.test(address)) {
       throw new InvalidSettingError(
@@ -150,7 +150,7 @@ function serversOf(addresses: readonly string[]): string {
   );
 }
 
-function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
+function resolveRoots(settings: SettingsOf<typeof zookeeper>): Roots {
   const names = ['ownRoot', 'dubboRoot', 'servicesRoot', 'chassisRoot'] as const;
   for (const name of names) {
     const root = settings[name];

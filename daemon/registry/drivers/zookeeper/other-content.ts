@@ -55,7 +55,7 @@ export async function otherFolders(
   for (const path of folders) {
     if (known.includes(path)) continue;
     if (path === '/' || known.some((root) => root.startsWith(`${path}/`))) {
-      const inside = await childrenOf(client, path);
+      const inside = await readChildren(client, path);
       if (inside === undefined) found.push({ kind: 'unreadable', name: path });
       else folders.push(...inside);
     } else if (configFolders.some((each) => path === each || path === chroot + each)) {
@@ -98,7 +98,7 @@ async function hasAny(
     if (node.stat.children === 0) return false;
     if (node.stat.children > room) return undefined;
     room -= node.stat.children;
-    const inside = await childrenOf(client, path);
+    const inside = await readChildren(client, path);
     if (inside === undefined) return undefined;
     pending.push(...inside);
     return false;
@@ -113,7 +113,7 @@ async function hasAny(
   return isComplete ? false : undefined;
 }
 
-async function childrenOf(client: Reader, path: string): Promise<readonly string[] | undefined> {
+async function readChildren(client: Reader, path: string): Promise<readonly string[] | undefined> {
   const names = await listed(client.children(path));
   return names?.map((name) => `${path === '/' ? '' : path}/${name}`);
 }

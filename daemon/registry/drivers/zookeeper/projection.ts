@@ -7,7 +7,7 @@ import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import type { Content, Payload, Roots } from './content.ts';
 import type { Levels } from './dubbo/levels.ts';
 import { writeDubboApplication } from './layouts/dubbo-application.ts';
-import { providersFolder, urlOf, urlText } from './layouts/dubbo-url.ts';
+import { providersFolder, buildUrl, urlText } from './layouts/dubbo-url.ts';
 import { chassisFolder, writeChassis } from './layouts/java-chassis.ts';
 import type { DubboUrl } from './layouts/native.ts';
 import { writeSpring } from './layouts/spring-cloud.ts';
@@ -114,7 +114,7 @@ export function createProjector({
 
   const nodesAt = (copy: Instance, service: Service, atMs: number): readonly Projected[] => {
     const id = copyName(copy.instanceId);
-    const url = urlOf(copy, atMs);
+    const url = buildUrl(copy, atMs);
     const used = layouts();
     if (url !== undefined) return used.includes('dubbo') ? dubboNodes(url, id) : [];
     const projected: Projected[] = [];
@@ -146,7 +146,7 @@ export function createProjector({
 
   /** Stands for everything else that the nodes depend on. */
   const fingerprint = (copy: Instance, service: Service): string => {
-    const url = urlOf(copy, nowMs());
+    const url = buildUrl(copy, nowMs());
     if (url !== undefined)
       return `dubbo ${layouts().includes('dubbo')} ${JSON.stringify(levels.of(url).places)}`;
     return `${layouts().join()} ${isOpen(service.name)}`;
@@ -170,7 +170,7 @@ export function createProjector({
     },
     nodesSince(copy, service) {
       const now = nodesAt(copy, service, nowMs());
-      if (urlOf(copy, 0) === undefined) return now;
+      if (buildUrl(copy, 0) === undefined) return now;
       const nodes = [...nodesAt(copy, service, 0), ...now];
       return [...new Map(nodes.map((node) => [node.path, node])).values()];
     },

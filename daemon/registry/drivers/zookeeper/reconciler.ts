@@ -14,7 +14,7 @@ import type { Context } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
 import { encodeService, servicePath } from './services.ts';
-import { callsOf } from './transactions.ts';
+import { splitIntoCalls } from './transactions.ts';
 
 /**
  * One of our nodes without a record may belong to a copy that is just being written or rewritten, so
@@ -139,14 +139,16 @@ export function createReconciler(
     }
     // Remove what could mislead consumers before writing anything.
     let count = 0;
-    for (const writes of callsOf(surplus, (each) => [each])) count += await attempt(writes, signal);
+    for (const writes of splitIntoCalls(surplus, (each) => [each]))
+      count += await attempt(writes, signal);
     const missing = [...wanted.values()].flatMap((each) =>
       each.shared === true ? [] : writeOf(tree, each),
     );
     missing.push(...serviceRecords.values());
     signal.throwIfAborted();
     await writeShared(context, [...wanted.values()]);
-    for (const writes of callsOf(missing, (each) => [each])) count += await attempt(writes, signal);
+    for (const writes of splitIntoCalls(missing, (each) => [each]))
+      count += await attempt(writes, signal);
     if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');
   };
 

@@ -15,7 +15,7 @@ import type { LayoutName } from './projection.ts';
 import { createReconciler } from './reconciler.ts';
 import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
-import { Survey } from './survey.ts';
+import { ApplicationIndex } from './application-index.ts';
 
 export const never = new AbortController().signal;
 const usualRoots = {
@@ -59,13 +59,13 @@ export function syncerAt(
     environment,
     settings,
     ({ informer, tools, consumerViewChanged }) => {
-      const survey = new Survey(context, consumerViewChanged);
-      const parts = { session, informer, tools, reconciler, survey };
+      const applicationIndex = new ApplicationIndex(context, consumerViewChanged);
+      const parts = { session, informer, tools, reconciler, applicationIndex };
       return {
         source: new ZooKeeperSource(context, { ...environment, ...settings, ...parts }),
         sink: createSink(context),
-        consumerView: (copy, service) => survey.consumerView(copy, service),
-        blindSpots: () => ({ unexported: survey.unexported }),
+        consumerView: (copy, service) => applicationIndex.consumerView(copy, service),
+        blindSpots: () => ({ unexported: applicationIndex.unexported }),
       };
     },
   );

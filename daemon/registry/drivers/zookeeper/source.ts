@@ -26,7 +26,7 @@ import { readErrorOf } from './failures.ts';
 import type { Reconciler } from './reconciler.ts';
 import { consumerNameOf } from './service-id.ts';
 import type { SessionState } from './session.ts';
-import type { Survey } from './survey.ts';
+import type { ApplicationIndex } from './application-index.ts';
 
 /** Watches report changes at once, so a poll only checks that the server answers. */
 const idleIntervalMs = 1_000;
@@ -40,7 +40,7 @@ export interface SourceOptions {
   readonly informer: InformerContext<Instance>;
   readonly tools: Tools;
   readonly reconciler: Reconciler;
-  readonly survey: Survey;
+  readonly applicationIndex: ApplicationIndex;
   readonly ownersWaitMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -95,13 +95,13 @@ export class ZooKeeperSource implements Source<Instance> {
   }
 
   async afterRead(read: Read): Promise<void> {
-    const { session, informer, reconciler, survey } = this.#options;
+    const { session, informer, reconciler, applicationIndex } = this.#options;
     const { index } = this.#context;
     try {
       if (reconciler.isNeeded && read.isDue(reconciliation)) {
         await read.run(reconciliation, () => reconciler.reconcile());
       }
-      if (this.#context.tree.isSynced) await survey.update(read);
+      if (this.#context.tree.isSynced) await applicationIndex.update(read);
       if (index.undated.size === 0) return;
       const isDone = await readSomeCreationIds(this.#context);
       if (isDone) informer.hint();
@@ -136,7 +136,7 @@ export class ZooKeeperSource implements Source<Instance> {
     if (!this.#hasRead) return { version, findings: {} };
     return {
       version,
-      warnings: this.#options.survey.warnings(),
+      warnings: this.#options.applicationIndex.warnings(),
       findings: {
         watching: tree.watching,
         'copies-for': projector.layouts().join(', '),

@@ -36,7 +36,8 @@ export function combineCalls(send: Send): Send {
     }
   };
   const flush = (): void => {
-    for (const batch of callsOf(waiting.splice(0), ({ writes }) => writes)) void commit(batch);
+    for (const batch of splitIntoCalls(waiting.splice(0), ({ writes }) => writes))
+      void commit(batch);
   };
 
   return (writes) =>
@@ -47,7 +48,7 @@ export function combineCalls(send: Send): Send {
 }
 
 /** Splits the items into calls that a server accepts. The writes of one item stay together. */
-export function* callsOf<T>(
+export function* splitIntoCalls<T>(
   items: readonly T[],
   writesOf: (item: T) => readonly Write[],
 ): Generator<readonly T[]> {

@@ -44,7 +44,7 @@ export class LegacyEndpoints {
     if (!this.#isWanted) return done;
     const client = this.#client;
     const place = { namespace, name };
-    const subsets = subsetsOf(copies);
+    const subsets = buildSubsets(copies);
     // Kubernetes deletes the `Endpoints` of a Service with it, so a new Service needs new ones.
     const content = JSON.stringify([uid, subsets]);
     if (this.#written.get(objectKey(place)) === content) return done;
@@ -87,7 +87,7 @@ export class LegacyEndpoints {
 }
 
 /** Returns the subsets of an `Endpoints` object. Addresses with the same ports share a subset. */
-function subsetsOf(copies: readonly SliceObject[]): readonly object[] {
+function buildSubsets(copies: readonly SliceObject[]): readonly object[] {
   const byPorts = new Map<string, { readonly ip: string }[]>();
   for (const { endpoints, ports } of copies) {
     const [endpoint] = endpoints;

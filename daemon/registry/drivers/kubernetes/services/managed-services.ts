@@ -15,7 +15,7 @@ import type { Copy } from '../shape/ports.ts';
 import { syncSecondFamily } from '../shape/second-family.ts';
 import { familyIn, familyOf, identityOf, type Identity, type ObjectName } from '../service-id.ts';
 import { createServiceImports, type ServiceImports } from './service-import.ts';
-import { needsReplacing, shapeOf, type Shape } from '../shape/service-shape.ts';
+import { needsReplacing, chooseShape, type Shape } from '../shape/service-shape.ts';
 import { ServiceSchedule } from './service-schedule.ts';
 import { ServiceWrites, type ServiceWritesOptions } from './service-writes.ts';
 import { isStandby, Takeovers } from './takeover.ts';
@@ -267,7 +267,7 @@ export class ManagedServices {
   ): Promise<Shape> {
     const { settings, families } = this.#options;
     const { headless } = settings.options;
-    return shapeOf(copies, { headless, families: await families.find(namespace), current });
+    return chooseShape(copies, { headless, families: await families.find(namespace), current });
   }
 
   /** Deletes a Service without copies, unless they would get another name when they return. */

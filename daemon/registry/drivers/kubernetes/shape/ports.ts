@@ -74,7 +74,7 @@ export function hostAndPortsOf(endpoints: readonly string[]): {
   return { host, ports };
 }
 
-export function offerOf({ endpoints, properties }: Copy): Offer {
+export function deriveOffer({ endpoints, properties }: Copy): Offer {
   const { host, ports } = hostAndPortsOf(endpoints);
   const text = properties[serviceProperty];
   const declaration = text === undefined ? undefined : readDeclaration(text);

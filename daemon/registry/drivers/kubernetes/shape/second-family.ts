@@ -8,7 +8,7 @@ import { kubernetesFailure } from '../api.ts';
 import { decodeSlice } from '../codec.ts';
 import { isOurs } from '../ownership.ts';
 import type { ClusterFamilies } from './cluster-families.ts';
-import { isCallable, offerOf } from './ports.ts';
+import { isCallable, deriveOffer } from './ports.ts';
 import type { ObjectName } from '../service-id.ts';
 import { familyOfAddress } from './service-shape.ts';
 import { deleteSlice, putSlice, type SliceWriterOptions } from '../slice-writer.ts';
@@ -32,7 +32,7 @@ export async function syncSecondFamily(
   const hasBoth = known === undefined ? left.size > 0 : known.length > 1;
   const isNeeded = hasBoth && group?.service !== undefined && isOurs(group.service);
   const action = `writing the second address family of ${objectKey(place)}`;
-  for (const body of isNeeded ? slices.flatMap((first) => secondSliceOf(first) ?? []) : []) {
+  for (const body of isNeeded ? slices.flatMap((first) => buildSecondSlice(first) ?? []) : []) {
     const existing = left.get(body.metadata.name);
     left.delete(body.metadata.name);
     const content = [body.endpoints, body.ports];
@@ -49,10 +49,10 @@ export async function syncSecondFamily(
   return done;
 }
 
-function secondSliceOf(first: SliceObject) {
+function buildSecondSlice(first: SliceObject) {
   const copy = decodeSlice(first)?.instance;
   const [endpoint] = first.endpoints;
-  const address = copy && offerOf(copy).hosts[1];
+  const address = copy && deriveOffer(copy).hosts[1];
   if (endpoint === undefined || address === undefined || !isCallable(address)) return undefined;
   const addressType = familyOfAddress(address) ?? '';
   if (addressType === first.addressType) return undefined;

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { stampKeys } from '../../../../model/stamp.ts';
 import { isOurs } from '../ownership.ts';
 import {
-  offerOf,
+  deriveOffer,
   portBesideNatives,
   type Copy,
   type NamedPort,
@@ -49,8 +49,8 @@ const placeholderPort = { name: 'http', port: 80, protocol: 'TCP', appProtocol: 
  */
 const clusterIpLabel = `${prefix}cluster-ip-for`;
 
-export function shapeOf(copies: readonly Copy[], context: ShapeContext): Shape {
-  const offers = copies.map(offerOf);
+export function chooseShape(copies: readonly Copy[], context: ShapeContext): Shape {
+  const offers = copies.map(deriveOffer);
   const allDeclare = (flag: 'isHeadless' | 'isSticky'): boolean =>
     offers.length > 0 && offers.every(({ declaration }) => declaration?.[flag] === true);
   const { current } = context;
@@ -62,7 +62,7 @@ export function shapeOf(copies: readonly Copy[], context: ShapeContext): Shape {
       : isHeadlessThere &&
         origin !== undefined &&
         current.metadata.labels[clusterIpLabel] === origin;
-  const needed = portsOf(offers, current?.spec.ports ?? []);
+  const needed = choosePorts(offers, current?.spec.ports ?? []);
   const ports = needed.length === 0 && !isHeadless ? [placeholderPort] : needed;
   const ipFamilies = isHeadless ? undefined : familiesFor(offers, context);
   const [main] = needed;
@@ -117,7 +117,7 @@ export function sliceTargetOf(
   readonly hostname: string | undefined;
   readonly ports: readonly NamedPort[];
 } {
-  const offer = offerOf(copy);
+  const offer = deriveOffer(copy);
   return {
     host: hostOf(offer, callableFamilies(service, ofCluster)),
     // Beside natives, the name belongs to a pod of this cluster.
@@ -128,7 +128,7 @@ export function sliceTargetOf(
 
 /** Returns the ports of a copy's slice: the names of its Service, with the numbers that the instance listens on. */
 export function slicePortsOf(service: ServiceObject, copy: Copy): readonly NamedPort[] {
-  const offer = offerOf(copy);
+  const offer = deriveOffer(copy);
   const { ports } = service.spec;
   const isManaged = isOurs(service);
   const served = ports.map((wanted) =>
@@ -194,7 +194,7 @@ function portFor(wanted: NamedPort, offer: Offer): OfferedPort | undefined {
 }
 
 /** Returns the ports that these copies need, whatever their order. */
-function portsOf(offers: readonly Offer[], current: readonly ServicePort[]): OfferedPort[] {
+function choosePorts(offers: readonly Offer[], current: readonly ServicePort[]): OfferedPort[] {
   const distinct = new Map<string, OfferedPort>();
   for (const { ports } of offers) {
     for (const [index, each] of ports.entries()) {

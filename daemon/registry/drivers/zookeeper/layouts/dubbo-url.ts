@@ -1,6 +1,6 @@
 // Dubbo's providers at interface level: `/dubbo/<interface>/providers/<URL>`. The name of the node
 // contains everything. The parameters of the URL become properties, with the names that Dubbo
-// itself uses in the metadata of other registries. So a provider is the same after a detour through
+// itself uses in the metadata of other registries. So a provider is the same after passing through
 // another kind of registry.
 
 import type { Instance, StringMap } from '../../../../model/service.ts';
@@ -136,7 +136,7 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
  * time. A start time after it, from the clock of another site, is omitted, because consumers of 2.7
  * would hardly call such a provider.
  */
-export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
+export function buildUrl(copy: Instance, nowMs: number): DubboUrl | undefined {
   const interfaceName = interfaceIn(copy.properties);
   if (interfaceName === undefined) return undefined;
   const properties = withoutStamp(copy.properties);

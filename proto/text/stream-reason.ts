@@ -1,4 +1,4 @@
-// Translates the reasons that syncers give each other, such as why a link has ended. They travel in English, because
+// Translates the reasons that syncers give each other, such as why a stream has ended. They travel in English, because
 // earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly.
 
 import en from '../locales/en.json' with { type: 'json' };
@@ -21,12 +21,12 @@ const known = sources.map(({ key, source }) => ({
   pattern: new RegExp(whole(source.replaceAll(placeholder, `(?<$1>${value})`))),
 }));
 
-export function hasLinkReason(text: string): boolean {
+export function hasStreamReason(text: string): boolean {
   return any.test(text);
 }
 
 /** Returns the text with such reasons in the translator's language. */
-export function plainLinkReason(text: string, translate: Translate): string {
+export function plainStreamReason(text: string, translate: Translate): string {
   return known.reduce((result, { key, pattern }) => {
     const found = pattern.exec(result);
     return found === null

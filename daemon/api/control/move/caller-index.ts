@@ -6,7 +6,7 @@ import { askCallers } from '../callers.ts';
 import type { FactSources } from './fact-sources.ts';
 import { reused } from './reused.ts';
 
-interface Survey {
+interface IndexedCallers {
   /** As `MoveSide.callers`. */
   readonly coverage: 'told' | 'partly' | 'failed';
   /** By the id of the service. */
@@ -21,16 +21,16 @@ export function tellsCallers(kind: string): boolean {
   return ['nacos', 'servicecenter', 'zookeeper'].includes(kind);
 }
 
-export class CallerSurvey {
+export class CallerIndex {
   readonly #sources: FactSources;
-  readonly read: () => Promise<Survey>;
+  readonly read: () => Promise<IndexedCallers>;
 
   constructor(sources: FactSources) {
     this.#sources = sources;
     this.read = reused(sources.clock, () => this.#ask());
   }
 
-  async #ask(): Promise<Survey> {
+  async #ask(): Promise<IndexedCallers> {
     const { condition, registry } = this.#sources.engine.status();
     if (condition.state !== 'answering') return { coverage: 'failed', consumers: new Map() };
     const services = this.#usedServices();

@@ -1,10 +1,10 @@
-// `syncer sites`: the clusters of the pool, with their replicas and their state.
+// `syncer sites`: the sites of the pool, with their replicas and their state.
 
 import type { TopologyCluster } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { CommandSpec } from '../command.ts';
 import { markOf } from '../style.ts';
 
-export const clustersCommand: CommandSpec = {
+export const sitesCommand: CommandSpec = {
   name: 'sites',
   alias: 'clusters',
   about: 'cli.about.sites',

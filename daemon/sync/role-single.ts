@@ -7,7 +7,7 @@ import type { LastRun, Role, RoleDependencies } from './role.ts';
 
 const epochKey = 'writer-epoch';
 
-export class StandaloneRole implements Role {
+export class SingleSyncerRole implements Role {
   readonly name = 'leader';
   readonly #deps: RoleDependencies;
   #epoch = 0;

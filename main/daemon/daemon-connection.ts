@@ -22,7 +22,7 @@ const silentMs = 25_000;
 /** Between attempts to reach a daemon. Longer: the tray shows its return later. */
 const retryMs = 500;
 
-export interface DaemonLink {
+export interface DaemonConnection {
   readonly handlers: DaemonHandlers;
   readonly control: ControlLink;
   /** As last heard; `undefined` while the daemon does not answer. */
@@ -43,7 +43,7 @@ export interface LinkSettings {
   readonly silent: () => void;
 }
 
-export function createDaemonLink(settings: LinkSettings): DaemonLink {
+export function createDaemonConnection(settings: LinkSettings): DaemonConnection {
   const { version } = settings;
   let address = settings.own;
   let state: State | undefined;

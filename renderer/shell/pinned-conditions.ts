@@ -15,7 +15,7 @@ const codes: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns these conditions. */
-export function standingOf(conditions: readonly Condition[]): readonly Condition[] {
+export function pinnedConditions(conditions: readonly Condition[]): readonly Condition[] {
   return conditions.filter(({ code }) => codes.has(code));
 }
 

@@ -41,7 +41,7 @@ const healthy: ClusterView = {
   etcd: { state: 'answering', detail: '', version: '3.4.23', members: 3, bytes: 20_480 },
   encryption: { encrypted: true, reason: 'none', nodes: [] },
   mapping: { state: 'following', detail: '', revision: 12, waiting: 0, unreadable: [] },
-  trouble: undefined,
+  problem: undefined,
   spare: { type: 'yes' },
   leaderlessMs: undefined,
 };
@@ -109,7 +109,7 @@ describe('syncer replicas', () => {
       etcd: { state: 'forming', detail: 'waits for two', version: '', members: 0, bytes: 0 },
       encryption: { encrypted: undefined, reason: 'none', nodes: [] },
       mapping: { state: 'apart', detail: '', revision: 0, waiting: 0, unreadable: [] },
-      trouble: undefined,
+      problem: undefined,
       spare: { type: 'already' },
       leaderlessMs: undefined,
     };
@@ -125,7 +125,7 @@ describe('syncer replicas', () => {
     view = {
       ...healthy,
       leader: undefined,
-      trouble: { code: 'no-leader', reason },
+      problem: { code: 'no-leader', reason },
       leaderlessMs: 60_000,
     };
     const words = 'No replica of beijing leads: etcd has no quorum: 1 of 3 members answers.';
@@ -149,7 +149,7 @@ describe('syncer replicas', () => {
         row({ node: 'syncer012', self: true }),
         row({ node: 'x', status: 'left' }),
       ],
-      trouble: { code: 'waits-for-single', single: 'syncer011' },
+      problem: { code: 'waits-for-single', single: 'syncer011' },
     };
     const { out } = await run('cluster');
     expect(out).toMatch(/^syncer011 .* alive +single /m);

@@ -5,10 +5,10 @@ import type { ConsumerView, UnexportedService } from '../../../model/consumer-vi
 import { because, type Reason } from '../../../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';
 import type { Read, Step } from '../../assemble.ts';
-import { consumerViewOf, type Surroundings } from './consumer-view.ts';
+import { consumerViewOf, type ConsumerContext } from './consumer-view.ts';
 import type { Context } from './context.ts';
 import { findOtherGroups, isRootUsed } from './dubbo/other-group.ts';
-import { urlOf } from './layouts/dubbo-url.ts';
+import { buildUrl } from './layouts/dubbo-url.ts';
 import { serviceIdOf } from './service-id.ts';
 import { join } from './tree.ts';
 
@@ -28,12 +28,12 @@ interface Asked {
   answeredAt: number;
 }
 
-export class Survey {
+export class ApplicationIndex {
   readonly #context: Context;
   readonly #viewChanged: (key: ServiceKey) => void;
-  readonly #site: Surroundings;
+  readonly #site: ConsumerContext;
   readonly #asked = new Map<string, Asked>();
-  #surveyedAt = -1;
+  #indexedAt = -1;
   #otherGroups: readonly string[] = [];
   #stayingRules: readonly string[] = [];
   unexported: readonly UnexportedService[] = [];
@@ -60,7 +60,7 @@ export class Survey {
       const fingerprint = this.#fingerprint(copy, service);
       this.#asked.set(serviceId, { copy, service, fingerprint, answeredAt });
     } else if (asked.answeredAt !== answeredAt) {
-      // The change may be undone before the next survey, while the engine keeps this answer.
+      // The change may be undone before the next rebuild, while the engine keeps this answer.
       asked.answeredAt = answeredAt;
       if (asked.fingerprint !== this.#fingerprint(asked.copy, asked.service)) {
         asked.fingerprint = undefined;
@@ -91,19 +91,19 @@ export class Survey {
       const found = await read.run(otherFolders, async () =>
         matters ? findOtherGroups(context) : [],
       );
-      if (found.join() !== this.#otherGroups.join()) this.#surveyedAt = -1;
+      if (found.join() !== this.#otherGroups.join()) this.#indexedAt = -1;
       this.#otherGroups = found;
     }
-    if (this.#surveyedAt === context.index.nativeChanges || !read.isDue(afterChanges)) return;
+    if (this.#indexedAt === context.index.nativeChanges || !read.isDue(afterChanges)) return;
     await read.run(afterChanges, () => {
-      this.#survey();
+      this.#rebuild();
       return Promise.resolve();
     });
   }
 
-  #survey(): void {
+  #rebuild(): void {
     const { index, levels } = this.#context;
-    this.#surveyedAt = index.nativeChanges;
+    this.#indexedAt = index.nativeChanges;
     if (this.#otherGroups.length > 0 && isRootUsed(this.#context)) this.#otherGroups = [];
     this.unexported = levels.unexported();
     this.#stayingRules = index.rules.staying();
@@ -118,7 +118,7 @@ export class Survey {
 
   #fingerprint(copy: Instance, { name }: Service): string {
     const { projector, levels, index } = this.#context;
-    const url = urlOf(copy, 0);
+    const url = buildUrl(copy, 0);
     const parts =
       url === undefined
         ? [projector.isOpen(name), projector.isRead('java-chassis')]

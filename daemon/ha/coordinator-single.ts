@@ -5,11 +5,11 @@ import { openHeldList } from '../store/held-list.ts';
 import { localOverrides } from '../store/overrides.ts';
 import type { Store } from '../store/ports.ts';
 import { openLocalValues } from '../store/leader-values.ts';
-import { StandaloneRole } from '../sync/role-standalone.ts';
+import { SingleSyncerRole } from '../sync/role-single.ts';
 import type { Coordinator } from './coordinator.ts';
 import { serveOverrides } from './single-syncer-overrides.ts';
 
-export function createStandalone(store: Store): Coordinator {
+export function createSingleCoordinator(store: Store): Coordinator {
   forgetEtcd(store);
   const overrides = localOverrides(store);
   return {
@@ -19,7 +19,7 @@ export function createStandalone(store: Store): Coordinator {
     openHeldList: () => openHeldList(store),
     openHistory: () => openLocalValues('site-history', store),
     openCallPorts: () => openLocalValues('call-ports', store),
-    createRole: (deps) => new StandaloneRole(deps),
+    createRole: (deps) => new SingleSyncerRole(deps),
     tags: { clusterPort: 0, etcdTls: false },
     preferredHost: undefined,
     alwaysRejoins: false,

@@ -4,7 +4,7 @@ import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Tone } from '../components/tone.ts';
 
 /** `kind` is a branch of `ui.topology.own`. */
-export function ownStanding(
+export function ownStatus(
   { registry, identity }: State,
   isOutdated: boolean,
 ): { readonly kind: string; readonly tone: Tone } {

@@ -15,7 +15,7 @@
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import HealthWatch from '../settings/HealthWatch.svelte';
   import RulesDue from './RulesDue.svelte';
-  import { standingOf } from './standing.ts';
+  import { pinnedConditions } from './pinned-conditions.ts';
 
   /** The page lists the conditions itself. */
   const { isListed }: { isListed: boolean } = $props();
@@ -23,9 +23,9 @@
   const { daemon } = getHost();
   /** More are folded away: forty paused sites must leave room for the page. */
   const atOnce = 3;
-  const standing = $derived(
+  const pinned = $derived(
     daemonState.connection.state === 'connected'
-      ? standingOf(daemonState.state?.summary?.conditions ?? [])
+      ? pinnedConditions(daemonState.state?.summary?.conditions ?? [])
       : [],
   );
 
@@ -70,23 +70,23 @@
   {/each}
 {/snippet}
 
-{#if changeWatch.before !== undefined && !standing.some(({ code }) => code === 'config-restart')}
+{#if changeWatch.before !== undefined && !pinned.some(({ code }) => code === 'config-restart')}
   {#key changeWatch.made}<HealthWatch before={changeWatch.before} />{/key}
 {/if}
-{#if standing.length > 0 && !isListed}
-  <section class="standing" aria-label={t('ui.standing.label')}>
-    {@render list(standing.slice(0, atOnce))}
-    {#if standing.length > atOnce}
+{#if pinned.length > 0 && !isListed}
+  <section class="pinned" aria-label={t('ui.pinned.label')}>
+    {@render list(pinned.slice(0, atOnce))}
+    {#if pinned.length > atOnce}
       <details>
-        <summary>{t('ui.standing.more', { count: standing.length - atOnce })}</summary>
-        <div class="standing">{@render list(standing.slice(atOnce))}</div>
+        <summary>{t('ui.pinned.more', { count: pinned.length - atOnce })}</summary>
+        <div class="pinned">{@render list(pinned.slice(atOnce))}</div>
       </details>
     {/if}
   </section>
 {/if}
 
 <style>
-  .standing {
+  .pinned {
     display: flex;
     flex-direction: column;
     gap: var(--space-1);

@@ -72,7 +72,7 @@ const forgetCommand: CommandSpec = {
   run: (session, [node = '']) => remove(session, node, false),
 };
 
-export const clusterCommand: CommandSpec = {
+export const replicasCommand: CommandSpec = {
   name: 'replicas',
   alias: 'cluster',
   about: 'cli.about.replicas',
