@@ -1,4 +1,6 @@
 // A log file of limited size: when it is full it becomes `.1`, and the oldest file is deleted.
+// It is written synchronously: there are few lines, and the last one before a crash matters most. If the disk fails,
+// lines are dropped and counted, so logging never stops the daemon.
 
 import { appendFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';

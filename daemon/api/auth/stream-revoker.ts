@@ -1,4 +1,4 @@
-// Closes open streams as soon as their permission ends: a token was withdrawn or has expired, or somebody signed out.
+// Closes open streams as soon as their permission ends: a token was revoked or has expired, or somebody signed out.
 
 import type { Clock } from '../../support/clock.ts';
 
@@ -22,7 +22,7 @@ export class StreamRevoker {
     return { signal: controller.signal, end: () => void this.#open.delete(controller) };
   }
 
-  /** Call it when a permission was withdrawn. */
+  /** Call it when a permission was revoked. */
   readonly check = (): void => {
     for (const [controller, isLive] of this.#open) {
       if (isLive()) continue;

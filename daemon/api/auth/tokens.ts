@@ -1,5 +1,5 @@
 // Tokens identify scripts and people on other machines. A secret has 256 random bits, and only its hash is stored, so
-// the file lets nobody in.
+// the file lets nobody in. With that many bits, a fast hash is enough.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { Emitter } from '../../../proto/system/emitter.ts';

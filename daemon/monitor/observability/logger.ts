@@ -1,5 +1,7 @@
 // The log. Each line of pino is redacted, then written for people or machines, kept in the ring and, if configured,
 // in a file.
+// pino's transports are not used, because they run in worker threads: secrets must be removed before a line leaves this
+// thread, and the ring needs the lines here.
 
 import { pino } from 'pino';
 import { prettyFactory } from 'pino-pretty';

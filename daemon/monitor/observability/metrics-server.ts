@@ -1,4 +1,6 @@
 // `/metrics`, `/healthz` and `/readyz` over HTTP.
+// `/healthz` means that the process answers, `/readyz` that it is useful. A restart does not help against an
+// unreachable registry, so that fails only `/readyz`.
 
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';

@@ -1,4 +1,5 @@
 // Which proxies lead to a server: that of the variables, or else those of the desktop's system.
+// The system's proxies come last, because a company's proxy often cannot reach its own network.
 
 import { once } from 'node:events';
 import { readProxy, type HttpProxy } from '../../../proto/proxy/url.ts';

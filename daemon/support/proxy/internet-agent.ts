@@ -1,4 +1,7 @@
 // HTTP to servers that may be behind a proxy: webhooks, sign-in, Kubernetes, and the downloads of `syncer import`.
+// The route is chosen while connecting, so no request is sent twice. That is why `http://` asks for a tunnel first: a
+// refused tunnel is the proxy's answer, but a 403 for a plain request may be the server's.
+// Webhooks and sign-in prefer a variable's proxy, because a receiver may accept only the proxy's address.
 
 import type { Socket } from 'node:net';
 import { unescape } from 'node:querystring';
