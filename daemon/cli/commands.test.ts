@@ -3,10 +3,22 @@ import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { systemClock } from '../support/clock.ts';
-import { commands } from './commands.ts';
+import type { CommandSpec } from './command.ts';
+import { commands, loadCommands } from './commands.ts';
 import { runProgram } from './program.ts';
 
+/** Returns the names of this command and its subcommands that have `--yes` but no `--dry-run`. */
+function withoutPreview({ name, options = [], subcommands = [] }: CommandSpec): string[] {
+  const flags = new Set(options.map((option) => option.flags));
+  const own = flags.has('--yes') && !flags.has('--dry-run') ? [name] : [];
+  return [...own, ...subcommands.flatMap(withoutPreview)];
+}
+
 describe('the list of commands', () => {
+  it('has --dry-run wherever a command asks for confirmation', async () => {
+    expect((await loadCommands()).flatMap(withoutPreview)).toEqual([]);
+  });
+
   it('says of each command what the command itself says', async () => {
     for (const { load, heading: _heading, ...listed } of commands) {
       const spec = await load();

@@ -124,6 +124,26 @@ it.each([
   expect(backend.orders).toEqual(orders);
 });
 
+it('previews an expulsion, with the refusals of the real one', async () => {
+  const preview = (...words: string[]) => run(['expel', ...words, '--dry-run', '--yes']);
+  const json = async (site: string) => Object.values(await preview(site, '--json')).join();
+  expect(await json('shanghai')).toContain('pool.not-closed');
+  const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['beijing', 'shanghai'] };
+  const closed = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool);
+  onTestFinished(() => closed.mockRestore());
+  expect(await json('beijing')).toContain('pool.expel-itself');
+  expect((await preview('nowhere')).code).toBe(exitCodes.notFound);
+  expect(JSON.parse((await preview('shanghai', '--json')).out)).toEqual({
+    site: 'shanghai',
+    dryRun: true,
+    losses: [],
+  });
+  expect((await preview('shanghai', '--remove-copies')).out).toMatch(
+    /payments 1\.0\.0 +shanghai +3.*would be expelled/s,
+  );
+  expect(backend.orders).toEqual([]);
+});
+
 it('counts from the daemon’s clock if it is on another machine', async () => {
   const client = await connectControl(controlAddress(directory), { version: '0.0.0' });
   vi.stubGlobal('fetch', async (url: string, { body, signal }: RequestInit) => {

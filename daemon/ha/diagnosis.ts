@@ -1,4 +1,4 @@
-// Finds out why a cluster has no leader, or one that may not write, from what this replica knows.
+// Finds out why a site has no leader, or one that may not write, from what this replica knows.
 // The result is shown in the status and on the page.
 
 /** Why etcd does not answer. */

@@ -27,7 +27,7 @@ tests:
       - { eval_time: 1h, alertname: SyncerPaused }
       - { eval_time: 1h, alertname: SyncerCertificateEnds }
 
-  - name: each trouble is told once it lasts
+  - name: each problem is reported once it lasts
     interval: 1m
     input_series:
       - { series: 'up{job="syncer", instance="a"}', values: '0x600' }

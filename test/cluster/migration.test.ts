@@ -196,7 +196,7 @@ describe('syncer cluster migrate', () => {
     await client.commit([], [{ type: 'put', key: leaderKey, value: leader }]);
     const led = await migrate('etcd');
     expect(led.code).toBe(1);
-    expect(led.error).toContain('syncer012 leads the cluster of this etcd');
+    expect(led.error).toContain('syncer012 leads the site of this etcd');
     expect((await inEtcd()).size).toBe(0);
     await client.commit([], [{ type: 'delete', key: leaderKey }]);
     await client.commit([], [{ type: 'put', key: clusterKey, value: 'shanghai' }]);

@@ -4,14 +4,14 @@ import { setTimeout } from 'node:timers/promises';
 import { renderUnicodeCompact } from 'uqr';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { exitCodes } from '../../../proto/errors.ts';
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { shellWord, wordsOf } from '../../../proto/text/typed-text.ts';
 import { formatDuration } from '../../../proto/status/health.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
 import { probeInvitation } from '../../mesh/trust/invitation-probe.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { afterRestart } from '../after-restart.ts';
-import { textOption, type CommandSpec } from '../command.ts';
+import { dryRunOption, textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
@@ -127,16 +127,18 @@ export const expelCommand: CommandSpec = {
   name: 'expel',
   arguments: '<site>',
   about: 'cli.about.expel',
-  examples: ['syncer expel shanghai', 'syncer expel shanghai --remove-copies'],
+  examples: ['syncer expel shanghai', 'syncer expel shanghai --remove-copies --dry-run'],
   options: [
     { flags: '--remove-copies', about: 'cli.option.remove-copies' },
     { flags: '--yes', about: 'cli.option.yes' },
+    dryRunOption,
   ],
   exits: ['notFound'],
   async run(session, [site = ''], options) {
     const { t } = session;
     const client = await session.connect();
     const removeCopies = options.removeCopies === true;
+    if (options.dryRun === true) return previewExpulsion(session, site, removeCopies);
     if (canAsk(session) && options.yes !== true) {
       if (removeCopies) printLosses(session, await countCopies(client, site));
       if (!(await isConfirmed(session, t('cli.say.expel-ask', { site })))) return;
@@ -156,6 +158,24 @@ export const expelCommand: CommandSpec = {
     }
   },
 };
+
+/** Only reads the state: a daemon of 0.2.0 would ignore a new field of the request `expel`, and expel the site. */
+async function previewExpulsion(session: Session, site: string, removes: boolean): Promise<void> {
+  const client = await session.connect();
+  const { pool, identity } = await client.call('getState', {});
+  if (pool?.standing !== 'closed') throw new SyncerError('pool.not-closed');
+  if (site === identity?.cluster) throw new SyncerError('pool.expel-itself', { site });
+  if (!pool.sites.includes(site)) {
+    throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
+  }
+  const losses = removes ? await countCopies(client, site) : [];
+  if (session.json) {
+    session.printJson({ site, dryRun: true, losses });
+    return;
+  }
+  if (losses.length > 0) printLosses(session, losses);
+  session.paragraph(session.t('cli.say.expel-dry', { site, removes: String(removes) }));
+}
 
 /** Returns how many copies of a site each service has, most first. */
 async function countCopies(client: ControlClient, site: string): Promise<readonly RuleLoss[]> {

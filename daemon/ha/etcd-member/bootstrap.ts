@@ -112,7 +112,7 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
   const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
   let stored = load(file, options.random);
-  let waitsFor = 'a second replica of this cluster';
+  let waitsFor = 'a second replica of this site';
   /** When replicas without data last asked our etcd in vain to admit them. */
   const notAdmitted = new Map<string, number>();
 

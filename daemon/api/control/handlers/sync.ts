@@ -119,5 +119,5 @@ function parseSelection(
     case undefined:
       break;
   }
-  throw wrongArgument('selection', 'nothing', 'ids, a cluster, or all');
+  throw wrongArgument('selection', 'nothing', 'ids, a site, or all');
 }
