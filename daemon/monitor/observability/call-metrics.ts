@@ -28,7 +28,7 @@ export function addCallMetrics(registry: Registry, facts: () => CallFacts | unde
       registers: [registry],
       collect,
     };
-    const metric: Counter | Gauge = name.endsWith('_total')
+    const metric: Counter<string> | Gauge<string> = name.endsWith('_total')
       ? new Counter(options)
       : new Gauge(options);
   };
