@@ -1,18 +1,19 @@
 // Bundles the desktop shell into dist/main: the main process and the preload script as CommonJS
 // (Electron must find both loaded before it is ready, and a sandboxed preload script can be nothing
-// else), and beside them the icons and the manual.
+// else), and beside them the icons.
 
 import { build, type BuildOptions } from 'esbuild';
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { writeManual } from './manual.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
 const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'main');
 
-await rm(outdir, { recursive: true, force: true });
+// The manual takes much longer, so manual/run.ts only replaces it after a change.
+for await (const name of glob('!(manual)', { cwd: outdir }))
+  await rm(path.join(outdir, name), { recursive: true });
 const common: BuildOptions = {
   absWorkingDir: root,
   outdir,
@@ -43,7 +44,6 @@ await build({
 await mkdir(`${outdir}/tray`, { recursive: true });
 await cp(`${root}build/icons/generated/tray`, `${outdir}/tray`, { recursive: true });
 await cp(`${root}build/icons/generated/icon-256.png`, `${outdir}/icon.png`);
-await writeManual(root, path.join(outdir, 'manual'));
 
 /** Electron reads the application's name and version from the nearest package.json. */
 const { version, license } = JSON.parse(await readFile(`${root}package.json`, 'utf8')) as {

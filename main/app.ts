@@ -248,7 +248,8 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       case 'help':
         showManual(
           manualPageOf(window.page, localeFor(request().language, app.getLocale())),
-          layout.windowIcon,
+          layout,
+          t,
         );
         return;
       case 'about': {

@@ -104,8 +104,14 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/random-pool/**'],
     paths: ['daemon/{app,ha,mesh,sync}', 'daemon/monitor/health', 'daemon/api/control'],
   },
-  browser: { tests: ['test/ui/**'], paths: ['renderer', 'proto', 'daemon/{api,monitor}'] },
-  desktop: { tests: ['test/desktop/**'], paths: ['main', 'proto/ipc', 'build/{main.ts,package}'] },
+  browser: {
+    tests: ['test/ui/**'],
+    paths: ['renderer', 'proto', 'daemon/{api,monitor}', 'build/manual'],
+  },
+  desktop: {
+    tests: ['test/desktop/**'],
+    paths: ['main', 'proto/ipc', 'build/{main.ts,manual,package}'],
+  },
   system: {
     tests: ['test/*/**'],
     paths: ['daemon', 'proto', 'test/support', 'docs/monitoring', 'build/interface'],

@@ -41,5 +41,5 @@ export function manualPageOf(route: string, locale: Locale): string {
   });
   if (entry === undefined) return manualPageOf('overview', locale);
   const [, en, zhCN = en] = entry;
-  return `docs/${locale === 'en' ? en : `${locale}/${zhCN}`}`.replace(/#|$/, '.html$&');
+  return (locale === 'en' ? en : `${locale}/${zhCN}`).replace(/#|$/, '.html$&');
 }

@@ -1,13 +1,23 @@
-// Shows the manual that is built into the program (build/manual.ts), so that Help works offline.
+// Shows the manual that is built into the program (build/manual), so that Help works offline.
 
-import { BrowserWindow, shell } from 'electron';
+import { existsSync } from 'node:fs';
+import { BrowserWindow, dialog, shell } from 'electron';
+import type { Translate } from '../../proto/text/translate.ts';
+import type { Layout } from '../layout.ts';
 import { pageOrigin } from './page-scheme.ts';
 import { windowColor } from './window.ts';
 
 let window: BrowserWindow | undefined;
 
 /** Opens a page, given as its path in the manual. */
-export function showManual(page: string, icon: string): void {
+export function showManual(page: string, layout: Layout, t: Translate): void {
+  if (!existsSync(layout.manual)) {
+    void dialog.showMessageBox({
+      message: t('desktop.manual.not-built'),
+      detail: t('desktop.manual.not-built-remedy'),
+    });
+    return;
+  }
   if (window === undefined) {
     window = new BrowserWindow({
       width: 1100,
@@ -15,7 +25,7 @@ export function showManual(page: string, icon: string): void {
       minWidth: 640,
       minHeight: 480,
       backgroundColor: windowColor(),
-      icon,
+      icon: layout.windowIcon,
       autoHideMenuBar: true,
       webPreferences: { sandbox: true, spellcheck: false, devTools: false },
     });

@@ -1,7 +1,7 @@
-// Serves the page under its own scheme, `app://syncer/`, without file or network access. Only files that were listed
-// at the start are served, so no path can leave the folder.
+// Serves the page under its own scheme, `app://syncer/`, without file or network access. Only files from a listing
+// of the folder are served, so no path can leave it.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { protocol, type Session } from 'electron';
 
@@ -39,11 +39,14 @@ export function declarePageScheme(): void {
 
 /** Answers `app://syncer/…` from `folder` (dist/renderer) and the manual. Throws when the page is not built. */
 export function servePage(session: Session, folder: string, manual: string): void {
-  const files = new Map([...listFiles(folder, ''), ...listFiles(manual, '/manual')]);
+  const files = new Map(listFiles(folder, ''));
   if (!files.has('/index.html')) throw new Error(`${folder} holds no built page`);
   session.protocol.handle('app', (request) => {
     const { pathname, host } = new URL(request.url);
-    const name = pathname === '/' ? '/index.html' : pathname;
+    const name = pathname.endsWith('/') ? `${pathname}index.html` : pathname;
+    // In a checkout, the manual is built while the program runs.
+    if (name.startsWith('/manual/') && !files.has(name) && existsSync(manual))
+      for (const entry of listFiles(manual, '/manual')) files.set(...entry);
     const file = files.get(name);
     if (host !== 'syncer' || file === undefined || request.method !== 'GET') {
       return new Response('', { status: 404, headers: headersFor('text/plain') });

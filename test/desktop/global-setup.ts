@@ -1,4 +1,4 @@
-// Once before the tests of the desktop shell: finds the runtime and builds the shell, the daemon and
+// Once before the tests of the desktop shell: finds the runtime and builds the shell, the manual, the daemon and
 // the page into a folder of the tests' own, so that no other build takes them away meanwhile.
 
 import { execFileSync } from 'node:child_process';
@@ -24,7 +24,7 @@ export async function setup(project: TestProject): Promise<void> {
   project.provide('runtime', runtime);
   project.provide('built', folder);
   if ('missing' in runtime) return;
-  for (const script of ['build/daemon.ts', 'build/main.ts']) {
+  for (const script of ['build/daemon.ts', 'build/main.ts', 'build/manual/run.ts']) {
     execFileSync(process.execPath, [script, folder], { cwd: root, stdio: 'inherit' });
   }
   process.env.TEST_PROGRAM = `${folder}/daemon/index.js`;

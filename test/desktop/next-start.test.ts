@@ -2,6 +2,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { axeFindings } from '../ui/flows/accessibility.ts';
+import { searchManual } from '../ui/flows/manual.ts';
 import { goTo } from '../ui/flows/flows.ts';
 import { startShell, timeoutMs } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings } from './stage.ts';
@@ -17,6 +18,12 @@ describeShell('the next start', () => {
     onTestFinished(() => shell.close());
     await shell.daemonPid();
     await goTo(await shell.window(), 'logs', 'Logs');
+    // The place of a window is only saved once it is shown.
+    await expect
+      .poll(() =>
+        shell.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible()),
+      )
+      .toBe(true);
     const bounds = { x: 40, y: 50, width: 900, height: 640 };
     await shell.app.evaluate(
       ({ BrowserWindow }, to) => BrowserWindow.getAllWindows()[0]?.setBounds(to),
@@ -41,7 +48,9 @@ describeShell('the next start', () => {
     const manual = await opened;
     await manual.waitForURL('**/guides/troubleshooting.html#logs-and-reports');
     expect(await axeFindings(manual)).toEqual([]);
-    await manual.keyboard.type('/webhook\n');
+    await searchManual(manual, 'webhook', 'ControlOrMeta+f');
     await manual.waitForURL('**/guides/monitoring.html#webhook');
+    await manual.keyboard.press('Alt+ArrowLeft');
+    await manual.waitForURL('**/guides/troubleshooting.html*');
   });
 });

@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { searchManual } from '../ui/flows/manual.ts';
 import { poll } from '../support/poll.ts';
 import { stopAndStart } from './flows.ts';
 import { timeoutMs, startShell, waitUntilGone, type Shell } from './shell.ts';
@@ -115,14 +116,18 @@ describeShell('the tray', () => {
     await stage.tray.click('Help');
     const manual = await opened;
     await manual.getByRole('heading', { level: 1, name: 'The desktop program' }).waitFor();
-    await manual.waitForFunction('document.images[0].naturalWidth > 0');
+    await manual.waitForFunction("document.querySelector('main img').naturalWidth > 0");
     expect(await manual.evaluate('typeof syncerHost')).toBe('undefined');
     await manual.getByRole('link', { name: 'Install', exact: true }).first().click();
-    await manual.waitForURL('**/docs/start/install.html');
+    await manual.waitForURL('**/manual/start/install.html');
 
     await shell.call('desktop', 'changeSettings', { changes: { language: 'zh-CN' } });
     await stage.tray.click('帮助');
     await manual.getByRole('heading', { level: 1, name: '桌面程序' }).waitFor();
+    await searchManual(manual, '恢复备份');
+    await manual.waitForURL('**/zh-CN/guides/upgrade-and-backup.html#*');
+    // Such as a refusal by the content security policy.
+    expect((await manual.consoleMessages()).map((message) => message.text())).toEqual([]);
     await manual.close();
     await shell.call('desktop', 'changeSettings', { changes: { language: 'en' } });
   });

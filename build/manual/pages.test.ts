@@ -1,0 +1,67 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { manualPageOf, manualPages } from '../../main/window/manual-pages.ts';
+import { locales, type Locale } from '../../proto/text/translate.ts';
+import { anchorOf, picturesOf, readPages } from './pages.ts';
+import { sidebarOf } from './sidebar.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const site = readPages(root);
+const listed = (locale: Locale): readonly string[] =>
+  sidebarOf(site, locale).flatMap(({ items }) => items.map(({ link }) => link.slice(1)));
+const routes = manualPages.map(([route]) => route);
+
+it('has an entry for every page of the window', () => {
+  // The router itself only loads in a browser.
+  const router = readFileSync(`${root}renderer/lib/router.svelte.ts`, 'utf8');
+  const pages = router
+    .match(/ages = \[[^\]]*/g)!
+    .join()
+    .match(/[\w-]+(?=')/g)!;
+  expect(pages).toEqual(expect.arrayContaining(['overview', 'wizard']));
+  expect(pages.filter((page) => !routes.includes(page))).toEqual([]);
+});
+
+it.each(locales)(
+  'leads from every route to a heading of a page in the contents, in %s',
+  (locale) => {
+    const broken = routes
+      .map((route) => manualPageOf(route, locale))
+      .filter((target) => {
+        const [page = '', anchor] = target.replace('.html', '.md').split('#');
+        const anchors = (site.get(page)?.match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
+        return (
+          !listed(locale).includes(page) || (anchor !== undefined && !anchors.includes(anchor))
+        );
+      });
+    expect(broken).toEqual([]);
+  },
+);
+
+it.each([
+  ['', 'overview'],
+  ['rules?tab=yaml', 'rules'],
+  ['settings?text=&key=notify.urls', 'settings?section=alerts'],
+  ['settings?section=advanced', 'settings'],
+])('explains “%s” like %s', (route, like) => {
+  expect(manualPageOf(route, 'en')).toBe(manualPageOf(like, 'en'));
+});
+
+it('lists every page of the five parts once in the sidebar', () => {
+  const parts = /(?:start|guides|registries|concepts|reference)\//;
+  expect(locales.flatMap(listed).sort()).toEqual(
+    [...site.keys()].filter((page) => parts.test(page)).sort(),
+  );
+});
+
+it('links to source files only if they are published', () => {
+  expect(site.get('index.md')).toContain('\nApache-2.0. ');
+  expect(readPages(root, 'https://source.example').get('index.md')).toContain(
+    '[Apache-2.0](https://source.example/LICENSE)',
+  );
+});
+
+it('finds the pictures', () => {
+  expect(picturesOf(site)).toContain('build/pictures/tray.png');
+});
