@@ -140,6 +140,8 @@ jobs:
         with:
           merge-multiple: true
           path: dist/release
+      # The runner has Helm. The suite `kubernetes` has installed the chart.
+      - run: helm package build/helm/chart -d dist/release
       - run: node build/release/run.ts assemble
       - if: github.event_name == 'push'
         run: build/release/publish.sh "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"

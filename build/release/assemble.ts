@@ -11,7 +11,11 @@ export function sbomName(version: string): string {
   return `servicecenter-syncer-${version}.cdx.json`;
 }
 
-/** Returns the names of the files that the build jobs must deliver. */
+export function chartName(version: string): string {
+  return `servicecenter-syncer-chart-${version}.tgz`;
+}
+
+/** Returns the names of the files that the workflow must deliver. */
 export function releaseFiles(version: string): readonly string[] {
   return [
     ...desktopPackages(version),
@@ -19,6 +23,7 @@ export function releaseFiles(version: string): readonly string[] {
     `servicecenter-syncer-headless-${version}-linux-arm64.deb`,
     `servicecenter-syncer-${version}-oci.tar`,
     `servicecenter-syncer-${version}.tgz`,
+    chartName(version),
     sbomName(version),
   ];
 }

@@ -11,7 +11,7 @@ import { imagePackagesIn } from '../package/headless/image.ts';
 import { readManifest } from '../package/manifest.ts';
 import { nodePins } from '../package/node-pins.ts';
 import { report } from '../package/verify/findings.ts';
-import { assemble, releaseFiles, sbomName } from './assemble.ts';
+import { assemble, chartName, releaseFiles, sbomName } from './assemble.ts';
 import { releaseNotes, withAbsoluteLinks } from './notes.ts';
 import { compareWithOfficialNode } from './official-node.ts';
 import { createSbom } from './sbom.ts';
@@ -83,7 +83,8 @@ const steps: Readonly<Record<string, (argument?: string) => Promise<void>>> = {
   async install() {
     // Loaded only here, because Playwright takes seconds.
     const { installAndStart } = await import('./install/install.ts');
-    const installable = releaseFiles(version).filter((name) => name !== sbomName(version));
+    const others = [chartName(version), sbomName(version)];
+    const installable = releaseFiles(version).filter((name) => !others.includes(name));
     for (const file of await filesIn(release, installable)) {
       console.log(path.basename(file));
       report(await installAndStart(file, version, values.disposable));

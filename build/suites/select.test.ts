@@ -40,6 +40,7 @@ it.each([
   ['test/interop/nacos/fixture.ts', ['nacos']],
   ['main/index.ts', ['desktop', 'unit']],
   ['daemon/ha/README.md', []],
+  ['docs/start/two-sites.md', ['manual']],
 ])('%s calls for %j', (file, expected) => {
   expect(suitesFor([file])).toEqual(expected);
 });

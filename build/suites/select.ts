@@ -31,7 +31,8 @@ export function covers(glob: string, file: string): boolean {
 
 /** Returns the suites that changes to `files` call for, in the order of the table. */
 export function suitesFor(files: readonly string[]): readonly string[] {
-  const code = files.filter((file) => !file.endsWith('.md'));
+  // Tests run the commands of the manual.
+  const code = files.filter((file) => !file.endsWith('.md') || file.startsWith('docs/'));
   const own = new Set(code.map(suiteOf));
   // Only its own suite runs a test file.
   const shared = code.filter((file) => !file.endsWith('.test.ts'));

@@ -27,7 +27,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   eureka: kind('eureka'),
   kubernetes: {
     tests: ['test/interop/kubernetes/**'],
-    paths: [`${drivers}/kubernetes`, ...registryCore, 'docs/kubernetes'],
+    paths: [`${drivers}/kubernetes`, ...registryCore, 'docs/kubernetes', 'build/helm'],
   },
   nacos: kind('nacos'),
   zookeeper: kind('zookeeper'),
@@ -50,6 +50,10 @@ export const suites: Readonly<Record<string, Suite>> = {
       'daemon/{model,sync}/move*',
       'daemon/sync/rules/former-names.ts',
     ],
+  },
+  manual: {
+    tests: ['test/interop/manual/**'],
+    paths: ['docs/{start,guides}', 'docs/zh-CN/{start,guides}', 'daemon/cli'],
   },
   replicas: {
     tests: ['test/interop/cluster/**', 'test/cluster/**'],

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by build/helm/write.ts.
 # One syncer beside the registry of a Kubernetes cluster: kubectl apply -f one.yaml
 # To be changed: the two values marked HERE, and the image, where your registry of images holds it.
 apiVersion: v1
@@ -30,11 +31,11 @@ spec:
     metadata:
       labels: { app: syncer }
       annotations:
-        prometheus.io/scrape: 'true'
         prometheus.io/port: '30193'
+        prometheus.io/scrape: 'true'
     spec:
       automountServiceAccountToken: false
-      # What Kubernetes tells of every Service would look like settings of the syncer.
+      # The variables that Kubernetes sets for every Service would look like settings of the syncer.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -48,8 +49,9 @@ spec:
           env:
             # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
             - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
-            - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
+            - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
+            # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
             # The address that the Service gets. Then: kubectl exec syncer-0 -- syncer invite --addr 203.0.113.7:30191
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
           ports:
@@ -57,6 +59,7 @@ spec:
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }
             - { name: rpc, containerPort: 30191 }
             - { name: metrics, containerPort: 30193 }
+          # No probe asks /readyz: other sites must also reach this syncer while it cannot read its registry.
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
             failureThreshold: 30
@@ -67,10 +70,13 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # 1Gi is enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            # Enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           volumeMounts:
             - { name: data, mountPath: /var/lib/syncer }
   volumeClaimTemplates:

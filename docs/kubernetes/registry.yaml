@@ -1,3 +1,4 @@
+# Generated from the Helm chart by build/helm/write.ts.
 # One syncer for which this cluster is the registry: kubectl apply -f registry.yaml
 # To be changed: what is marked HERE. The syncer runs in the namespace "default". Services from other sites appear in
 # the namespace "imported", where no application may be installed: pods call http://orders.imported
@@ -6,6 +7,8 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: imported
+  # Deleting the namespace would remove all copies.
+  annotations: { helm.sh/resource-policy: keep }
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -30,14 +33,6 @@ rules:
   # Only with "export: service-export" in the options.
   - { apiGroups: [multicluster.x-k8s.io], resources: [serviceexports], verbs: [list, watch] }
 ---
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: syncer-read
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-read }
-subjects:
-  - { kind: ServiceAccount, name: syncer, namespace: default }
----
 # What it writes. Bound in the namespace of the copies, and in its own for its Lease. Bind it in others
 # where instances of other sites are to stand by for Services there.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -55,6 +50,14 @@ rules:
       resources: [serviceimports],
       verbs: [get, create, update],
     }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: syncer-read
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: syncer-read }
+subjects:
+  - { kind: ServiceAccount, name: syncer, namespace: default }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -110,7 +113,7 @@ spec:
       labels: { app: syncer }
     spec:
       serviceAccountName: syncer
-      # What Kubernetes tells of every Service would look like settings of the syncer.
+      # The variables that Kubernetes sets for every Service would look like settings of the syncer.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -122,19 +125,21 @@ spec:
         - name: syncer
           image: servicecenter-syncer:0.3.0
           env:
-            - { name: SYNCER_SC_PLUGIN, value: kubernetes }
+            - { name: SYNCER_SC_PLUGIN, value: 'kubernetes' }
             # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
             - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: imported' }
             # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
             - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
-            - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
+            - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
+            # The address that the Service gets. Then: kubectl exec syncer-0 -- syncer invite --addr 203.0.113.7:30191
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
           ports:
             - { name: gossip, containerPort: 30190, protocol: TCP }
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }
             - { name: rpc, containerPort: 30191 }
             - { name: metrics, containerPort: 30193 }
+          # No probe asks /readyz: other sites must also reach this syncer while it cannot read its registry.
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
             failureThreshold: 30
@@ -145,10 +150,13 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # 1Gi is enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            # Enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           volumeMounts:
             - { name: data, mountPath: /var/lib/syncer }
   volumeClaimTemplates:

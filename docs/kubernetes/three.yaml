@@ -1,20 +1,25 @@
-# Three syncers for one registry: the loss of a machine is noticed by nobody. They elect who writes through
+# Generated from the Helm chart by build/helm/write.ts.
+# Three syncers for one registry, so that one machine may fail. They elect who writes through
 # etcd, three members of which run here from the same image: kubectl apply -f three.yaml
 # To be changed: the two values marked HERE, and the image, where your registry of images holds it.
 # It takes the place of one.yaml: kubectl delete -f one.yaml comes first, and leaves the copies where they are.
-apiVersion: v1
-kind: Service
+apiVersion: policy/v1
+kind: PodDisruptionBudget
 metadata:
   name: syncer
-  labels: { app: syncer }
 spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: { app: syncer }
-  ports:
-    - { name: gossip, port: 30190, protocol: TCP }
-    - { name: gossip-udp, port: 30190, protocol: UDP }
-    - { name: rpc, port: 30191, protocol: TCP }
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: syncer }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: syncer-etcd
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: syncer-etcd }
 ---
 apiVersion: v1
 kind: Service
@@ -30,21 +35,19 @@ spec:
     - { name: client, port: 2379, protocol: TCP }
     - { name: peer, port: 2380, protocol: TCP }
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: syncer }
+apiVersion: v1
+kind: Service
+metadata:
+  name: syncer
+  labels: { app: syncer }
 spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app: syncer }
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: syncer-etcd }
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app: syncer-etcd }
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: syncer }
+  ports:
+    - { name: gossip, port: 30190, protocol: TCP }
+    - { name: gossip-udp, port: 30190, protocol: UDP }
+    - { name: rpc, port: 30191, protocol: TCP }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -101,7 +104,9 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           resources:
-            requests: { cpu: 100m, memory: 128Mi }
+            requests:
+              cpu: 100m
+              memory: 128Mi
           volumeMounts:
             - { name: data, mountPath: /var/lib/syncer }
   volumeClaimTemplates:
@@ -127,11 +132,11 @@ spec:
     metadata:
       labels: { app: syncer }
       annotations:
-        prometheus.io/scrape: 'true'
         prometheus.io/port: '30193'
+        prometheus.io/scrape: 'true'
     spec:
       automountServiceAccountToken: false
-      # What Kubernetes tells of every Service would look like settings of the syncer.
+      # The variables that Kubernetes sets for every Service would look like settings of the syncer.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -152,11 +157,12 @@ spec:
           image: servicecenter-syncer:0.3.0
           env:
             - { name: SYNCER_MODE, value: cluster }
+            # Must be unique in the pool. If another site uses this file too, give this StatefulSet another name.
             - name: SYNCER_NODE
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
             - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
-            - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
+            - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # The other two, and behind a comma any syncer of another site.
             - { name: SYNCER_JOIN_ADDR, value: 'syncer:30190' }
@@ -167,6 +173,7 @@ spec:
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }
             - { name: rpc, containerPort: 30191 }
             - { name: metrics, containerPort: 30193 }
+          # No probe asks /readyz: other sites must also reach this syncer while it cannot read its registry.
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
             failureThreshold: 30
@@ -177,10 +184,13 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # 1Gi is enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
-            # Enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           volumeMounts:
             - { name: data, mountPath: /var/lib/syncer }
   volumeClaimTemplates:

@@ -55,7 +55,7 @@ export interface TestDaemon {
 }
 
 /** A daemon sets flags of V8, which then rejects what other commands have compiled, and the other way round. */
-const daemonsCache =
+export const daemonsCache =
   process.env.NODE_COMPILE_CACHE === undefined
     ? {}
     : { NODE_COMPILE_CACHE: join(process.env.NODE_COMPILE_CACHE, 'daemons') };

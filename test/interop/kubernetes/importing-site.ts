@@ -63,6 +63,8 @@ export async function startImportingSite(options: ApiServerOptions, undo: (() =>
     ...clients,
     server,
     list,
+    /** Where the syncer of the lab can be joined. */
+    gossip: south.gossip,
     stopSyncer,
     async restartSyncer({ env, program }: Pick<DaemonOptions, 'env' | 'program'> = {}) {
       await stopSyncer();

@@ -1,0 +1,47 @@
+// The commands that no scenario runs, by page and reason. Each entry is the beginning of one line.
+
+export const notRun: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  'start/install.md': {
+    'They replace node_modules or install globally. ../install tests a checkout and the package.': [
+      'npm ci && npm run desktop',
+      'npm ci && npm run demo',
+      'npm ci && npm pack',
+      'npm install -g',
+    ],
+    'They change the system, and need systemd. The release workflow installs the package.': [
+      'sudo apt install',
+      'sudoedit',
+      'sudo systemctl enable',
+      'sudo syncer status',
+    ],
+    'They need Podman and a built image. The release workflow starts the image.': [
+      'podman load',
+      'podman run',
+    ],
+    '../kubernetes/chart.test.ts runs it.': ['helm install'],
+  },
+  'guides/change-registry.md': {
+    'They are for Spring Cloud applications. ../move/spring-cloud.test.ts runs them.': [
+      'sleep',
+      'curl',
+      'sleep',
+    ],
+  },
+  'guides/high-availability.md': {
+    'It needs a built package, and three machines with ssh and systemd.': [
+      'syncer replicas upgrade',
+    ],
+  },
+  'guides/upgrade-and-backup.md': {
+    'They need systemd, and the installed service with its folders.': [
+      'systemctl stop',
+      'for folder in',
+      'apt install',
+      'systemctl start',
+      'systemctl stop',
+      'tar czf',
+      'systemctl start',
+      'syncer system-service start',
+    ],
+  },
+};
