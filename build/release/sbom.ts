@@ -46,7 +46,8 @@ export async function createSbom({ root, bundles, imagePackages }: SbomInput): P
   // Source maps do not name fonts.
   const font = path.join(root, 'node_modules/@fontsource-variable/inter');
   const forPage = [...(await bundledPackages(path.join(bundles, 'renderer'))), font];
-  const folders = [...new Set([...forNode, ...dependencies.flat(), ...forPage])];
+  const forManual = await licensedPackages(root, path.join(bundles, 'main/manual/licenses.md'));
+  const folders = [...new Set([...forNode, ...dependencies.flat(), ...forPage, ...forManual])];
   const components: readonly Component[] = [
     ...(await Promise.all(folders.map(npmComponent))),
     { ...(await npmComponent(path.join(root, 'node_modules/electron'))), type: 'framework' },
@@ -79,6 +80,12 @@ async function bundledPackages(bundle: string): Promise<readonly string[]> {
     }
   }
   return [...folders].filter((folder) => existsSync(path.join(folder, 'package.json')));
+}
+
+/** The manual has no source maps, but Vite lists its packages with their licences. */
+async function licensedPackages(root: string, list: string): Promise<readonly string[]> {
+  const names = (await readFile(list, 'utf8')).match(/(?<=^## )\S+(?= - \d)/gm) ?? [];
+  return names.map((name) => path.join(root, 'node_modules', name));
 }
 
 async function npmComponent(folder: string): Promise<Component> {

@@ -13,7 +13,8 @@ export async function buildBundles(
   folder: string,
   parts: { readonly shell: boolean },
 ): Promise<void> {
-  const scripts = ['build/daemon.ts', ...(parts.shell ? ['build/main.ts'] : [])];
+  const shell = ['build/main.ts', 'build/manual/run.ts'];
+  const scripts = ['build/daemon.ts', ...(parts.shell ? shell : [])];
   for (const script of scripts) await run(process.execPath, [script, folder], { cwd: root });
   await build({
     configFile: `${root}build/renderer.vite.config.ts`,

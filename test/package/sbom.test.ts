@@ -22,6 +22,7 @@ it('lists what the packages ship, and no build tools', async () => {
   const shipped = [
     ...['better-sqlite3', 'sqlite', 'etcd3'],
     ...['@grpc/grpc-js', '@js-sdsl/ordered-map', 'undici', 'pino', 'zod', 'svelte', 'uplot'],
+    ...['@vue/runtime-core', 'minisearch'],
     ...['electron', 'electron-updater', 'go.etcd.io/etcd/server/v3', 'go.etcd.io/bbolt'],
   ];
   expect(shipped.filter((name) => !names.includes(name))).toEqual([]);

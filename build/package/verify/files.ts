@@ -13,6 +13,7 @@ const archived = [
   '/main/index.cjs',
   '/main/preload.cjs',
   '/main/icon.png',
+  '/main/manual/index.html',
   '/main/tray/in-sync-template.png',
   '/renderer/index.html',
 ];
