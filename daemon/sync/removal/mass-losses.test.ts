@@ -60,6 +60,16 @@ it('sees no loss if a site listed replacements just before it noticed that it wa
   expect(losses.of('b', absent(first, 4), windowMs).total).toBe(0);
 });
 
+it('counts a scale-up right before the registry lost everything', () => {
+  const { clock, losses, named } = scene();
+  named([first, 60]);
+  clock.advance(3_000);
+  losses.settle(() => 'unsure');
+  clock.advance(30_000);
+  named([first, 0]);
+  expect(losses.of('b', absent(first, 60), windowMs).total).toBe(60);
+});
+
 it('counts what a site listed right before it crashed, even if it is unsure after its return', () => {
   const { clock, losses, named } = scene();
   named([first, 14]);

@@ -206,10 +206,16 @@ export class MassLosses {
       gone.delete(copyId);
       add(withoutVersion(keyText), since.get(copyId) ?? nowMs);
     }
-    for (const { name } of gone.values()) add(name, nowMs);
     const lost = new Map<string, number>();
+    // Without an instance left, nothing has replaced them, even if their rise was never counted.
+    for (const [name, { count }] of missing) {
+      const level = this.#levels.get(site)?.get(name);
+      if ((level?.pending ?? level?.last) === 0) lost.set(name, count);
+    }
+    for (const { name } of gone.values()) add(name, nowMs);
     for (const [name, { count, sinceMs }] of missing) {
-      lost.set(name, Math.min(count, this.#fallOf(site, name, sinceMs, windowMs)));
+      const fall = Math.min(count, this.#fallOf(site, name, sinceMs, windowMs));
+      lost.set(name, Math.max(fall, lost.get(name) ?? 0));
     }
     return {
       total: sumOf(lost.values()),
