@@ -62,6 +62,8 @@ function searchTextsOf(locale: Locale): DefaultTheme.LocalSearchOptions {
   };
 }
 
+const betweenChinese = /[\p{scx=Han}，；：）]\n[\p{scx=Han}（]/u;
+
 const markdown: MarkdownOptions = {
   // `<name>`, `{a}` and `:100:` are plain text in the manual.
   html: false,
@@ -73,6 +75,9 @@ const markdown: MarkdownOptions = {
   // Help may not open windows. It passes a navigation on to the browser.
   externalLinks: { target: '_self' },
   config(md) {
+    // A browser shows a line break as a space, which Chinese does not have between words.
+    md.renderer.rules.softbreak = (tokens, at) =>
+      betweenChinese.test(`${tokens[at - 1]?.content}\n${tokens[at + 1]?.content}`) ? '' : '\n';
     md.core.ruler.push('alignment', ({ tokens }) => {
       for (const token of tokens) {
         const style = token.attrGet('style');

@@ -9,9 +9,12 @@ import { aboutKey, configKeys } from './keys.ts';
 /** Returns a Markdown table with one row per key: path, flag, variable, default, meaning. */
 export function configReference(translate: Translate): string {
   const rows = configKeys.map((key) => [
-    `\`${key.path}\``,
-    key.flags.map((flag) => `\`--${flag}\``).join(', '),
-    key.variable === undefined ? translate('config.reference.yaml-alone') : `\`${key.variable}\``,
+    // One column, because three with such long names leave no room for the meaning.
+    [
+      `**\`${key.path}\`**`,
+      ...key.flags.map((flag) => `\`--${flag}\``),
+      key.variable === undefined ? translate('config.reference.yaml-alone') : `\`${key.variable}\``,
+    ].join(', '),
     key.defaultValue === undefined ? '' : `\`${JSON.stringify(key.defaultValue)}\``,
     translate(aboutKey(key.path)) +
       (key.words.length === 0 ? '' : ` (${key.words.map((word) => `\`${word}\``).join(', ')})`),

@@ -48,7 +48,7 @@ export async function startMeasuredDaemon(
   context: BenchContext,
   options: DaemonOptions,
 ): Promise<MeasuredDaemon> {
-  if (!existsSync(program)) throw new Error(`${program} is missing: npm run build`);
+  if (!existsSync(program)) throw new Error(`${program} is missing: npm run build:programs`);
   const { signal, nodeFlags } = context;
   const wrap = options.wrap ?? ((command) => command);
   const daemon = await startDaemon({

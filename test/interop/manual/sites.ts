@@ -2,7 +2,7 @@
 
 import { quoted, type AddMachine, type Machine } from './machines.ts';
 
-export const startLab = (machine: Machine) =>
+const startLab = (machine: Machine) =>
   machine.start('syncer lab --listen 0.0.0.0:30100', /http:\/\//);
 
 /** Registers an instance at the machine's lab. Its lease outlasts the test. */
