@@ -44,7 +44,10 @@ export class Settler {
   }
 
   async checkReplicas(): Promise<void> {
-    const sites = this.#pool.model.sites.filter((site) => hasReplicas(site) && isMember(site));
+    // In the last release, a follower answers from what it knows itself.
+    const sites = this.#pool.model.sites.filter(
+      (site) => hasReplicas(site) && isMember(site) && !site.isReleased,
+    );
     await this.#until(sitePatienceMs, (views) =>
       each(sites, (site) => disagreements(views.filter((view) => view.site === site))),
     );
