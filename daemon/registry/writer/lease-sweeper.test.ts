@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Instance } from '../../model/service.ts';
 import type { Sink } from './sink.ts';
 import { copyOf, native, ok, refOf, setUp, signal } from './writer.fixture.ts';
@@ -36,6 +36,18 @@ describe('emulated leases', () => {
       if (step === 9) expect(removed()).toEqual([]);
     }
     expect(removed()).toEqual(['left']);
+  });
+
+  it('end on time among many copies, without a scan at every tick', async () => {
+    const ids = Array.from({ length: 30_000 }, (_none, at) => `copy-${at}`);
+    const { clock, instances, removed, renew } = withCopies(ids);
+    const scans = vi.spyOn(instances, 'keys');
+    await renew('copy-0');
+    await clock.advanceAsync(20_000);
+    expect(scans).toHaveBeenCalledTimes(2);
+    expect(removed()).toEqual([]);
+    await clock.advanceAsync(2_000);
+    expect(removed()).toEqual(['copy-0']);
   });
 
   it('do not run before this process has written or renewed', async () => {

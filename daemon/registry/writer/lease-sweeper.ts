@@ -12,6 +12,8 @@ import type { EmulatedLeases } from './sink.ts';
 /** A copy may outlive its lease by twice this time. */
 const tickMs = 2_000;
 const maxDeletesPerTick = 500;
+/** While no lease ends, a scan only finds copies that have come or gone. It then waits this long for each copy. */
+const scanPauseMsPerCopy = 0.5;
 /** Requests in flight. */
 const deleteConcurrency = 32;
 
@@ -45,6 +47,8 @@ export class LeaseSweeper {
   #deadlines = new Map<string, number>();
   /** Time in which renewals were possible. It stands still while the registry is away or this process is suspended. */
   #activeMs = 0;
+  /** In `#activeMs`, and never after the first deadline. */
+  #nextScanMs = 0;
   #lastTickMs = 0;
   #epoch: number | undefined;
   #timer: Timer | undefined;
@@ -56,7 +60,11 @@ export class LeaseSweeper {
 
   /** Without `leaseMs`, the lease begins when the cache shows the copy. */
   renewed(ref: Ids, leaseMs: number | undefined): void {
-    if (leaseMs !== undefined) this.#deadlines.set(instanceKey(ref), this.#deadlineOf(leaseMs));
+    if (leaseMs !== undefined) {
+      const deadline = this.#deadlineOf(leaseMs);
+      this.#deadlines.set(instanceKey(ref), deadline);
+      this.#nextScanMs = Math.min(this.#nextScanMs, deadline);
+    }
     const { clock, logger } = this.#options;
     const { signal } = this.#stopping;
     if (this.#timer !== undefined || signal.aborted) return;
@@ -91,8 +99,9 @@ export class LeaseSweeper {
   async #sweep({ epoch, signal }: BackgroundPermit): Promise<void> {
     const { leases, writer, writesPerCall, logger } = this.#options;
     // Another leader has renewed the leases between two terms of ours.
-    if (epoch !== (this.#epoch ?? epoch)) this.#deadlines = new Map();
+    if (epoch !== (this.#epoch ?? epoch)) this.#forgetDeadlines();
     this.#epoch = epoch;
+    if (this.#activeMs < this.#nextScanMs) return;
     const due = this.#findDue();
     if (due.length === 0) return;
     const isOwner = await leases.isOwner(signal);
@@ -116,17 +125,23 @@ export class LeaseSweeper {
     const { cache, writer } = this.#options;
     const deadlines = new Map<string, number>();
     const due: InstanceRef[] = [];
+    let firstDeadline = Infinity;
     for (const copy of cache.copies()) {
       const key = instanceKey(copy);
       // A copy that we have never renewed has one lease from now.
       const deadline = this.#deadlines.get(key) ?? this.#deadlineOf(copy.leaseMs);
       deadlines.set(key, deadline);
+      firstDeadline = Math.min(firstDeadline, deadline);
       if (deadline > this.#activeMs || due.length === maxDeletesPerTick) continue;
       const { ref } = copy;
       if (writer.mayExpire(ref)) due.push(ref);
       else deadlines.delete(key);
     }
     this.#deadlines = deadlines;
+    this.#nextScanMs = Math.min(
+      firstDeadline,
+      this.#activeMs + deadlines.size * scanPauseMsPerCopy,
+    );
     return due;
   }
 
@@ -138,6 +153,11 @@ export class LeaseSweeper {
   #suspend(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#forgetDeadlines();
+  }
+
+  #forgetDeadlines(): void {
     this.#deadlines = new Map();
+    this.#nextScanMs = 0;
   }
 }
