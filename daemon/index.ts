@@ -5,10 +5,6 @@ import { followParent, followParentVariable } from '../proto/system/follow-paren
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions)) {
-  if (process.argv.includes('daemon')) {
-    (await import('./support/heap.ts')).keepHeapSmall();
-    (await import('./app/idle-mode.ts')).followIdleness();
-  }
   if (process.env[followParentVariable] !== undefined) await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();

@@ -24,6 +24,8 @@ export interface CliIo {
   readonly onKey?: ((listener: (key: string) => void) => () => void) | undefined;
   /** From now on, the process goes on if its output cannot be written, as on a full disk. */
   readonly outliveOutput?: () => void;
+  /** Whether the command has the process for itself, and so may tune the runtime. */
+  readonly ownsProcess?: boolean;
 }
 
 /** Why a process is interrupted whose output nobody reads any more. */
@@ -91,6 +93,7 @@ export function processIo(): CliIo {
         : undefined;
     },
     outliveOutput: () => void (isLog = true),
+    ownsProcess: true,
   };
 }
 

@@ -29,7 +29,7 @@ export function heapLimitBytes(
   return limit - Math.min(maxYoungMb.bytes, limit * maxYoungMb.share);
 }
 
-/** The flags apply to all threads of this process. Call it before the program is loaded. */
+/** The flags apply to all threads of this process. Call it before the first HTTP request. */
 export function keepHeapSmall(): void {
   Buffer.poolSize = bufferPoolBytes;
   setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);

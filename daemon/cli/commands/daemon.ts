@@ -28,6 +28,8 @@ export const daemonCommand: CommandSpec = {
     }
     printNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
     // Loaded here, so that the other commands start without the daemon's parts.
+    if (session.io.ownsProcess === true)
+      await (await import('../../app/load-daemon.ts')).loadDaemon();
     const { runDaemon } = await import('../../app/run-daemon.ts');
     const { clock, interrupt, outliveOutput } = session.io;
     // The log must not end what it reports on.

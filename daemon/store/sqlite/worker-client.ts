@@ -1,7 +1,8 @@
 // Sends requests from the main thread to the worker, one at a time.
 
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { isErrorCode, SyncerError } from '../../../proto/errors.ts';
+import { WorkerLauncher } from '../../support/worker-launcher.ts';
 import type { Store } from '../ports.ts';
 import type { Failure, Reply, Request, Rows, WorkerSettings } from './worker-protocol.ts';
 
@@ -16,6 +17,8 @@ const workerUrl = new URL(
   import.meta.url.endsWith('.ts') ? './worker.ts' : './sqlite-worker.js',
   import.meta.url,
 );
+
+export const storeWorker = new WorkerLauncher<WorkerSettings>(workerUrl, { name: 'store' });
 
 const exitTimeoutMs = 2_000;
 
@@ -37,7 +40,7 @@ export class WorkerClient {
 
   /** Starts the worker and opens the file. Rejects with `store.newer-version` or `store.unwritable`. */
   static async open(settings: WorkerSettings): Promise<WorkerClient> {
-    const worker = new Worker(workerUrl, { workerData: settings, name: 'store' });
+    const worker = storeWorker.start(settings);
     const first = await new Promise<Reply>((resolve, reject) => {
       worker.once('message', resolve);
       worker.once('error', reject);

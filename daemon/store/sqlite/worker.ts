@@ -1,9 +1,10 @@
 // The worker thread that owns the state file. SQLite calls are synchronous, and a checkpoint waits for the disk. On
 // the main thread, both would block everything else.
 
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { sqliteCode, type Database } from '../../support/sqlite/open.ts';
+import { receiveSettings } from '../../support/worker-launcher.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
@@ -23,7 +24,7 @@ const transientCode =
 
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is a worker; SqliteStore starts it');
-const settings = workerData as WorkerSettings;
+const settings = (await receiveSettings(port)) as WorkerSettings;
 const send = (reply: Reply): void => port.postMessage(reply);
 
 try {

@@ -2,12 +2,13 @@
 // of the members so that reading them is cheap, and restarts a dead worker.
 
 import { existsSync } from 'node:fs';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import { listenError } from '../../../support/listen-error.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
+import { WorkerLauncher } from '../../../support/worker-launcher.ts';
 import type {
   BlockingPool,
   GossipPool,
@@ -30,6 +31,12 @@ const rejoinCount = 5;
 const stableAfterMs = 60_000;
 /** How long the worker may take to stop. */
 const endTimeoutMs = 10_000;
+
+export const gossipWorker = new WorkerLauncher<WorkerStart>(workerFile(), {
+  execArgv: [],
+  name: 'gossip',
+  resourceLimits: { maxOldGenerationSizeMb: workerMemoryMb },
+});
 
 /** The worker died or is not running yet. The call may be repeated. */
 class GossipWorkerError extends Error {
@@ -155,12 +162,7 @@ class WorkerPool implements BlockingPool {
       answers: [...this.#handlers.keys()],
       clockModule: this.#clock.module,
     };
-    const worker = new Worker(workerFile(), {
-      workerData: start,
-      execArgv: [],
-      name: 'gossip',
-      resourceLimits: { maxOldGenerationSizeMb: workerMemoryMb },
-    });
+    const worker = gossipWorker.start(start);
     this.#worker = worker;
     const startedMs = this.#clock.monotonicMs();
     let running = false;

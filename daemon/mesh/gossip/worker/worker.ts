@@ -1,9 +1,10 @@
 // The gossip worker: a member of the pool in its own thread.
 
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 import { every, loadClock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
+import { receiveSettings } from '../../../support/worker-launcher.ts';
 import { netTransport } from '../transport/net-transport.ts';
 import type { GossipPool, IncomingQuery } from '../pool.ts';
 import { createInProcessPool } from './in-process-pool.ts';
@@ -27,7 +28,7 @@ const maxPendingQueries = 64;
 
 const port = parentPort;
 if (port === null) throw new Error('this file runs as a worker thread');
-const { settings, answers, clockModule } = workerData as WorkerStart;
+const { settings, answers, clockModule } = (await receiveSettings(port)) as WorkerStart;
 const clock = await loadClock(clockModule);
 
 const post = (message: ToMain): void => port.postMessage(message);
