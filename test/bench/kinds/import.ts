@@ -58,6 +58,7 @@ export const runImportsBench: Bench = async (context) => {
         figures.push({ name, unit: 's', measured: result.daemon.seconds, limit, goal });
       } catch (error) {
         context.signal.throwIfAborted();
+        context.say(String(error));
         failures.push(`${name}: ${String(error)}`);
       }
     }
@@ -86,8 +87,11 @@ async function importByDaemon(context: BenchContext, registry: Registry, copies:
   await using peer = await startGeneratedPeer({ cluster: 'far', services, instancesPerService });
   await using site = await startSite(context, importingSite, registry, peer.gossip);
   const stop = stopwatch(copies, site.daemon.pid, registry);
+  const readyMs = Date.now();
   await untilWritten(site, copies, context.signal);
-  return stop();
+  // Nothing is written before the registry has been read.
+  const readMs = Number(site.daemon.log.find(({ msg }) => msg === 'registry answering')?.time);
+  return { ...stop(), firstReadSeconds: round(Math.max(0, readMs - readyMs) / 1_000, 2) };
 }
 
 /** A status costs the daemon as much as ten copies, so each pause is half of the time that seems to be left. */
