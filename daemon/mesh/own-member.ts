@@ -7,7 +7,7 @@ import type { Clock } from '../support/clock.ts';
 import { addressOrderAt } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import { writeTags, type SyncerTags } from './directory/tags.ts';
-import { createGossipPool } from './gossip/worker/worker-pool.ts';
+import { createGossipPool, gossipWorker } from './gossip/worker/worker-pool.ts';
 import { usesLinks, type PoolSetup } from './security-mode.ts';
 
 /** The `syncer.replication` version that we announce in the pool. */
@@ -48,4 +48,9 @@ export function createOwnMember(config: Config, security: PoolSetup, options: Ow
     rejoinAfterLeave: config.gossip.rejoinAfterLeave || alwaysRejoins,
   };
   return { tags, gossip: createGossipPool(settings, { clock, logger }) };
+}
+
+/** Loads the thread of the member in advance. */
+export function preloadOwnMember(): void {
+  gossipWorker.preload();
 }
