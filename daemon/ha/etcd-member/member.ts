@@ -76,7 +76,6 @@ export async function startEtcdMember(
   const { clock, logger } = context;
   // Even on loopback, it must be closed to the other users of this machine.
   const scheme = settings.tlsFlags === undefined ? 'http' : 'https';
-  const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
   const logFile = path.join(settings.directory, 'etcd.log');
   const restartDelay = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, context.random);
   let running: EtcdProcess | undefined;
@@ -90,6 +89,8 @@ export async function startEtcdMember(
   let logStart = 0;
 
   let cluster = await settings.initialCluster();
+  // Only now: during the wait for a second replica, another program could take the port.
+  const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
 
   const start = (): void => {
     if (stopped) return;
