@@ -22,6 +22,13 @@ it('sites stay in sync through a relay, and keep everything while it is away', a
       }),
     );
   await register();
+  // In real time. If the clock ran ahead of a slow connection, lab-1 would fall back to pushing its export directly.
+  await expect
+    .poll(async () => (await askSyncer(leaf.dataDir, ['status', '--json'])).out, {
+      timeout: 60_000,
+      interval: 250,
+    })
+    .toMatch(/"relay": ?"beijing"/);
   await sites.inSync();
   // The relay tells the origin with its next answer to a heartbeat.
   await expect
