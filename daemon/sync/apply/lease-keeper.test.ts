@@ -181,6 +181,14 @@ describe('LeaseKeeper', () => {
     expect(keeper.figures()).toMatchObject({ kept: 0, inTimeShare: undefined });
   });
 
+  it('no longer reports its last cycle once another replica leads', async () => {
+    const { clock, keeper } = setUp(2, 60);
+    await clock.advanceAsync(30_000);
+    expect(keeper.figures().inTimeShare).toBe(1);
+    keeper.setRunning(false);
+    expect(keeper.figures()).toMatchObject({ kept: 2, inTimeShare: undefined });
+  });
+
   it('renews nothing while it does not run', async () => {
     const { clock, keeper, perSecond } = setUp(10, 60);
     keeper.setRunning(false);

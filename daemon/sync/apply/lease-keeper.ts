@@ -102,6 +102,7 @@ export class LeaseKeeper {
     this.#running = running;
     this.#timer?.cancel();
     if (!running) return;
+    this.#last = undefined;
     const nowMs = this.#now();
     this.#firstSlot = Math.floor(nowMs / slotMs);
     // The previous leader may have stopped some time ago, so renew everything soon.
@@ -184,8 +185,8 @@ export class LeaseKeeper {
 
   figures(): LeaseFigures {
     const kept = this.#leases.size - this.#canaries;
-    // Without any lease, none is late.
-    const last = kept === 0 ? undefined : this.#last;
+    // Without any lease, none is late. At a follower, no further cycle would replace a late one.
+    const last = kept === 0 || !this.#running ? undefined : this.#last;
     return {
       kept,
       inTimeShare: last === undefined ? undefined : last.renewed / last.total,
