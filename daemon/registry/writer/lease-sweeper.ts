@@ -9,7 +9,7 @@ import { eachLimited } from '../each-limited.ts';
 import type { BackgroundPermit, BackgroundWrites } from '../background-writes.ts';
 import type { EmulatedLeases } from './sink.ts';
 
-/** A copy may outlive its lease by twice this time. */
+/** A copy may outlive its lease by twice this time. One that we never wrote or renewed also waits for the next scan. */
 const tickMs = 2_000;
 const maxDeletesPerTick = 500;
 /** While no lease ends, a scan only finds copies that have come or gone. It then waits this long for each copy. */

@@ -10,6 +10,7 @@ import schema from '../../../build/helm/chart/values.schema.json' with { type: '
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };
 import { levels } from '../../../proto/compatibility.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
 import { hostsUnavailable } from '../../support/netns.ts';
@@ -20,7 +21,7 @@ import {
   withClosedPools,
 } from '../../support/released-program.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
-import { isolatedNetwork, quoted, type Machine } from '../manual/machines.ts';
+import { isolatedNetwork, type Machine } from '../manual/machines.ts';
 import { openPage, wordsOf } from '../manual/page.ts';
 import { invite, startSite, withLab } from '../manual/sites.ts';
 import { startLimitMs } from './api-server.ts';
@@ -82,7 +83,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       ...(args === undefined ? ['syncer', 'daemon'] : ['etcd', ...args]),
     ];
     const line = words
-      .map((word) => quoted(word.replace('/var/lib/syncer', machine.home)))
+      .map((word) => shellWord(word.replace('/var/lib/syncer', machine.home)))
       .join(' ');
     await machine.start(`env ${line}`, /"ready"|ready to serve client/);
     for (const probe of [probes.startupProbe, probes.livenessProbe, probes.readinessProbe]) {

@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { daemonsCache } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
@@ -15,8 +16,6 @@ import { newFolder } from '../move/resources.ts';
 export type Machine = ReturnType<typeof openMachine>;
 /** Adds a machine with an address in 10.0.0.0/16. All machines can look up its names. */
 export type AddMachine = (address: string, ...names: string[]) => Machine;
-
-export const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 const ip = (words: string): string => execFileSync('ip', words.split(' '), { encoding: 'utf8' });
 
@@ -40,7 +39,7 @@ function addNamespace(): string {
 
 export function isolatedNetwork(): AddMachine {
   const folder = newFolder();
-  const launcher = `#!/bin/sh\nexec ${quoted(process.execPath)} ${quoted(syncerProgram)} "$@"\n`;
+  const launcher = `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(syncerProgram)} "$@"\n`;
   writeFileSync(join(folder, 'syncer'), launcher, { mode: 0o755 });
   writeFileSync(join(folder, 'hosts'), '127.0.0.1 localhost\n');
   const hub = addNamespace();
@@ -96,7 +95,7 @@ function openMachine(name: string, address: string, folder: string) {
     /** Returns the output on one line. Throws unless the exit code is 0. */
     run,
     /** Runs a command in a terminal, and answers its question. */
-    confirm: (line: string) => run(`script -qec ${quoted(line)} /dev/null`, 'yes\n'),
+    confirm: (line: string) => run(`script -qec ${shellWord(line)} /dev/null`, 'yes\n'),
     /** Repeats a command until it succeeds with this output. */
     until: (line: string, wanted: string | RegExp) =>
       expect.poll(() => run(line), { timeout: limitMs, interval: 2_000 }).toMatch(wanted),

@@ -1,9 +1,10 @@
 // For each page: the situation that it assumes, the machine on which each command runs, and the result that it promises.
 
 import { expect } from 'vitest';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { pathFrom } from '../../support/missing.ts';
 import { ensurePage } from '../../web/page.ts';
-import { isolatedNetwork, quoted, type AddMachine, type Machine } from './machines.ts';
+import { isolatedNetwork, type AddMachine, type Machine } from './machines.ts';
 import type { Page } from './page.ts';
 import { codesIn, invite, loseData, register, startSite, twoSites, withLab } from './sites.ts';
 
@@ -172,7 +173,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     const there = await withLab(add('10.0.1.10'), 'orders');
     const daemon = page.take('daemon --registry');
     await startSite(there, 'shanghai', '--bind-addr 10.0.1.10:30190');
-    const goSyncer = daemon.replace('syncer', quoted(pathFrom('GO_SYNCER_BIN') ?? ''));
+    const goSyncer = daemon.replace('syncer', shellWord(pathFrom('GO_SYNCER_BIN') ?? ''));
     const stopGoSyncer = await here.start(goSyncer, /start service done/);
     expect(await here.run(page.take('config check'))).toContain(
       'This syncer replaces the Go syncer',

@@ -1,6 +1,7 @@
 // What the guides take for granted: registries with applications, and sites in a pool.
 
-import { quoted, type AddMachine, type Machine } from './machines.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
+import { type AddMachine, type Machine } from './machines.ts';
 
 const startLab = (machine: Machine) =>
   machine.start('syncer lab --listen 0.0.0.0:30100', /http:\/\//);
@@ -8,7 +9,7 @@ const startLab = (machine: Machine) =>
 /** Registers an instance at the machine's lab. Its lease outlasts the test. */
 export async function register(machine: Machine, name: string): Promise<void> {
   const post = (path: string, body: object) =>
-    `curl -fsS http://127.0.0.1:30100/v4/default/registry/microservices${path} -d ${quoted(JSON.stringify(body))}`;
+    `curl -fsS http://127.0.0.1:30100/v4/default/registry/microservices${path} -d ${shellWord(JSON.stringify(body))}`;
   const service = { serviceId: name, serviceName: name, appId: 'shop', version: '1.0.0' };
   const healthCheck = { mode: 'push', interval: 900, times: 3 };
   const instance = { hostName: 'host', endpoints: [`rest://${machine.address}:8080`], healthCheck };
