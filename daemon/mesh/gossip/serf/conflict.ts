@@ -21,6 +21,8 @@ const conflictQuery = '_serf_conflict';
  * loses after this time shuts down.
  */
 const voteRetryTimeoutMs = 20_000;
+/** The same while the other member does not answer us. A slow network, or members that were frozen, take much longer. */
+const silentRivalTimeoutMs = 180_000;
 const voteRetryIntervalMs = 2_000;
 /** At most one report per name in this time. */
 const reportIntervalMs = 60_000;
@@ -54,6 +56,7 @@ interface ConflictPort {
   localNode(): Node;
   memberOf(name: string): Member | undefined;
   isRunning(): boolean;
+  answersPing(name: string, at: Address): Promise<boolean>;
   report(problem: PoolProblem): void;
   nameConflict(other: PoolMember): void;
   /** Called if the majority knows another holder of our name. */
@@ -82,7 +85,7 @@ export class NameConflicts {
     if (this.#open.has(name) || this.#open.size >= maxNames) return;
     this.#open.add(name);
     const resolving =
-      name === this.#port.self ? this.#resolve(rival) : this.#isHeldBy(name, holder);
+      name === this.#port.self ? this.#resolve(socketAddress(other)) : this.#isHeldBy(name, holder);
     void resolving
       .then((isConflict) => isConflict && this.#report(name, holder, rival))
       .finally(() => this.#open.delete(name));
@@ -104,32 +107,36 @@ export class NameConflicts {
     });
   }
 
-  /**
-   * Returns whether a member is still alive at this address after the time in which its end would
-   * have been noticed.
-   */
+  /** Returns whether a member is still at this address after some time. Its status alone can be outdated for minutes. */
   async #isHeldBy(name: string, address: string): Promise<boolean> {
     await sleep(this.#port.clock, voteRetryTimeoutMs);
     const member = this.#port.isRunning() ? this.#port.memberOf(name) : undefined;
-    return member?.status === 'alive' && formatAddress(socketAddress(member)) === address;
+    if (member?.status !== 'alive') return false;
+    const at = socketAddress(member);
+    return formatAddress(at) === address && this.#port.answersPing(name, at);
   }
 
   /**
    * Asks who has our name, and shuts down if it is the rival. Returns whether there is a conflict.
    */
-  async #resolve(rival: string): Promise<boolean> {
-    const { clock } = this.#port;
-    const untilMs = clock.monotonicMs() + voteRetryTimeoutMs;
+  async #resolve(rival: Address): Promise<boolean> {
+    const { clock, self } = this.#port;
+    const beganMs = clock.monotonicMs();
+    const mayBeGone = async (): Promise<boolean> => {
+      const elapsedMs = clock.monotonicMs() - beganMs;
+      if (elapsedMs < voteRetryTimeoutMs) return true;
+      return elapsedMs < silentRivalTimeoutMs && !(await this.#port.answersPing(self, rival));
+    };
     const first = await this.#vote();
     let verdict = first;
-    while (verdict.outcome === 'lost' && clock.monotonicMs() < untilMs) {
+    while (verdict.outcome === 'lost' && (await mayBeGone())) {
       await sleep(clock, voteRetryIntervalMs);
       if (!this.#port.isRunning()) return false;
       verdict = await this.#vote();
     }
     if (verdict.outcome === 'kept') return first.outcome === 'kept' && !first.isOver;
     this.#port.lost(
-      `the name "${this.#port.self}" is held by ${rival} for ` +
+      `the name "${self}" is held by ${formatAddress(rival)} for ` +
         `${verdict.votes - verdict.forUs} of ${verdict.votes} members: ` +
         'this member has shut down; give it another name',
     );

@@ -16,6 +16,7 @@ let clock: VirtualClock;
 let network: MemoryNetwork;
 let started: Serf[];
 let events: Map<Serf, PoolEvent[]>;
+let profile: 'lan' | 'wan';
 const random = seededRandom(5);
 
 beforeEach(() => {
@@ -23,6 +24,7 @@ beforeEach(() => {
   network = new MemoryNetwork(clock, random);
   started = [];
   events = new Map();
+  profile = 'lan';
 });
 afterEach(async () => {
   for (const serf of started) await serf.shutdown();
@@ -33,7 +35,7 @@ function create(name: string, keys: readonly Uint8Array[] = []): Serf {
   const host = `10.0.0.${started.length + 1}`;
   const serf = new Serf({
     tags: { of: name },
-    memberlist: memberlistConfig('lan', { name, bind: { host, port: 7946 }, keys }),
+    memberlist: memberlistConfig(profile, { name, bind: { host, port: 7946 }, keys }),
     createMemberlist: (options) => new Memberlist(options),
     openTransport: network.transport(clock),
     clock,
@@ -104,25 +106,32 @@ describe('two members with one name', () => {
   });
 });
 
-it('a member that returns at another address keeps its name, though the pool has not noticed its crash yet', async () => {
-  const [before, ...others] = (await pool('web', 'a', 'b', 'c')) as [Serf, ...Serf[]];
-  for (const other of ['10.0.0.2', '10.0.0.3', '10.0.0.4']) {
-    network.cut('10.0.0.1', other);
-    network.cut(other, '10.0.0.1');
-  }
-  const after = await start('web');
-  await settle(after.join(['10.0.0.2']));
-  await clock.advanceAsync(40_000);
-  expect(evictions(after)).toEqual([]);
-  for (const serf of [after, ...others]) expect(conflicts(serf)).toEqual([]);
-  for (const other of others) {
-    expect(other.members().find(({ name }) => name === 'web')).toMatchObject({
-      status: 'alive',
-      address: '10.0.0.5',
-    });
-  }
-  await before.shutdown();
-});
+it.each([
+  ['lan', 40_000],
+  ['wan', 180_000],
+] as const)(
+  'a member that returns at another address keeps its name, though the %s pool has not noticed its crash yet',
+  async (kind, withinMs) => {
+    profile = kind;
+    const [before, ...others] = (await pool('web', 'a', 'b', 'c')) as [Serf, ...Serf[]];
+    for (const other of ['10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5']) {
+      network.cut('10.0.0.1', other);
+      network.cut(other, '10.0.0.1');
+    }
+    const after = await start('web');
+    await settle(after.join(['10.0.0.2']));
+    await clock.advanceAsync(withinMs);
+    expect(evictions(after)).toEqual([]);
+    for (const serf of [after, ...others]) expect(conflicts(serf)).toEqual([]);
+    for (const other of others) {
+      expect(other.members().find(({ name }) => name === 'web')).toMatchObject({
+        status: 'alive',
+        address: '10.0.0.5',
+      });
+    }
+    await before.shutdown();
+  },
+);
 
 it('a member that does not run refuses new tags, and starts with its old ones', async () => {
   const serf = create('a');

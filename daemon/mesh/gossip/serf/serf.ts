@@ -29,6 +29,7 @@ import { encodeTags, type Tags } from './tags.ts';
 const broadcastTimeoutMs = 5000;
 /** How long the others have to pass on our leave before we stop. */
 const leavePropagateDelayMs = 1000;
+const pingTimeoutMs = 2000;
 
 /** The member does not exist, or this node is not in the state that the call needs. */
 class SerfStateError extends Error {
@@ -58,6 +59,11 @@ export class Serf {
       gossipSoon: () => this.#memberlist?.gossipSoon(),
       send: (to, bytes) => {
         if (this.#phase !== 'ended') this.#memberlist?.sendUser(to, bytes);
+      },
+      answersPing: async (name, at) => {
+        if (this.#phase !== 'running') return false;
+        const { udp, tcp } = await this.ping(name, at, pingTimeoutMs);
+        return udp || tcp;
       },
       evict: (detail) => void this.#evict(detail),
     });

@@ -41,6 +41,7 @@ export interface SerfHost {
   readonly poolSize: () => number;
   readonly gossipSoon: () => void;
   readonly send: (to: Address, bytes: Uint8Array) => void;
+  readonly answersPing: (name: string, at: Address) => Promise<boolean>;
   /** Shuts the member down, because another member has won the vote on its name. */
   readonly evict: (detail: string) => void;
 }
@@ -123,6 +124,7 @@ export class SerfState {
       localNode: host.localNode,
       memberOf: (name) => this.members.get(name),
       isRunning: host.isRunning,
+      answersPing: host.answersPing,
       report: (problem) => this.#emit({ type: 'problem', problem }),
       bind: options.memberlist.bind,
       nameConflict: (other) => this.#emit({ type: 'name-conflict', other }),
