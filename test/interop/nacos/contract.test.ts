@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
 import { nacosMissing } from '../servers/servers.ts';
 import { nacosFixture } from './fixture.ts';
-import { fastLists, startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
+import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 if (nacosMissing !== undefined) {
   describe(`registry driver contract: Nacos (skipped: ${nacosMissing})`, () => {
@@ -13,7 +13,8 @@ if (nacosMissing !== undefined) {
 } else {
   let server: NacosServer;
   beforeAll(async () => {
-    server = await startNacos({ properties: fastLists });
+    // Not with `fastLists`: no engine is there to repeat a write that the list has missed.
+    server = await startNacos();
   }, startLimitMs);
   afterAll(() => server.close());
   describeRegistryDriver('Nacos', () => nacosFixture(server));

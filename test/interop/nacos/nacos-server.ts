@@ -5,7 +5,7 @@ import { commandOn, type Host } from '../../support/netns.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
 
-/** Makes lists show writes after 20 ms. The default is 500 ms. */
+/** Makes lists show writes after 20 ms. The default is 500 ms. On a busy machine, they then miss some (nacos.md). */
 export const fastLists = ['--nacos.naming.push.pushTaskDelay=20'] as const;
 
 export interface NacosServer {
