@@ -135,6 +135,18 @@ it('reads everything instead of many changed services', async () => {
   expect(reported).toHaveLength(41);
 });
 
+it('reads only the changed services if they are a small part of all', async () => {
+  const { clock, server, requests, reported } = await setUp();
+  for (let id = 0; id < 200; id += 1) server.instances.push(application('10.0.1.1', `old-${id}`));
+  await clock.advanceAsync(1_000);
+  requests.length = 0;
+  const names = Array.from({ length: 40 }, (_none, id) => `new-${id}`);
+  server.instances.push(...names.map((name) => application('10.0.1.1', name)));
+  await clock.advanceAsync(1_000);
+  expect(requests).toEqual([names.join(' ')]);
+  expect(reported).toHaveLength(241);
+});
+
 it('finds changes by reading everything if the server cannot count', async () => {
   const { clock, server, reported } = await setUp();
   server.canCount = false;

@@ -49,8 +49,8 @@ const pushed = { minIntervalMs: 500, fullReadMs: 30_000 };
 const polled = { minIntervalMs: 0, fullReadMs: 0 };
 /** Many changes at once, as in an import, must not cost the registry more than polling. */
 const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
-/** If more services have changed, a full read costs less than reading each. */
-const maxChangedGroups = 32;
+/** If more services have changed, by number and as a part of all, a full read costs less than reading each. */
+const maxChanged = { groups: 32, share: 1 / 4 };
 /** A service up to this size costs little more than the request for it. */
 const smallService = 200;
 /** Services without applications are read at most this often, because their changes are our own as a rule. */
@@ -299,7 +299,8 @@ export class NacosSource implements Source<Listing> {
   async #readChanged(output: PageOutput<Listing>): Promise<boolean> {
     if (this.#changed.size === 0) return true;
     for (const group of this.#deferred.take()) this.#changed.add(group);
-    if (this.#changed.size > maxChangedGroups) return false;
+    const limit = Math.max(maxChanged.groups, maxChanged.share * (this.#counts?.size ?? 0));
+    if (this.#changed.size > limit) return false;
     const beganMs = this.#options.clock.monotonicMs();
     const listed = await this.#servers.services(Array.from(this.#changed, locationOf));
     if (!listed.ok) return false;

@@ -118,6 +118,17 @@ describe('a registry that pushes', () => {
       .toMatchObject({ serviceName: 'orders', subscribe: false });
   });
 
+  it('covers the services although new ones come all the time, as in an import', async () => {
+    const wanted = [orders];
+    const nacos = await server((request) => {
+      wanted.push({ ...orders, name: `copy-${wanted.length}` });
+      subscriptions.want(wanted);
+      return good(request);
+    });
+    const { subscriptions } = subscribeAt([nacos.port], { pushSubscriptions: 1_000_000 });
+    await expect.poll(() => subscriptions.covers).toBe(true);
+  });
+
   it('does not cover the services if there are more than allowed subscriptions', async () => {
     const nacos = await server();
     const { subscriptions, reported } = subscribeAt([nacos.port], { pushSubscriptions: 1 });

@@ -14,10 +14,8 @@ import type { NacosAddress, NacosSettings } from '../options.ts';
 import { locationKey, type ServiceLocation } from '../wire.ts';
 import { openConnection, type PushConnection } from './connection.ts';
 
-/**
- * Parallel subscription requests.
- */
-const parallel = 8;
+/** Parallel subscription requests. Until all are answered, every poll reads everything. */
+const parallel = 32;
 /** After a connection that lasted this long, the next one is opened without a long wait. */
 const stableAfterMs = 30_000;
 
@@ -117,7 +115,7 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
       for (;;) {
         const missing = [...wanted].filter(([key]) => !subscribed.has(key));
         const obsolete = [...subscribed].filter(([key]) => !wanted.has(key));
-        if (missing.length + obsolete.length === 0) break;
+        if (settled && missing.length + obsolete.length === 0) return;
         // Noted before the request, so that an early push is recognised.
         for (const [key, location] of missing) subscribed.set(key, location);
         for (const [key] of obsolete) subscribed.delete(key);
@@ -126,12 +124,13 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
           subscribe(current, location, false),
         );
         if (connection !== current) return;
+        if (settled) continue;
+        // Services that came meanwhile are not waited for, because an import adds them all the time.
+        settled = true;
+        state = `from ${served}`;
+        logger.info({ address: served }, 'the registry pushes its changes');
+        events.covering();
       }
-      if (settled) return;
-      settled = true;
-      state = `from ${served}`;
-      logger.info({ address: served }, 'the registry pushes its changes');
-      events.covering();
     } catch (error) {
       current.close(messageOf(error));
     } finally {
