@@ -87,11 +87,16 @@ async function importByDaemon(context: BenchContext, registry: Registry, copies:
   await using peer = await startGeneratedPeer({ cluster: 'far', services, instancesPerService });
   await using site = await startSite(context, importingSite, registry, peer.gossip);
   const stop = stopwatch(copies, site.daemon.pid, registry);
-  const readyMs = Date.now();
   await untilWritten(site, copies, context.signal);
-  // Nothing is written before the registry has been read.
-  const readMs = Number(site.daemon.log.find(({ msg }) => msg === 'registry answering')?.time);
-  return { ...stop(), firstReadSeconds: round(Math.max(0, readMs - readyMs) / 1_000, 2) };
+  // By the log, because a busy daemon answers its first request much later.
+  const loggedMs = (text: string) => Number(site.daemon.log.find(({ msg }) => msg === text)?.time);
+  const secondsUntil = (ms: number) => round(Math.max(0, ms - loggedMs('ready')) / 1_000, 2);
+  return {
+    ...stop(),
+    seconds: secondsUntil(Date.now()),
+    // Nothing is written before the registry has been read.
+    firstReadSeconds: secondsUntil(loggedMs('registry answering')),
+  };
 }
 
 /** A status costs the daemon as much as ten copies, so each pause is half of the time that seems to be left. */

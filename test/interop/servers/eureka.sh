@@ -21,7 +21,7 @@ archive_classes() {
   java "${options[@]}" -XX:ArchiveClassesAtExit=out -Xlog:cds=off -Dspring.context.exit=onRefresh -jar "$jar" \
     "${properties[@]}" --server.port=0 --eureka.client.serviceUrl.defaultZone=http://127.0.0.1:0/eureka/
 }
-options=(-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+options=(-Xms64m -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 properties=(--server.address=127.0.0.1 --eureka.instance.hostname=127.0.0.1 --eureka.client.registerWithEureka=false
   --eureka.client.fetchRegistry=false --logging.level.root=WARN --spring.main.banner-mode=off)
 jar=${EUREKA_JAR:-}
