@@ -345,8 +345,9 @@ export class Informer<Data = undefined> {
   #readAfterWrite(group: Group, cache: Cache<Data>): void {
     const { judgesCopies = false, readsAfterWrite = false } = this.#traits;
     if (judgesCopies) this.#schedule.wrote(group, () => cache.hasNatives(group));
-    if (readsAfterWrite) this.#schedule.hint(group);
-    else this.#schedule.forbidProbe();
+    if (!readsAfterWrite) this.#schedule.forbidProbe();
+    else if (cache.sizeOf(group) === 0) this.#schedule.hintImported(group);
+    else this.#schedule.hint(group);
   }
 
   #deleted(ref: InstanceRef | ServiceRef): void {

@@ -15,6 +15,7 @@ import { Cost } from './cost.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { ReadAccount } from './read-account.ts';
 import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
+import { groupsPerRead, ImportBacklog } from './schedule-imports.ts';
 import { PollInterval } from './schedule-interval.ts';
 import { QuietTime } from './schedule-quiet.ts';
 import { dueAfter, Steps } from './schedule-steps.ts';
@@ -55,6 +56,8 @@ export interface Schedule {
   wake(): void;
   /** This group may have changed. */
   hint(group: Group): void;
+  /** A hint for a group that we are writing the first copies to. If there are many, they wait. */
+  hintImported(group: Group): void;
   /** Makes the next poll read `all`. It does not come sooner. */
   requestAll(): void;
   /** The next poll has to read, even if a probe shows no change. It does not come sooner. */
@@ -106,6 +109,7 @@ class ReadSchedule implements Schedule {
   readonly #allCost = new Cost();
 
   readonly #hinted = new Set<Group>();
+  readonly #imported: ImportBacklog;
   readonly #hintBudget = new Budget(hintShare, hintCapacityMs);
   /** Set from when a read of hinted groups is planned until it has ended. */
   #hintTimer: Timer | undefined;
@@ -118,6 +122,12 @@ class ReadSchedule implements Schedule {
     this.#groups = new GroupSchedule(pollMinMs);
     this.#account = new ReadAccount(clock, options.maxShare, () => options.shortestLeaseMs());
     this.#quiet = new QuietTime(this.#now());
+    this.#imported = new ImportBacklog(clock, (groups) =>
+      this.#exclusive(async () => {
+        const isRead = this.#healthy && (await this.#read(groups, 'hint')).ok;
+        if (!isRead) this.requestAll();
+      }),
+    );
     this.#loop = createRoundLoop({
       clock,
       random,
@@ -161,6 +171,7 @@ class ReadSchedule implements Schedule {
     this.#stopping.abort();
     this.#hintTimer?.cancel();
     this.#retryTimer?.cancel();
+    this.#imported.stop();
     await this.#loop.stop();
     await this.#lock.run('read', () => Promise.resolve());
   }
@@ -171,8 +182,15 @@ class ReadSchedule implements Schedule {
   }
 
   hint(group: Group): void {
+    // A watch reports our own writes, too.
+    if (this.#imported.has(group)) return;
     this.#hinted.add(group);
     this.#planHinted();
+  }
+
+  hintImported(group: Group): void {
+    if (this.#imported.isEmpty && this.#hinted.size < groupsPerRead) this.hint(group);
+    else if (!this.#stopped) this.#imported.add(group);
   }
 
   requestAll(): void {
@@ -258,6 +276,7 @@ class ReadSchedule implements Schedule {
       this.#allRequested = false;
       this.#allStartedAtMs = this.#now();
       this.#hinted.clear();
+      this.#imported.clear();
     }
     this.#pollDueMs = Infinity;
     this.#lastPoll = { startMs: this.#now(), afterMs: this.#now() - this.#lastPoll.startMs };

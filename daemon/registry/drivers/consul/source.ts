@@ -278,7 +278,7 @@ export class ConsulSource implements Source<EntryData> {
     if (changes === 'undecided') read.requestPoll();
 
     let isExhaustive = changes !== 'undecided' && this.#searchAtMs === Infinity;
-    // Our copies are read back as hints, whose share of the time keeps an import fast.
+    // Our copies are read back as hints, which wait during an import.
     const readChanged = (found: Iterable<string>) => {
       const { later = [], now = [] } = Object.groupBy(found, (name) =>
         this.#hasOnlyNewCopies(name) ? 'later' : 'now',

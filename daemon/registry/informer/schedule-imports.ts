@@ -1,0 +1,69 @@
+// Reads the new groups of an import back when its writes pause, a few at a time. Read at once and together, they would
+// slow the import down, and keep the changes of applications waiting for seconds.
+
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Group } from './schedule-types.ts';
+
+export const groupsPerRead = 32;
+const pauseMs = 500;
+/** Half of the time for which unread writes are remembered (own-writes.ts). */
+const maxWaitMs = 15_000;
+
+export class ImportBacklog {
+  readonly #clock: Clock;
+  readonly #read: (groups: ReadonlySet<Group>) => Promise<void>;
+  /** When each group was first written, the oldest first. */
+  readonly #sinceMs = new Map<Group, number>();
+  #lastWriteMs = -Infinity;
+  /** Set from when a read is planned until it has ended. */
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, read: (groups: ReadonlySet<Group>) => Promise<void>) {
+    this.#clock = clock;
+    this.#read = read;
+  }
+
+  get isEmpty(): boolean {
+    return this.#sinceMs.size === 0;
+  }
+
+  has(group: Group): boolean {
+    return this.#sinceMs.has(group);
+  }
+
+  add(group: Group): void {
+    this.#lastWriteMs = this.#clock.monotonicMs();
+    if (!this.has(group)) this.#sinceMs.set(group, this.#lastWriteMs);
+    if (this.#timer === undefined) this.#plan();
+  }
+
+  clear(): void {
+    this.#sinceMs.clear();
+  }
+
+  stop(): void {
+    this.clear();
+    this.#timer?.cancel();
+  }
+
+  #waitMs(): number {
+    const [oldestMs = Infinity] = this.#sinceMs.values();
+    const dueMs = Math.min(this.#lastWriteMs + pauseMs, oldestMs + maxWaitMs);
+    return Math.max(0, dueMs - this.#clock.monotonicMs());
+  }
+
+  #plan(): void {
+    this.#timer = this.isEmpty
+      ? undefined
+      : this.#clock.after(this.#waitMs(), () => void this.#readDue());
+  }
+
+  async #readDue(): Promise<void> {
+    if (!this.isEmpty && this.#waitMs() === 0) {
+      const groups = new Set([...this.#sinceMs.keys()].slice(0, groupsPerRead));
+      for (const group of groups) this.#sinceMs.delete(group);
+      await this.#read(groups);
+    }
+    this.#plan();
+  }
+}
