@@ -53,6 +53,20 @@ describe('a site that cannot be dialled', () => {
     expect(b.sink('left').snapshotsBegun).toBe(1);
   });
 
+  it('pushes nothing to a site that was expelled while the connection was on its way', async () => {
+    const inner = newState('inner');
+    fill(inner.source, 10);
+    await using a = await startSite(inner, { push: 'always' });
+    await using b = await startSite(newState('outer'), { push: 'never' });
+    b.replication.connect({ cluster: 'inner', addresses: [], tls: false });
+    a.replication.connect({ cluster: 'outer', addresses: [b.address], tls: false });
+    a.replication.disconnect('outer', true);
+    const stream = () => b.replication.streams().find(({ direction }) => direction === 'import');
+    await poll(() => truly(stream()?.reason !== '' || b.sink('inner').snapshotsBegun > 0), limitMs);
+    expect(stream()?.via).toBe('push');
+    expect(b.sink('inner').snapshotsBegun).toBe(0);
+  });
+
   it('is refused when the pool does not know it', async () => {
     const [a, b] = [newState('stranger'), newState('there')];
     fill(a.source, 10);

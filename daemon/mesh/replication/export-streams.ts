@@ -3,7 +3,7 @@
 
 import type { ExportSource, StreamState } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { Caller } from '../transport/types.ts';
+import type { Channel, Tunnel } from '../transport/types.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
 import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
@@ -47,6 +47,13 @@ export interface ExportStreamsOptions {
   onChange(): void;
 }
 
+/** The other end of a stream, before its Hello. */
+interface Importer extends Pick<Channel, 'address' | 'identity'> {
+  readonly tunnel?: Tunnel | undefined;
+  /** Aborts if the site that we have dialled is no longer our peer. `forget` only finds streams that have had a Hello. */
+  readonly signal?: AbortSignal;
+}
+
 interface Stream {
   readonly cluster: string;
   readonly node: string;
@@ -63,6 +70,7 @@ interface Stream {
 
 /** How many members are remembered after the end of their streams. */
 const maxStreams = 64;
+const forgotten: StreamEnd = { code: 'stopped', reason: 'no longer replicated with' };
 
 export class ExportStreams {
   readonly #options: ExportStreamsOptions;
@@ -137,7 +145,7 @@ export class ExportStreams {
   /** Opens a session on a new stream. The caller must then call `start` and pass frames to it. */
   open(
     via: 'pull' | 'push',
-    importer: Pick<Caller, 'address'> & Partial<Caller>,
+    importer: Importer,
     port: ExporterPort,
   ): { readonly session: ExporterSession; readonly figures: StreamFigures } {
     const figures = newFigures();
@@ -169,6 +177,7 @@ export class ExportStreams {
         },
       },
       admit: (hello) => {
+        if (importer.signal?.aborted === true) return forgotten;
         const refusal = refuseImpostor(importer, hello.cluster) ?? this.#rejectionOf(hello);
         const way = { via, address, ...carrier };
         if (refusal === undefined) stream = this.#take(hello, session, figures, way);
@@ -193,7 +202,7 @@ export class ExportStreams {
   forget(site: string): void {
     for (const [key, stream] of this.#streams) {
       if (stream.cluster !== site) continue;
-      stream.session?.abort({ code: 'stopped', reason: 'no longer replicated with' });
+      stream.session?.abort(forgotten);
       this.#streams.delete(key);
     }
     this.#options.onChange();

@@ -7,7 +7,7 @@ import type { ServiceDefinition, StatusObject } from '@grpc/grpc-js';
 import { ReplicationServiceService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
-import type { Caller } from '../transport/types.ts';
+import type { Channel } from '../transport/types.ts';
 import type { StreamEnd } from './frames.ts';
 import type { ReplicationLimits } from './limits.ts';
 
@@ -40,9 +40,9 @@ export function channelOptions(limits: ReplicationLimits): Record<string, number
   };
 }
 
-/** Returns the error if a caller has proven to be of another site than the one that it names. */
+/** Returns the error if the other end has proven to be of another site than the one that it names. */
 export function refuseImpostor(
-  { identity }: Partial<Caller>,
+  { identity }: Pick<Channel, 'identity'>,
   claimed: string,
 ): StreamEnd | undefined {
   if (identity?.site === undefined || identity.site === claimed) return undefined;

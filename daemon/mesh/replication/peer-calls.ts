@@ -96,7 +96,10 @@ export function createPeerCalls(options: PeerCallsOptions) {
         : undefined;
       signal.throwIfAborted();
       // gRPC serves earlier versions, and reports why a site refuses us.
-      return framed ?? (await call(peer, address, (client) => pullOver(current, address, client)));
+      return (
+        framed ??
+        (await call(peer, address, (client) => pullOver(current, address, client, signal)))
+      );
     } catch (error) {
       const none = { code: 'lost', reason: errorMessage(error) } as const;
       if (!signal.aborted) stream.failed(none);
@@ -125,9 +128,11 @@ export function createPeerCalls(options: PeerCallsOptions) {
     current: Peer,
     address: string,
     client: PeerClientOptions,
+    signal: AbortSignal,
   ): Promise<StreamEnd> => {
     const { stream, peer, puller } = current;
     const { superseded, tunnel } = client;
+    signal.throwIfAborted();
     superseded?.throwIfAborted();
     const { bytesIn } = stream.figures;
     const end = await subscribe(client, (port) =>
@@ -144,7 +149,11 @@ export function createPeerCalls(options: PeerCallsOptions) {
     return end;
   };
 
-  const pushTo = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
+  const pushTo = async (
+    peer: ReplicationPeer,
+    address: string,
+    signal: AbortSignal,
+  ): Promise<StreamEnd> => {
     if (!isDirect(peer, address)) {
       return { code: 'duplicate', reason: 'the export can be pulled through a tunnel' };
     }
@@ -154,7 +163,9 @@ export function createPeerCalls(options: PeerCallsOptions) {
     // Asked last, because it reads all members.
     if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
     return call(peer, address, (client) =>
-      push(client, (port) => exports.open('push', { address }, port)),
+      push(client, (port) =>
+        exports.open('push', { address, identity: client.identity, signal }, port),
+      ),
     );
   };
 

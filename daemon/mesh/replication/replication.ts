@@ -231,7 +231,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         : new Dialer({
             ...dial,
             logger: log.child({ stream: 'push' }),
-            attempt: (address) => calls.pushTo(added.peer, address),
+            attempt: (address, signal) => calls.pushTo(added.peer, address, signal),
             isRedundant: () => calls.needsNoPush(added),
           });
     const added: Peer = { peer, stream, puller, pusher };

@@ -166,9 +166,11 @@ export class Transport {
     run: (channel: Channel) => Promise<Result>,
   ): Promise<Result> {
     const { site, address, tls } = to;
-    return this.paths.use(to, (path) =>
-      run({ ...path, credentials: this.credentials(readAddress(address).host, tls, site) }),
-    );
+    return this.paths.use(to, (path) => {
+      const credentials = this.credentials(readAddress(address).host, tls, site);
+      const identity = this.#options.closed?.trust.isClosed() === true ? { site } : undefined;
+      return run({ ...path, credentials, identity });
+    });
   }
 
   /** `accept` for gRPC. */

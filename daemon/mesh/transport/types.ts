@@ -81,6 +81,8 @@ export interface Path {
 /** What a gRPC client needs, which can only dial an address and cannot use a given stream. */
 export interface Channel extends Path {
   readonly credentials: ChannelCredentials;
+  /** In a closed pool, the credentials let only this site answer. */
+  readonly identity?: Pick<Identity, 'site'> | undefined;
 }
 
 export interface Caller {
