@@ -3,13 +3,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Tunnels, TunnelStream, type TunnelFrame } from '../../daemon/mesh/links/tunnels.ts';
 import { subscribeProtocol } from '../../daemon/mesh/replication/framed/subscribe.ts';
-import { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
-import { newPool } from '../../daemon/mesh/trust/enrolment.ts';
-import { Roster } from '../../daemon/mesh/trust/roster.ts';
-import { makeSiteKey } from '../../daemon/mesh/trust/site-key.ts';
-import { admission, consentText } from '../../daemon/mesh/trust/statement.ts';
 import { transportOf } from '../../daemon/mesh/trust/transport.fixture.ts';
-import { systemClock } from '../../daemon/support/clock.ts';
+import { closedPair } from './models/closed-pool.ts';
 import { fill, isEqual, newState, startSite } from './models/site.ts';
 
 const patiently = { timeout: 50_000 };
@@ -18,27 +13,16 @@ const wanted = { protocol: subscribeProtocol, timeoutMs: patiently.timeout };
 
 /** Starts the sites a and b. All tunnels of b lead to a, even those to the third member, c. */
 async function start({ isLarge = true, isOffered = true, more = 0 } = {}) {
-  const atMs = Date.now();
-  const founder = newPool({ site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, atMs);
-  const guest = makeSiteKey();
-  const admissions = ['b', 'c', ...Array.from({ length: more }, (_, at) => `d${at}`)].map(
-    (site) => {
-      const key = site === 'b' ? guest : makeSiteKey();
-      const consent = key.sign(consentText(site));
-      return admission(founder.key, { site, node: site, root: key.root, atMs, consent }).signed;
-    },
-  );
-  const member = async (site: string, key: typeof guest) => {
-    const content = { ...founder.content, site };
-    const roster = new Roster(content.founder, [...content.statements, ...admissions]);
-    const pool = new ClosedPool({ content, key, roster, file: undefined }, systemClock);
+  const pools = closedPair(['c', ...Array.from({ length: more }, (_, at) => `d${at}`)]);
+  const member = async (site: keyof typeof pools) => {
+    const pool = pools[site];
     const transport = transportOf(pool, { protocols: isOffered ? [subscribeProtocol] : [] });
     const limits = isLarge ? { beatsPerSecond: 0.5 } : {};
     const started = await startSite(newState(site), { transport, limits, push: 'never' });
     onTestFinished(() => started.replication.stop(false));
     return { ...started, pool, transport };
   };
-  const [a, b] = [await member('a', founder.key), await member('b', guest)];
+  const [a, b] = [await member('a'), await member('b')];
   const traffic = { bytes: 0 };
   const endOfLink = (isDialer: boolean): Tunnels =>
     new Tunnels({

@@ -9,11 +9,24 @@ import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { encodeImporterFrame } from '../../daemon/mesh/replication/frame-codec.ts';
 import { replicationService } from '../../daemon/mesh/replication/grpc-service.ts';
+import { transportOf } from '../../daemon/mesh/trust/transport.fixture.ts';
 import { poll } from '../support/poll.ts';
-import { fill, isEqual, newState, payload, startSite } from './models/site.ts';
+import { closedPair } from './models/closed-pool.ts';
+import { fill, isEqual, newState, payload, startSite, type Site } from './models/site.ts';
 
 const limitMs = 40_000;
 const truly = (condition: boolean): true | undefined => (condition ? true : undefined);
+
+/** Waits until a pushed stream has brought a snapshot, or has ended without one. */
+function getsPush(site: Site, from: string): Promise<boolean> {
+  return poll(() => {
+    if (site.sink(from).snapshotsBegun > 0) return true;
+    const hasEnded = site.replication
+      .streams()
+      .some(({ via, reason }) => via === 'push' && reason !== '');
+    return hasEnded ? false : undefined;
+  }, limitMs);
+}
 
 describe('a site that cannot be dialled', () => {
   it('pushes its export through a connection that it opens itself', async () => {
@@ -61,10 +74,26 @@ describe('a site that cannot be dialled', () => {
     b.replication.connect({ cluster: 'inner', addresses: [], tls: false });
     a.replication.connect({ cluster: 'outer', addresses: [b.address], tls: false });
     a.replication.disconnect('outer', true);
-    const stream = () => b.replication.streams().find(({ direction }) => direction === 'import');
-    await poll(() => truly(stream()?.reason !== '' || b.sink('inner').snapshotsBegun > 0), limitMs);
-    expect(stream()?.via).toBe('push');
-    expect(b.sink('inner').snapshotsBegun).toBe(0);
+    expect(await getsPush(b, 'inner')).toBe(false);
+  });
+
+  it.each([
+    ['b', true],
+    ['c', false],
+  ])('pushes to the member b if that calls itself %s: %s', async (name, isPushed) => {
+    const pools = closedPair(['c']);
+    await using a = await startSite(newState('a'), {
+      transport: transportOf(pools.a),
+      push: 'always',
+    });
+    await using b = await startSite(newState(name), {
+      transport: transportOf(pools.b),
+      push: 'never',
+    });
+    fill(a.source, 10);
+    b.replication.connect({ cluster: 'a', addresses: [], tls: true });
+    a.replication.connect({ cluster: 'b', addresses: [b.address], tls: true });
+    expect(await getsPush(b, 'a')).toBe(isPushed);
   });
 
   it('is refused when the pool does not know it', async () => {
