@@ -1,5 +1,6 @@
 // Describes the machine, because a figure without that means nothing.
 
+import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os';
 
 export interface Machine {
@@ -21,4 +22,27 @@ export function describeMachine(): Machine {
     node: process.version,
     load: Number((loadavg()[0] ?? 0).toFixed(2)),
   };
+}
+
+/**
+ * Returns a function that returns the steal time since this call, in percent of all processor time that was asked for.
+ * An idle virtual machine is still slow while its host is busy. Only Linux reports that.
+ */
+export function watchSteal(): () => number | undefined {
+  if (process.platform !== 'linux') return () => undefined;
+  const before = readFileSync('/proc/stat', 'utf8');
+  return () => stealPercentBetween(before, readFileSync('/proc/stat', 'utf8'));
+}
+
+/** Takes two contents of `/proc/stat`. */
+export function stealPercentBetween(before: string, after: string): number {
+  const [first, last] = [ticksIn(before), ticksIn(after)];
+  return Math.round((100 * (last.steal - first.steal)) / Math.max(1, last.wanted - first.wanted));
+}
+
+function ticksIn(stat: string) {
+  const [, user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = stat
+    .split(/\s+/, 9)
+    .map(Number);
+  return { steal, wanted: user + nice + system + irq + softirq + steal };
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Figure } from './bench.ts';
-import { describeMachine } from './machine.ts';
+import { describeMachine, stealPercentBetween } from './machine.ts';
 import { isMet, report, type Result } from './report.ts';
 
 const delay: Figure = { name: 'delay', unit: 'ms', measured: 30, limit: { of: 'find', value: 15 } };
@@ -45,4 +45,13 @@ it('says what is missing, and why', () => {
       '- **FAILED**: b (stopped)',
     ]),
   );
+});
+
+it('shows the steal time of a run, as a share of the time that was not idle', () => {
+  const stealPercent = stealPercentBetween(
+    'cpu  100 0 50 1000 5 0 0 7 0 0\ncpu0 1 2 3',
+    'cpu  160 0 70 9000 9 0 0 27 0 0\ncpu0 4 5 6',
+  );
+  expect(lines({ stealPercent }).join('\n')).toContain('steal time 20 %');
+  expect(lines({}).join('\n')).not.toContain('steal');
 });

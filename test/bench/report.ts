@@ -10,6 +10,7 @@ export interface Result {
   readonly at: string;
   readonly seconds: number;
   readonly machine: Machine;
+  readonly stealPercent?: number | undefined;
   readonly quick: boolean;
   readonly registry?: string;
   readonly figures?: readonly Figure[];
@@ -88,8 +89,9 @@ function notes(result: Result): readonly string[] {
   const { bench, at, seconds, quick, registry, leftOut = [], failures = [] } = result;
   const { cpu, cores, memoryGb, system, node, load } = result.machine;
   const run = [at, `${seconds} s`, registry, quick && 'short run'].filter(Boolean).join(', ');
+  const steal = result.stealPercent === undefined ? '' : `, steal time ${result.stealPercent} %`;
   return [
-    `- ${bench}: ${run}; ${cores} × ${cpu}, ${memoryGb} GB, ${system}, Node ${node}, load before ${load}`,
+    `- ${bench}: ${run}; ${cores} × ${cpu}, ${memoryGb} GB, ${system}, Node ${node}, load before ${load}${steal}`,
     ...leftOut.map((part) => `- **LEFT OUT**: ${part}`),
     ...failures.map((part) => `- **FAILED**: ${part}`),
   ];

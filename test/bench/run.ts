@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Bench } from './bench.ts';
-import { describeMachine } from './machine.ts';
+import { describeMachine, watchSteal } from './machine.ts';
 import { isMet, readResults, report, type Result } from './report.ts';
 
 interface Entry {
@@ -204,6 +204,7 @@ async function runOne(
   signal: AbortSignal,
 ): Promise<Result> {
   const machine = describeMachine();
+  const steal = watchSteal();
   const at = new Date().toISOString();
   const startMs = performance.now();
   say(`${name}: begins`);
@@ -217,7 +218,7 @@ async function runOne(
     say: (text) => say(`${name}: ${text}`),
   });
   const seconds = Math.round((performance.now() - startMs) / 1000);
-  const result = { bench: name, at, seconds, machine, quick, ...measured };
+  const result = { bench: name, at, seconds, machine, stealPercent: steal(), quick, ...measured };
   const text = `${JSON.stringify(result, undefined, 2)}\n`;
   writeFileSync(new URL(`${[name, ...parts].join('-')}.json`, results), text);
   process.stdout.write(text);
