@@ -17,7 +17,7 @@ const changes = 30;
 /** Meant to load the registry no more than a Go syncer does, which a figure checks. */
 const maxReadShare = '3%';
 
-/** Takes three minutes. Calls `onWaiting` after the imports, when it only waits for ticks of the Go syncer. */
+/** Takes under four minutes. Calls `onWaiting` after the imports, when it only waits for ticks of the Go syncer. */
 export async function goSyncerStep(
   context: BenchContext,
   onWaiting: () => void,
@@ -37,7 +37,11 @@ export async function goSyncerStep(
   say(`first import: ours ${Math.round(ourImport.ms)} ms, Go syncer ${Math.round(goImport.ms)} ms`);
   onWaiting();
 
-  const measure = async (pair: Pair, importMs: number): Promise<Measured> => {
+  const measure = async (
+    pair: Pair,
+    importMs: number,
+    turn?: Promise<unknown>,
+  ): Promise<Measured> => {
     if (Number.isNaN(importMs)) return { failure: 'the first import did not finish' };
     // Whole ticks contain all periodic work of a Go syncer. Starting at a tick, all changes arrive with the next one.
     const settleMs = settleTicks * tickMs - ((performance.now() - goImport.startMs) % tickMs);
@@ -45,16 +49,18 @@ export async function goSyncerStep(
     const idle = await pair.idle((idleTicks * tickMs) / 1000);
     const lost = await pair.missing();
     if (lost > 0) return { importMs, ...idle, failure: `${lost} copies were missing` };
+    await turn;
     const delays = await pair.delays(changes);
     const late = delays.filter(Number.isNaN).length;
     if (late > 0) return { importMs, ...idle, failure: `${late} new instances did not arrive` };
     const { p50, worst } = distribution(delays);
     return { importMs, ...idle, p50, worst };
   };
-  const [ours, limited, go] = await Promise.all([
-    measure(ourPair, ourImport.ms),
-    measure(limitedPair, limitedImport.ms),
-    measure(goPair, goImport.ms),
+  const atDefaults = Promise.all([measure(ourPair, ourImport.ms), measure(goPair, goImport.ms)]);
+  // The limit counts the duration of reads, which the observers of the other pairs would multiply on a small machine.
+  const [[ours, go], limited] = await Promise.all([
+    atDefaults,
+    measure(limitedPair, limitedImport.ms, atDefaults),
   ]);
   const failure = ours.failure ?? limited.failure;
   if (failure !== undefined) throw new Error(`with our daemons, ${failure}`);
