@@ -172,6 +172,15 @@ export interface ReplicaProbe<Raw> {
   /** Returns the servers that are not in use. */
   others(): readonly string[];
   get(ref: InstanceRef, server: string, signal: AbortSignal): Promise<SinkResult<Raw | undefined>>;
+  /**
+   * Returns the keys (`Replicas.keyOf`) of all that the server lists, which may be from its cache. `undefined` if that
+   * fails, or would cost more than `gets` calls of `get`.
+   */
+  list?(
+    server: string,
+    gets: number,
+    signal: AbortSignal,
+  ): Promise<ReadonlySet<string> | undefined>;
   /** Returns true if the server answers. */
   ping(server: string, signal: AbortSignal): Promise<boolean>;
 }

@@ -5,13 +5,15 @@ import { stampOf } from './ownership.ts';
 import { copyOf, ok, refOf, setUp } from './writer.fixture.ts';
 
 describe('with a probe of the other servers', () => {
-  function withOtherServer() {
+  function withOtherServer(listed?: ReadonlySet<string>) {
     const other = { answers: true, has: new Map<string, Instance>(), asked: [] as string[] };
     const world = setUp({
       replicas: {
         delete: ({ instanceId }) => ok(other.has.delete(instanceId)),
+        ...(listed && { keyOf: ({ instanceId }) => instanceId }),
         probe: {
           others: () => ['other'],
+          list: () => Promise.resolve(listed),
           async get({ instanceId }) {
             other.asked.push(instanceId);
             return other.answers
@@ -118,6 +120,22 @@ describe('with a probe of the other servers', () => {
     other.asked.length = 0;
     await clock.advanceAsync(15_000);
     expect(other.asked).toEqual([]);
+  });
+
+  it('asks a server that is behind only for what it lists, but in the end for each copy', async () => {
+    const listed = new Set<string>();
+    const { clock, other, removeAll, receive, left } = withOtherServer(listed);
+    await removeAll('gone', 'listed', 'unlisted');
+    await clock.advanceAsync(11_000);
+    other.asked.length = 0;
+    receive('listed');
+    receive('unlisted');
+    listed.add('listed');
+    await clock.advanceAsync(5_000);
+    expect(other.asked).toEqual(['listed']);
+    expect(left()).toEqual(['unlisted']);
+    await clock.advanceAsync(65_000);
+    expect(left()).toEqual([]);
   });
 
   it('leaves a copy that a later leader has written again', async () => {

@@ -127,7 +127,8 @@ export class StaleCopies<Raw> {
       const behindAtMs = this.#behindAtMs.get(server) ?? nowMs;
       const isCaughtUp = nowMs - behindAtMs >= catchUpMs;
       // A server that has caught up was checked soon after each removal, and is checked only once more.
-      const isClean = await this.#probeAll(probe, server, isCaughtUp ? final : all);
+      const due = isCaughtUp ? final : await this.#suspectsAt(probe, server, all);
+      const isClean = await this.#probeAll(probe, server, due);
       this.#behindAtMs.set(server, isClean ? behindAtMs : nowMs);
       areAllCaughtUp &&= isCaughtUp && isClean;
     }
@@ -135,6 +136,19 @@ export class StaleCopies<Raw> {
     for (const each of final) {
       if (this.#isLatest(each)) this.#tombstones.delete(this.#keyOf(each.ref));
     }
+  }
+
+  /**
+   * Leaves out what the server does not list. Under churn, asking for each copy at each poll would overload a server that
+   * is already behind. The last check of a copy does not rely on a list.
+   */
+  async #suspectsAt(
+    probe: ReplicaProbe<Raw>,
+    server: string,
+    tombstones: readonly Tombstone[],
+  ): Promise<readonly Tombstone[]> {
+    const listed = await probe.list?.(server, tombstones.length, this.#stopping.signal);
+    return tombstones.filter(({ ref }) => listed?.has(this.#keyOf(ref)) ?? true);
   }
 
   async #probeAll(

@@ -21,7 +21,7 @@ export interface EurekaApi {
   /** Returns the servers that are not in use. */
   others(): readonly EurekaAddress[];
   /** Returns everything. `onlyOwn` leaves out what the server knows of other regions. */
-  all(onlyOwn?: boolean): Promise<Result<Listing>>;
+  all(onlyOwn?: boolean, how?: Pick<EurekaRequest, 'signal' | 'address'>): Promise<Result<Listing>>;
   /**
    * Returns the changes of the last three minutes, or `undefined` if the server has no deltas, at
    * present or at all.
@@ -104,8 +104,8 @@ export function createApi(
     address: () => http.address,
     others: () => addresses.filter((address) => address !== http.address),
 
-    all: (onlyOwn = false) =>
-      read({ method: 'GET', path: `/apps${onlyOwn ? noOtherRegion : ''}` }, listingIn),
+    all: (onlyOwn = false, how = {}) =>
+      read({ method: 'GET', path: `/apps${onlyOwn ? noOtherRegion : ''}`, ...how }, listingIn),
 
     async delta(onlyOwn = false) {
       const path = `/apps/delta${onlyOwn ? noOtherRegion : ''}`;

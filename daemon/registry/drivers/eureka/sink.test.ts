@@ -67,6 +67,28 @@ it('leaves a copy at the other servers that has moved to another service of its 
   expect([...other.keys()]).toEqual(['ORDERS/i']);
 });
 
+it.each([
+  { gets: 100, size: 2_000, isListed: true },
+  { gets: 99, size: 10, isListed: undefined },
+  { gets: 100, size: 2_001, isListed: undefined },
+])('lists another server only if that saves work: %j', async ({ gets, size, isListed }) => {
+  const identity = identityFor(key);
+  const address = { shown: 'other' };
+  const entries = [{ instance: encodeInstance(copyOf(), identity, undefined, 7) }];
+  const all = (_onlyOwn: boolean, how: { address: unknown }) =>
+    ok({ entries: how.address === address ? entries : [] });
+  const replicas = createSink({
+    api: { addresses: [address], all } as unknown as EurekaApi,
+    informer: { cache: { size } } as unknown as InformerContext<App>,
+    monitor: { wrote: () => undefined },
+    clock: new VirtualClock(),
+  }).replicas!;
+  const listed = await replicas.probe!.list!('other', gets, signal);
+  expect(listed?.has(replicas.keyOf!({ ...refOf(), serviceId: serviceIdOf(identity) }))).toBe(
+    isListed,
+  );
+});
+
 describe('new content of a service', () => {
   const identity = identityFor(key);
   const ref = { ...refOf(), serviceId: serviceIdOf(identity) };

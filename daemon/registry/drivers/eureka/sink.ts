@@ -32,6 +32,8 @@ const renewConcurrency = 8;
 const epochStep = 10_000_000_000;
 /** Lists come from a response cache, so even one that was requested after a write may lack it for this long. */
 const maxListDelayMs = 600_000;
+/** A list replaces requests for single instances if these are many, and cost more: each about as much as 20 entries. */
+const listInstead = { minGets: 100, entriesPerGet: 20 };
 
 export interface SinkOptions {
   readonly api: EurekaApi;
@@ -157,7 +159,7 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
         return { ok: true, value: list.value.filter((each) => serviceIdIn(each) === serviceId) };
       },
     },
-    replicas: replicasOf(api),
+    replicas: replicasOf(api, informer),
   };
 }
 
@@ -165,7 +167,7 @@ function keyFor({ serviceId, instanceId }: InstanceRef): string {
   return keyOf({ app: locate(serviceId).app, id: instanceId });
 }
 
-function replicasOf(api: EurekaApi): Replicas<EurekaInstance> {
+function replicasOf(api: EurekaApi, informer: SinkOptions['informer']): Replicas<EurekaInstance> {
   const at = (server: string | undefined) => api.addresses.find(({ shown }) => shown === server);
   return {
     keyOf: keyFor,
@@ -174,6 +176,13 @@ function replicasOf(api: EurekaApi): Replicas<EurekaInstance> {
       others: () => api.others().map(({ shown }) => shown),
       get: ({ serviceId, instanceId }, server, signal) =>
         api.instance(locate(serviceId).app, instanceId, { signal, address: at(server) }),
+      async list(server, gets, signal) {
+        const { minGets, entriesPerGet } = listInstead;
+        if (gets < minGets || gets * entriesPerGet < informer.cache.size) return undefined;
+        const listing = await api.all(false, { signal, address: at(server) });
+        if (!listing.ok) return undefined;
+        return new Set(listing.value.entries.map(({ instance }) => keyOf(instance)));
+      },
       ping: async (server, signal) =>
         (await api.instance('SYNCER', 'none', { signal, address: at(server) })).ok,
     },
