@@ -7,6 +7,7 @@
   import Card from '../components/Card.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -81,6 +82,7 @@
   );
   const hasCopies = $derived((current?.figures?.foreignInstances ?? 0) > 0);
   $effect(() => {
+    dependOn(daemonState.pulse);
     if (hasCopies) void sample.refresh();
   });
 

@@ -138,7 +138,9 @@ describeShell('the first run', () => {
   it('ticks off its list, and then opens the main window, with nothing to undo', async () => {
     await page.getByRole('button', { name: 'Start', exact: true }).click();
     await page.getByRole('heading', { name: 'beijing is in sync with shanghai' }).waitFor();
-    await page.getByText('orders from shanghai can be found here, and 2 more copies').waitFor();
+    await expect
+      .poll(() => page.locator('[data-tick=copy]').innerText(), { timeout: flowPatienceMs })
+      .toContain('orders from shanghai can be found here, and 2 more copies');
     expect(await page.locator('[data-tick][data-tone=good]').count()).toBe(4);
     expect(await copiesIn(stage.registry.url)).toBeGreaterThan(0);
     page = await nextWindow(shell, () =>

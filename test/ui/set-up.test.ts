@@ -135,6 +135,18 @@ it('can be set up by keyboard alone, and says what is wrong with each address', 
   expect(complaints).toEqual([]);
 });
 
+it('names a copy even if none was in sync when the first was counted', async ({ open }) => {
+  const { page } = await open('calm', 'wizard?step=start');
+  await page.route('**/api/instances', (route) => route.fulfill({ json: { rows: [] } }), {
+    times: 1,
+  });
+  await recordStart(page, 1);
+  await button(page, 'Start').click();
+  await eventually(() => page.locator('[data-tick=copy]').innerText()).toContain(
+    'can be found here',
+  );
+});
+
 it('stops showing a code once it was used, and says by whom', async ({ open }) => {
   const { page } = await open('calm', 'clusters');
   await button(page, 'Invite a site').first().click();
