@@ -161,6 +161,8 @@ describe('a site of three', () => {
       await expect.poll(copiesThere).toBeGreaterThan(0);
     }
     await goesOn(guide, 'after-the-hand-over');
+    // The first change may have come in a snapshot, whose records have no delay.
+    await goesOn(guide, 'over-the-new-stream');
     for (const [node, replica] of replicas) {
       // Only the leader measures a delay.
       await expect
