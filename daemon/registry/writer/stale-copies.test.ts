@@ -6,7 +6,12 @@ import { copyOf, ok, refOf, setUp } from './writer.fixture.ts';
 
 describe('with a probe of the other servers', () => {
   function withOtherServer(listed?: ReadonlySet<string>) {
-    const other = { answers: true, has: new Map<string, Instance>(), asked: [] as string[] };
+    const other = {
+      answers: true,
+      has: new Map<string, Instance>(),
+      asked: [] as string[],
+      stall: Promise.resolve(),
+    };
     const world = setUp({
       replicas: {
         delete: ({ instanceId }) => ok(other.has.delete(instanceId)),
@@ -16,6 +21,7 @@ describe('with a probe of the other servers', () => {
           list: () => Promise.resolve(listed),
           async get({ instanceId }) {
             other.asked.push(instanceId);
+            await other.stall;
             return other.answers
               ? ok(other.has.get(instanceId))
               : { ok: false, error: badAnswer('away') };
@@ -69,6 +75,20 @@ describe('with a probe of the other servers', () => {
     }
     await clock.advanceAsync(1_000);
     expect(other.asked).toEqual(['i']);
+  });
+
+  it('piles up no requests at a slow server, and then asks once for each copy', async () => {
+    const { clock, other, removeAll, receive, left } = withOtherServer();
+    await clock.advanceAsync(71_000);
+    const stall = Promise.withResolvers<void>();
+    other.stall = stall.promise;
+    await removeAll(...Array.from({ length: 50 }, (_, id) => `${id}`));
+    receive('49');
+    await clock.advanceAsync(10_000);
+    expect(other.asked.splice(0)).toEqual(['0']);
+    stall.resolve();
+    await clock.advanceAsync(1);
+    expect([other.asked.length, left()]).toEqual([50, []]);
   });
 
   it('deletes a copy whose registration reached a server long after its removal', async () => {

@@ -54,6 +54,8 @@ export class StaleCopies<Raw> {
   readonly #tombstones = new Map<string, Tombstone>();
   /** When a server last did not answer, or still had a removed copy. */
   readonly #behindAtMs = new Map<string, number>();
+  /** For each server that is being checked: what has become due meanwhile. */
+  readonly #waiting = new Map<string, Set<Tombstone>>();
   readonly #timers = new Set<Timer>();
   readonly #stopping = new AbortController();
 
@@ -84,7 +86,7 @@ export class StaleCopies<Raw> {
     this.#tombstones.set(this.#keyOf(ref), tombstone);
     if (probe === undefined) return;
     this.#soon(async () => {
-      for (const server of probe.others()) await this.#probe(probe, server, tombstone);
+      await Promise.all(probe.others().map((server) => this.#check(probe, server, tombstone)));
     });
   }
 
@@ -117,6 +119,23 @@ export class StaleCopies<Raw> {
     return result !== false;
   }
 
+  /** Checks one batch after the other. At a slow server, requests would otherwise pile up until all of them time out. */
+  async #check(probe: ReplicaProbe<Raw>, server: string, tombstone: Tombstone): Promise<void> {
+    const isRunning = this.#waiting.has(server);
+    const waiting = this.#waiting.get(server) ?? new Set();
+    this.#waiting.set(server, waiting.add(tombstone));
+    if (isRunning) return;
+    try {
+      while (waiting.size > 0) {
+        const batch = [...waiting];
+        waiting.clear();
+        await this.#probeAll(probe, server, await this.#suspectsAt(probe, server, batch));
+      }
+    } finally {
+      this.#waiting.delete(server);
+    }
+  }
+
   async #poll(probe: ReplicaProbe<Raw>): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs();
     this.#dropExpired();
@@ -128,7 +147,9 @@ export class StaleCopies<Raw> {
       const isCaughtUp = nowMs - behindAtMs >= catchUpMs;
       // A server that has caught up was checked soon after each removal, and is checked only once more.
       const due = isCaughtUp ? final : await this.#suspectsAt(probe, server, all);
-      const isClean = await this.#probeAll(probe, server, due);
+      const isClean = await (due.length === 0
+        ? probe.ping(server, this.#stopping.signal)
+        : this.#probeAll(probe, server, due));
       this.#behindAtMs.set(server, isClean ? behindAtMs : nowMs);
       areAllCaughtUp &&= isCaughtUp && isClean;
     }
@@ -156,7 +177,6 @@ export class StaleCopies<Raw> {
     server: string,
     tombstones: readonly Tombstone[],
   ): Promise<boolean> {
-    if (tombstones.length === 0) return probe.ping(server, this.#stopping.signal);
     let isClean = true;
     await eachLimited(tombstones, probeConcurrency, async (each) => {
       if (!(await this.#probe(probe, server, each))) isClean = false;
