@@ -28,6 +28,16 @@ it('waits one poll for the answer to a transaction that a query has shown alread
   expect(cursor.advanceTo(12)).toBe('explained');
 });
 
+it('waits for a slow transaction of an import, but not once later ones are answered', () => {
+  const cursor = cursorAt(10, []);
+  expect([11, 11].map((index) => cursor.advanceTo(index, true))).toEqual([
+    'undecided',
+    'undecided',
+  ]);
+  for (const index of [12, 13]) cursor.explain(index);
+  expect(cursor.advanceTo(13, true)).toBe('unknown');
+});
+
 it('forgets the transactions at a Consul that was replaced', () => {
   const cursor = cursorAt(10, [12]);
   cursor.reset(11);

@@ -58,6 +58,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       api,
       client,
       serverCheck,
+      transactions,
       informer,
       tools,
       dropped,

@@ -33,6 +33,7 @@ import { atLevel } from './native-fields.ts';
 import type { ServerCheck } from './server-check.ts';
 import { parseServiceId, serversName } from './service-id.ts';
 import { ServiceWatches } from './service-watches.ts';
+import type { Transactions } from './transactions.ts';
 import { isPlain, type ConsulInstance } from './wire.ts';
 
 /** While blocking queries work, a poll only checks that the server is alive. A silence of 1 s counts as a gap. */
@@ -50,6 +51,7 @@ export interface ConsulSourceOptions extends DriverEnvironment {
   readonly api: ConsulApi;
   readonly client: Pick<Client, 'address'>;
   readonly serverCheck: ServerCheck;
+  readonly transactions: Pick<Transactions, 'isImporting'>;
   readonly informer: InformerContext<EntryData>;
   readonly tools: Tools;
   readonly dropped: Pick<DroppedAddresses, 'read'>;
@@ -269,7 +271,10 @@ export class ConsulSource implements Source<EntryData> {
     this.#continuity.saw(names.value.index);
     // Instances without an address of their own change with their node.
     const nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
-    const changes = this.#cursor.advanceTo(names.value.index);
+    const changes = this.#cursor.advanceTo(
+      names.value.index,
+      this.#options.transactions.isImporting,
+    );
     if (changes === 'unknown' || nodesIndex !== this.#nodesIndex || beganMs >= this.#searchAtMs) {
       this.#searchAtMs = Infinity;
       this.#detector.suspect(Math.max(names.value.index, nodesIndex));

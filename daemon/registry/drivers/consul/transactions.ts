@@ -21,6 +21,8 @@ const usedBytes = 0.95;
  * Transactions to run at the same time, so that the next one arrives while Consul writes the first.
  */
 const maxInFlight = 2;
+/** A transaction of this many copies takes longer than a poll. */
+const largeBatch = 16;
 
 /** The result of one caller's operations. */
 type Submitted =
@@ -29,6 +31,8 @@ type Submitted =
   | { readonly done: false; readonly message: string };
 
 export interface Transactions {
+  /** Whether a transaction that registers many copies has no answer yet. */
+  readonly isImporting: boolean;
   /** Applies these operations together or not at all. Rejects only if `signal` is aborted. */
   submit(operations: readonly EncodedOperation[], signal: AbortSignal): Promise<Result<Submitted>>;
   /** Sends any number of reads. Returns Consul's message for each rejected one, by its position. */
@@ -56,22 +60,22 @@ export function createTransactions(
   const stopping = new AbortController();
   const limits = { operations: maxOperations, bytes: maxBytes };
   let waiting: Submission[] = [];
-  let inFlight = 0;
+  const inFlight = new Set<readonly Submission[]>();
   let scheduled = false;
 
   const schedule = (): void => {
-    if (scheduled || waiting.length === 0 || inFlight >= maxInFlight) return;
+    if (scheduled || waiting.length === 0 || inFlight.size >= maxInFlight) return;
     scheduled = true;
     // Wait for the end of this turn, so that everything submitted in it is sent together.
     setImmediate(() => {
       scheduled = false;
       // The term of a write may have ended while it waited.
       waiting = waiting.filter(({ signal }) => !signal.aborted);
-      while (waiting.length > 0 && inFlight < maxInFlight) {
+      while (waiting.length > 0 && inFlight.size < maxInFlight) {
         const batch = takeBatch();
-        inFlight += 1;
+        inFlight.add(batch);
         void send(batch).finally(() => {
-          inFlight -= 1;
+          inFlight.delete(batch);
           schedule();
         });
       }
@@ -143,6 +147,10 @@ export function createTransactions(
   };
 
   return {
+    get isImporting() {
+      return [...inFlight].some(({ length }) => length >= largeBatch);
+    },
+
     submit(operations, signal) {
       return new Promise((resolve, reject) => {
         signal.throwIfAborted();
