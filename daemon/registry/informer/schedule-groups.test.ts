@@ -194,6 +194,12 @@ describe('a source that polls group by group', () => {
     expect(readLoad?.delayMs).toBeLessThan(4_000);
   });
 
+  it('spends the operator’s limit on polls, which show the hot groups too', async () => {
+    const { hotMs, pollMs } = await measure({ groups: 500, hot: 50, maxShare: 0.01 });
+    expect(pollMs).toBeLessThan(1_000);
+    expect(hotMs).toBeGreaterThan(2 * pollMs);
+  });
+
   it.each([1_000, 20_000, 300_000])(
     'keeps to a tenth on average, beyond its savings, with a change every %i ms',
     async (everyMs) => {

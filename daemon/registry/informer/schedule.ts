@@ -257,8 +257,10 @@ class ReadSchedule implements Schedule {
     const mustPoll = woken || !this.#healthy || this.#isAllDue();
     const isPollDue = mustPoll || this.#now() >= this.#pollDueMs - timerSlackMs;
     const groups = this.#options.pacing().perGroup?.groups ?? 0;
-    // Hot groups also go before a poll, if its answer takes much longer than theirs.
-    const hot = mustPoll || (isPollDue && groups <= this.#groups.maxHot) ? [] : this.#hotGroups();
+    // Hot groups also go before a poll, if its answer takes much longer than theirs. Under the operator's limit, that
+    // would delay the next poll by more than it saves.
+    const areHotFirst = groups > this.#groups.maxHot && !this.#account.isCapped;
+    const hot = mustPoll || (isPollDue && !areHotFirst) ? [] : this.#hotGroups();
     if (hot.length > 0 && !(await this.#read(new Set(hot), 'hot')).ok) return;
     if (isPollDue && !(await this.#poll())) return;
 

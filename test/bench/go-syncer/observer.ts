@@ -41,15 +41,16 @@ export class Observer {
   }
 
   /**
-   * Returns the milliseconds until `look` is true, or NaN after `limitMs`. Looks every `everyMs`, or after 1 % of the
-   * time so far if that is longer, so that waiting for a slow syncer does not load its registry.
+   * Returns the milliseconds until `look` is true, or NaN after `limitMs`. Looks every `everyMs`, and less often as
+   * time passes, so that waiting for a slow syncer does not load the machine.
    */
   async msUntil(look: () => Promise<boolean>, everyMs: number, limitMs: number): Promise<number> {
     const startMs = performance.now();
     while (!(await look())) {
       const elapsedMs = performance.now() - startMs;
       if (elapsedMs > limitMs) return Number.NaN;
-      await wait(Math.max(everyMs, elapsedMs / 100), undefined, { signal: this.#signal });
+      const pauseMs = Math.max(everyMs, Math.min(100, elapsedMs / 10), elapsedMs / 100);
+      await wait(pauseMs, undefined, { signal: this.#signal });
     }
     return performance.now() - startMs;
   }
