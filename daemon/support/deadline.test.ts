@@ -64,6 +64,11 @@ describe('sharedDeadlines', () => {
     expect(calls.every(({ signal }) => signal.aborted)).toBe(true);
   });
 
+  it('spreads many calls at once over several signals', () => {
+    const next = sharedDeadlines(3000, undefined, new VirtualClock());
+    expect(new Set(Array.from({ length: 640 }, () => next().signal)).size).toBe(10);
+  });
+
   it('releases the parent when the last call of a signal is done, not before', () => {
     const parent = new AbortController();
     const next = sharedDeadlines(3000, parent.signal, new VirtualClock());

@@ -37,6 +37,8 @@ export function deadline(
 
 /** Deadlines of `sharedDeadlines` that begin within this part of the limit end together. */
 const sharedPart = 1 / 30;
+/** Adding a listener to a signal takes longer with each one that it has. */
+const maxCallsPerSignal = 64;
 
 /**
  * Returns deadlines for very many calls under one limit. Those that begin close to each other share a signal, which
@@ -51,7 +53,11 @@ export function sharedDeadlines(
   let current: (Deadline & { readonly closesAtMs: number; calls: number }) | undefined;
   return () => {
     const nowMs = clock.monotonicMs();
-    if (current === undefined || nowMs >= current.closesAtMs) {
+    if (
+      current === undefined ||
+      nowMs >= current.closesAtMs ||
+      current.calls >= maxCallsPerSignal
+    ) {
       const closesAtMs = nowMs + widthMs;
       current = { ...deadline(limitMs + widthMs, parent, clock), closesAtMs, calls: 0 };
     }
