@@ -175,9 +175,11 @@ describe('with a delta that is much longer than the list', () => {
     const entries = [...server.all.entries, ...many(0, 10_000, listing('DELETED', renewedMs + 1))];
     Object.assign(server, { delta: { ...server.all, entries }, deltas: 0, deltaMs: 200 });
     await clock.advanceAsync(5_000);
-    expect(server.deltas).toBe(3);
+    const { deltas } = server;
+    // A read that still sleeps would keep the informer from stopping.
     server.deltaMs = 0;
     await clock.advanceAsync(200);
+    expect(deltas).toBe(3);
   });
 
   it('polls the list, until the delta is short again', async () => {
