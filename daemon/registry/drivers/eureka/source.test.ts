@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
-import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -38,13 +37,7 @@ async function started(peers: readonly string[] = [], compatibility = defaultLev
   const clock = new VirtualClock();
   const logger = silentLogger;
   const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
-  const server = {
-    all: listing('ADDED', 0),
-    delta: listing('ADDED', 0),
-    fullReads: 0,
-    deltas: 0,
-    deltaMs: 0,
-  };
+  const server = { all: listing('ADDED', 0), delta: listing('ADDED', 0), fullReads: 0 };
   const atPeer = new Map<string, unknown>();
   const api = {
     address: () => settings.addresses[0],
@@ -53,11 +46,7 @@ async function started(peers: readonly string[] = [], compatibility = defaultLev
       server.fullReads += 1;
       return { ok: true, value: server.all };
     },
-    async delta() {
-      server.deltas += 1;
-      if (server.deltaMs > 0) await sleep(clock, server.deltaMs);
-      return { ok: true, value: server.delta };
-    },
+    delta: async () => ({ ok: true, value: server.delta }),
     async instance(_app: string, id: string, how: { address?: unknown; signal: AbortSignal }) {
       const value = how.address === undefined ? undefined : atPeer.get(id);
       if (value !== 'silent') return { ok: true, value };
@@ -169,18 +158,6 @@ describe('with a delta that is much longer than the list', () => {
       );
     return { ...site, keep, removed };
   }
-
-  it('pauses as soon as the deltas are costly, however cheap the earlier ones were', async () => {
-    const { server, clock } = await started();
-    const entries = [...server.all.entries, ...many(0, 10_000, listing('DELETED', renewedMs + 1))];
-    Object.assign(server, { delta: { ...server.all, entries }, deltas: 0, deltaMs: 200 });
-    await clock.advanceAsync(5_000);
-    const { deltas } = server;
-    // A read that still sleeps would keep the informer from stopping.
-    server.deltaMs = 0;
-    await clock.advanceAsync(200);
-    expect(deltas).toBe(3);
-  });
 
   it('polls the list, until the delta is short again', async () => {
     const { server, clock, keep, removed } = await churning();

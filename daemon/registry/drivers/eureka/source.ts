@@ -42,11 +42,6 @@ const deltaCheckMs = 30_000;
 const leaseFactor = 2;
 /** The most that the server spends on an answer, and on each instance in it. Any further time is waiting for a busy machine. */
 const maxCostMs = { answer: 10, instance: 0.06 };
-/**
- * Ten times the least that it spends on an instance. During an import each delta is longer than the last, so the cost of
- * earlier polls must not set the pace.
- */
-const pauseMs = { perInstance: 0.15, max: 5_000 };
 
 /** What the cache keeps of an instance besides the usual: the name of its application. */
 export type App = string;
@@ -183,11 +178,7 @@ export function createSource(options: SourceOptions): Source<App> {
       fullReadMs: clock.monotonicMs() < noDeltasUntilMs ? 0 : settings.fullReadMs,
       maxCostMs: maxCostMs.answer + answerSize * maxCostMs.instance,
       // If the server itself is slow, it still gets a pause.
-      minIntervalMs: Math.max(
-        monitor.minIntervalMs,
-        lastTookMs,
-        Math.min(pauseMs.max, answerSize * pauseMs.perInstance, 10 * lastTookMs),
-      ),
+      minIntervalMs: Math.max(monitor.minIntervalMs, lastTookMs),
     }),
     status: () => ({ address: api.address().shown }),
     facts() {
