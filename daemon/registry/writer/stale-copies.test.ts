@@ -80,13 +80,13 @@ describe('with a probe of the other servers', () => {
   it('piles up no requests at a slow server, and then asks once for each copy', async () => {
     const { clock, other, removeAll, receive, left } = withOtherServer();
     await clock.advanceAsync(71_000);
-    const stall = Promise.withResolvers<void>();
+    const stall = Promise.withResolvers<undefined>();
     other.stall = stall.promise;
     await removeAll(...Array.from({ length: 50 }, (_, id) => `${id}`));
     receive('49');
     await clock.advanceAsync(10_000);
     expect(other.asked.splice(0)).toEqual(['0']);
-    stall.resolve();
+    stall.resolve(undefined);
     await clock.advanceAsync(1);
     expect([other.asked.length, left()]).toEqual([50, []]);
   });

@@ -123,3 +123,18 @@ it('does not send a write whose term has ended while it waited', async () => {
   await transactions.submit([deletion('next')], never);
   expect(sent.flat()).toEqual([nodeFirst, deletion('next')]);
 });
+
+it.each([
+  ['registrations', 7, [true, true]],
+  ['removals, whose answers name no index', 0, [true, false]],
+])('tells whether large transactions are an import: %s', async (_what, index, expected) => {
+  const seen: boolean[] = [];
+  const transact = () => {
+    seen.push(transactions.isImporting);
+    return Promise.resolve({ ok: true, value: { done: true, index } } as const);
+  };
+  const transactions = createTransactions({ transact }, '{}');
+  const submit = () => transactions.submit(['{}'], new AbortController().signal);
+  for (const length of [20, 20, 1]) await Promise.all(Array.from({ length }, submit));
+  expect(seen).toEqual([...expected, false]);
+});

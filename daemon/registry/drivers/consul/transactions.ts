@@ -31,7 +31,7 @@ type Submitted =
   | { readonly done: false; readonly message: string };
 
 export interface Transactions {
-  /** Whether a transaction that registers many copies has no answer yet. */
+  /** Whether a large transaction is in flight, whose answer will probably name its index. */
   readonly isImporting: boolean;
   /** Applies these operations together or not at all. Rejects only if `signal` is aborted. */
   submit(operations: readonly EncodedOperation[], signal: AbortSignal): Promise<Result<Submitted>>;
@@ -62,6 +62,8 @@ export function createTransactions(
   let waiting: Submission[] = [];
   const inFlight = new Set<readonly Submission[]>();
   let scheduled = false;
+  /** Whether the last answer named its index. Those to removals and rejections do not. */
+  let hadIndex = true;
 
   const schedule = (): void => {
     if (scheduled || waiting.length === 0 || inFlight.size >= maxInFlight) return;
@@ -103,6 +105,7 @@ export function createTransactions(
     const sent = await api
       .transact(operations, stopping.signal)
       .catch((): Result<never> => ({ ok: false, error: stopped }));
+    hadIndex = sent.ok && sent.value.done && (sent.value.index ?? 0) > 0;
     if (!sent.ok) {
       lowerLimits(limits, sent.error);
       const count = operations.length;
@@ -148,7 +151,7 @@ export function createTransactions(
 
   return {
     get isImporting() {
-      return [...inFlight].some(({ length }) => length >= largeBatch);
+      return hadIndex && [...inFlight].some(({ length }) => length >= largeBatch);
     },
 
     submit(operations, signal) {
