@@ -10,6 +10,7 @@ import {
 import { sharedText, textWithin, unpackBytes } from '../support/compact-strings.ts';
 import type { HealthCheck, Instance, InstanceStatus, Service, StringMap } from './service.ts';
 import { uncopiedKey, withoutUncopied } from './stamp.ts';
+import { setPair } from './string-map.ts';
 
 /** Thrown for an invalid payload; `message` names the field and its value. */
 export class RecordError extends Error {
@@ -144,5 +145,7 @@ function properties(list: readonly Pair[], notCopied: string | undefined): Strin
 }
 
 function map(list: readonly Pair[]): StringMap {
-  return Object.fromEntries(list.map(({ key, value }) => [key, sharedText(value)]));
+  const values = {};
+  for (const { key, value } of list) setPair(values, key, sharedText(value));
+  return values;
 }

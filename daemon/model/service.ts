@@ -109,6 +109,17 @@ export function serviceKeyText(key: ServiceKey): string {
   return [domain, project, environment, app, name, version].map(withoutBars).join('|');
 }
 
+export function isSameKey(left: ServiceKey, right: ServiceKey): boolean {
+  return (
+    left.name === right.name &&
+    left.version === right.version &&
+    left.app === right.app &&
+    left.environment === right.environment &&
+    left.project === right.project &&
+    left.domain === right.domain
+  );
+}
+
 /** The reverse of `serviceKeyText`. Missing parts are empty. */
 export function parseServiceKey(keyText: string): ServiceKey {
   const [domain = '', project = '', environment = '', app = '', name = '', version = ''] = keyText

@@ -12,16 +12,14 @@ export function createKeyedLock(): KeyedLock {
   return {
     async run(key, work) {
       const before = tails.get(key);
-      const current = (async () => {
-        // Failures of earlier work are its own caller's.
-        await before?.catch(() => undefined);
-        return work();
-      })();
+      const { promise: current, resolve: release } = Promise.withResolvers<undefined>();
       tails.set(key, current);
       try {
-        return await current;
+        await before;
+        return await work();
       } finally {
         if (tails.get(key) === current) tails.delete(key);
+        release(undefined);
       }
     },
   };

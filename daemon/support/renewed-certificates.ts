@@ -45,7 +45,9 @@ export function renewed<Given extends TlsTexts>(given: Given): Given {
   };
   try {
     const taken = { ...given, ca: now(given.ca), cert: now(given.cert), key: now(given.key) };
-    createSecureContext(taken);
+    // The check takes milliseconds, and each new connection asks.
+    const isRenewed = taken.ca !== given.ca || taken.cert !== given.cert || taken.key !== given.key;
+    if (isRenewed) createSecureContext(taken);
     return taken;
   } catch {
     return given;

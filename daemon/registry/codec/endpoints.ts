@@ -67,7 +67,7 @@ function usableOf(endpoints: readonly string[]): readonly EndpointParts[] {
   const [first = ''] = endpoints;
   const primary = primaryPattern.test(first) ? endpointPartsOf(first) : undefined;
   if (primary !== undefined) return [primary];
-  const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
+  const all = endpoints.map(endpointPartsOf).filter((parts) => parts !== undefined);
   const calledByHttp = all.filter(({ overHttp }) => overHttp);
   return calledByHttp.length > 0 ? calledByHttp : all;
 }
@@ -87,16 +87,17 @@ export function endpointPartsOf(endpoint: string): EndpointParts | undefined {
   const match = /^([a-z][a-z0-9+.-]*):\/\/(\[[0-9a-f:.]+\]|[^/?#:@\s]+):(\d{1,5})(?:[/?#]|$)/i.exec(
     endpoint,
   );
-  const [, scheme = '', host = '', digits] = match ?? [];
-  const port = Number(digits);
+  if (match === null) return undefined;
+  const scheme = match[1]?.toLowerCase() ?? '';
+  const host = match[2] ?? '';
+  const port = Number(match[3]);
   // 0.0.0.0/8 and :: are listen addresses, which cannot be called.
-  const isCallable = match !== null && !/^(0(\.\d+){3}|\[::\])$/.test(host);
-  if (!isCallable || port < 1 || port > 65_535) return undefined;
+  if (/^(?:0(?:\.\d+){3}|\[::\])$/.test(host) || port < 1 || port > 65_535) return undefined;
   return {
-    scheme: scheme.toLowerCase(),
-    overHttp: http.has(scheme.toLowerCase()),
-    host: host.replace(/^\[|\]$/g, ''),
+    scheme,
+    overHttp: http.has(scheme),
+    host: host.slice(host.startsWith('[') ? 1 : 0, host.endsWith(']') ? -1 : undefined),
     port,
-    secure: scheme.toLowerCase() === 'https' || /[?&]sslEnabled=true(?:&|#|$)/i.test(endpoint),
+    secure: scheme === 'https' || /[?&]sslEnabled=true(?:&|#|$)/i.test(endpoint),
   };
 }

@@ -50,7 +50,7 @@ export function healthOfLease(renewalSeconds: number, leaseSeconds: number): Hea
 
 /** Returns a string such as `push/0/30/3/`. */
 export function healthText({ mode, port, interval, times, url }: HealthCheck): string {
-  return [mode, port, interval, times, url].join('/');
+  return `${mode}/${port}/${interval}/${times}/${url}`;
 }
 
 /** Reads a text of `healthText`; `undefined` for anything else. */

@@ -38,13 +38,20 @@ const shape = z.object({
 type Content = z.output<typeof shape>;
 const defaultContent: Content = shape.parse({});
 
+/** Each copy of a service asks for the same content. */
+const fullTexts = new WeakMap<ServiceContent, string>();
+
 /** Returns the text that copies of the service carry; `maxBytes` is for registries with less room. */
 export function contentTextOf(content: ServiceContent, maxBytes = maxContentBytes): string {
+  const fullText = fullTexts.get(content) ?? serialize(contentOf(content));
+  if (Buffer.byteLength(fullText) <= maxBytes) {
+    fullTexts.set(content, fullText);
+    return fullText;
+  }
   const full = contentOf(content);
   const { from } = full;
   const withoutTexts = full.schemas.map(({ id, summary }) => ({ id, summary }));
   const candidates: readonly Content[] = [
-    full,
     { ...full, schemas: withoutTexts },
     { ...full, schemas: [], paths: [] },
   ];
@@ -108,7 +115,8 @@ function contentOf({ from, service }: ServiceContent): Content {
 function serialize(content: Content): string {
   const defaults: Readonly<Record<string, unknown>> = defaultContent;
   const entries = Object.entries(content).filter(
-    ([key, value]) => value !== undefined && json(value) !== json(defaults[key]),
+    ([key, value]) =>
+      value !== undefined && JSON.stringify(value) !== JSON.stringify(defaults[key]),
   );
   return json(Object.fromEntries(entries));
 }

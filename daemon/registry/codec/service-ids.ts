@@ -2,7 +2,7 @@
 // place with the same identity in their metadata. Its id contains this identity, so no memory is needed to read it:
 // `orders`, or `orders:shop::1.2.3:production`.
 
-import type { ServiceKey, StringMap } from '../../model/service.ts';
+import { isSameKey, type ServiceKey, type StringMap } from '../../model/service.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 
 type Part = keyof ServiceKey;
@@ -77,7 +77,7 @@ export function createServiceIds<Place extends object>(
     return key;
   };
 
-  const serviceIdOf: ServiceIds<Place>['serviceIdOf'] = (identity) => {
+  const write: ServiceIds<Place>['serviceIdOf'] = (identity) => {
     const defaults = rules.defaultKeyAt(identity);
     const texts = parts.map((part) => {
       const text = identity.key[part];
@@ -86,6 +86,21 @@ export function createServiceIds<Place extends object>(
     });
     const place = rules.textsOf(identity).map(encodeURIComponent);
     return [...place, ...texts].join(':').replace(/:+$/, '');
+  };
+
+  /** The instances of a service come in a row. */
+  let last: { place: readonly string[]; key: ServiceKey; serviceId: string } | undefined;
+  const serviceIdOf: ServiceIds<Place>['serviceIdOf'] = (identity) => {
+    const { key } = identity;
+    const place = rules.textsOf(identity);
+    if (
+      last === undefined ||
+      !isSameKey(last.key, key) ||
+      last.place.some((text, at) => text !== place[at])
+    ) {
+      last = { place, key, serviceId: write(identity) };
+    }
+    return last.serviceId;
   };
 
   const read = (serviceId: string): (Place & { key: ServiceKey }) | undefined => {
@@ -120,11 +135,12 @@ export function createServiceIds<Place extends object>(
       ...place,
       key: keyIn(defaults, metadata),
     }),
-    identityMetadata({ key, ...place }, others) {
-      const base = keyIn(rules.defaultKeyAt(place as unknown as Place), others);
-      return Object.fromEntries(
-        keyNames.flatMap(([part, name]) => (key[part] === base[part] ? [] : [[name, key[part]]])),
-      );
+    identityMetadata(identity, others) {
+      const { key } = identity;
+      const base = keyIn(rules.defaultKeyAt(identity), others);
+      const metadata: Record<string, string> = {};
+      for (const [part, name] of keyNames) if (key[part] !== base[part]) metadata[name] = key[part];
+      return metadata;
     },
     serviceIdOf,
     parseServiceId,

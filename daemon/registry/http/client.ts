@@ -168,6 +168,6 @@ let batch: Promise<void> | undefined;
  * Resolves for all callers at once, when the responses that have arrived are read. Each further step then runs for all of
  * them in a row, while the processor has its code cached. That saves a fifth of the main thread's time in an import.
  */
-function nextBatch(): Promise<void> {
+export function nextBatch(): Promise<void> {
   return (batch ??= endOfTurn().then(() => (batch = undefined)));
 }

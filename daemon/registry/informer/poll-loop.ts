@@ -150,7 +150,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
       await running;
     },
     wake() {
-      if (stopped || !started) return;
+      if (stopped || !started || woken) return;
       woken = true;
       if (running === undefined) schedule(wakeDelayMs());
     },

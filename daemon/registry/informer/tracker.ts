@@ -275,7 +275,8 @@ export class Tracker<Data> {
   #put(entry: Entry<Data>, group: Group, readMs: number, tally: Tally): InstanceRecord<Data> {
     const { cache } = this;
     const { instance } = entry;
-    const key = entry.key ?? instanceKey(instance);
+    // The cached text has its hash already.
+    const key = entry.key ?? cache.find(instance)?.key ?? instanceKey(instance);
     let record = cache.get(key);
     if (record !== undefined && record.serviceId !== instance.serviceId) {
       this.remove(record, 'tombstone');

@@ -1,7 +1,7 @@
 // Writes and removes copies, and never touches anything else. Every write takes the same steps: lock the id, read what
 // is registered, check its stamp, and only then replace or delete it.
 
-import { serviceKeyText, type Instance, type ServiceKey } from '../../model/service.ts';
+import { isSameKey, type Instance, type ServiceKey } from '../../model/service.ts';
 import {
   isAdopted,
   readInstanceStamp,
@@ -65,7 +65,7 @@ export class InstanceWriter<Raw> {
     const { serviceId, instanceId } = copy;
     const { services } = this.#sink;
     const known = services.kind === 'implied' ? services.keyOf(serviceId) : key;
-    if (known === undefined || (known !== key && serviceKeyText(known) !== serviceKeyText(key))) {
+    if (known === undefined || !isSameKey(known, key)) {
       return failedAs('service-gone', `'${serviceId}' is no service of this registry`);
     }
     const wanted = services.kind === 'implied' ? { ...copy, version: key.version } : copy;

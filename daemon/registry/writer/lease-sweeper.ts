@@ -1,9 +1,9 @@
 // Emulates leases for registries where a registration stays until somebody deletes it. If nobody renews a copy for as
 // long as its lease, the process that renewed last deletes it.
 
+import { InstanceMap } from '../../model/instance-map.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef } from '../driver.ts';
 import { eachLimited } from '../each-limited.ts';
 import type { BackgroundPermit, BackgroundWrites } from '../background-writes.ts';
@@ -44,7 +44,7 @@ export class LeaseSweeper {
   readonly #options: LeaseSweeperOptions;
   readonly #stopping = new AbortController();
   /** When each lease ends, in `#activeMs`. */
-  #deadlines = new Map<string, number>();
+  #deadlines = new InstanceMap<number>();
   /** Time in which renewals were possible. It stands still while the registry is away or this process is suspended. */
   #activeMs = 0;
   /** In `#activeMs`, and never after the first deadline. */
@@ -62,7 +62,7 @@ export class LeaseSweeper {
   renewed(ref: Ids, leaseMs: number | undefined): void {
     if (leaseMs !== undefined) {
       const deadline = this.#deadlineOf(leaseMs);
-      this.#deadlines.set(instanceKey(ref), deadline);
+      this.#deadlines.set(ref, deadline);
       this.#nextScanMs = Math.min(this.#nextScanMs, deadline);
     }
     const { clock, logger } = this.#options;
@@ -114,7 +114,7 @@ export class LeaseSweeper {
     let count = 0;
     await eachLimited(due, deleteConcurrency * writesPerCall, async (ref) => {
       // The copy may be renewed while we wait.
-      const isDue = () => (this.#deadlines.get(instanceKey(ref)) ?? Infinity) <= this.#activeMs;
+      const isDue = () => (this.#deadlines.get(ref) ?? Infinity) <= this.#activeMs;
       if (await writer.expire(ref, isDue, signal)) count += 1;
     });
     if (count > 0) logger.info({ count }, 'removed copies that nobody renewed');
@@ -123,19 +123,18 @@ export class LeaseSweeper {
   /** Also drops the deadlines of copies that are gone. */
   #findDue(): readonly InstanceRef[] {
     const { cache, writer } = this.#options;
-    const deadlines = new Map<string, number>();
+    const deadlines = new InstanceMap<number>();
     const due: InstanceRef[] = [];
     let firstDeadline = Infinity;
     for (const copy of cache.copies()) {
-      const key = instanceKey(copy);
       // A copy that we have never renewed has one lease from now.
-      const deadline = this.#deadlines.get(key) ?? this.#deadlineOf(copy.leaseMs);
-      deadlines.set(key, deadline);
+      const deadline = this.#deadlines.get(copy) ?? this.#deadlineOf(copy.leaseMs);
+      deadlines.set(copy, deadline);
       firstDeadline = Math.min(firstDeadline, deadline);
       if (deadline > this.#activeMs || due.length === maxDeletesPerTick) continue;
       const { ref } = copy;
       if (writer.mayExpire(ref)) due.push(ref);
-      else deadlines.delete(key);
+      else deadlines.delete(copy);
     }
     this.#deadlines = deadlines;
     this.#nextScanMs = Math.min(
@@ -157,7 +156,7 @@ export class LeaseSweeper {
   }
 
   #forgetDeadlines(): void {
-    this.#deadlines = new Map();
+    this.#deadlines = new InstanceMap();
     this.#nextScanMs = 0;
   }
 }

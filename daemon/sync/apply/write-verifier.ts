@@ -66,9 +66,10 @@ export class WriteVerifier {
   /** A reading has shown the copy, or that it is gone. */
   seen(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
     if (this.#awaited.size === 0) return;
-    const awaited = this.#awaited.get(instanceKey(ref));
+    const key = instanceKey(ref);
+    const awaited = this.#awaited.get(key);
     if (awaited === undefined) return;
-    this.#awaited.delete(instanceKey(ref));
+    this.#awaited.delete(key);
     const { clock, detected } = this.#options;
     if (awaited.isTimed === true) detected(clock.monotonicMs() - awaited.atMs);
   }
@@ -79,9 +80,10 @@ export class WriteVerifier {
   }
 
   #await(one: Awaited): void {
-    this.#awaited.delete(instanceKey(one.ref));
+    const key = instanceKey(one.ref);
+    this.#awaited.delete(key);
     if (this.#awaited.size >= maxWatched || this.#abort.signal.aborted) return;
-    this.#awaited.set(instanceKey(one.ref), one);
+    this.#awaited.set(key, one);
     this.#timer ??= this.#options.clock.after(checkIntervalMs, () => void this.#check());
   }
 

@@ -32,7 +32,11 @@ export class Visibility {
   /** By `keyText`. */
   readonly #members = new Map<string, { readonly service: Service; readonly group: Group }>();
   #isStale = false;
-  #found: readonly InvisibleServices[] = [];
+  #found: readonly (Pick<InvisibleServices, 'cluster' | 'sinceMs'> & {
+    describe(): readonly InvisibleServices[];
+  })[] = [];
+  /** Worked out when somebody asks, because an import changes it with every service. */
+  #described: readonly InvisibleServices[] | undefined;
 
   constructor(state: SyncState, driver: Driver, clock: Pick<Clock, 'nowMs'>) {
     this.#state = state;
@@ -41,7 +45,9 @@ export class Visibility {
   }
 
   list(): readonly InvisibleServices[] {
-    return this.#isMoving ? [] : this.#found;
+    return this.#isMoving
+      ? []
+      : (this.#described ??= this.#found.flatMap((each) => each.describe()));
   }
 
   hides(keyText: string): boolean {
@@ -127,16 +133,20 @@ export class Visibility {
         if (obstacle && contribution.aliasOf === undefined) hidden.set(contribution, obstacle);
       }
     }
-    this.#found = [...Map.groupBy(hidden, ([{ peer }]) => peer)].flatMap(([peer, ofSite]) => {
+    this.#described = undefined;
+    this.#found = [...Map.groupBy(hidden, ([{ peer }]) => peer)].map(([peer, ofSite]) => {
       const { cluster } = peer;
       const sinceMs =
         this.#found.find((one) => one.cluster === cluster)?.sinceMs ?? this.#clock.nowMs();
-      const others = [...peer.services()]
-        .filter(({ instances }) => instances.size > 0)
-        .flatMap((source) => this.#state.desired.contributionOf(source) ?? [])
-        .filter((each) => !hidden.has(each));
-      const described = describeInvisible(ofSite, others, this.#state.rules.source);
-      return described === undefined ? [] : { ...described, cluster, sinceMs };
+      const describe = (): readonly InvisibleServices[] => {
+        const others = [...peer.services()]
+          .filter(({ instances }) => instances.size > 0)
+          .flatMap((source) => this.#state.desired.contributionOf(source) ?? [])
+          .filter((each) => !hidden.has(each));
+        const described = describeInvisible(ofSite, others, this.#state.rules.source);
+        return described === undefined ? [] : [{ ...described, cluster, sinceMs }];
+      };
+      return { cluster, sinceMs, describe };
     });
   }
 
