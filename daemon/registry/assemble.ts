@@ -19,7 +19,7 @@ import { createWriter, type WriterCache, type WriterContext } from './writer/wri
 
 export { hashOf } from './informer/cache.ts';
 export { RecentWrites } from './informer/recent-writes.ts';
-export { snapshotPage, type Snapshot } from './informer/snapshot-feed.ts';
+export { snapshotEntries, versionOf, type Snapshot } from './informer/snapshot-feed.ts';
 export type * from './informer/source.ts';
 export type * from './writer/sink.ts';
 export type { Tools, WriterContext };
@@ -139,6 +139,7 @@ export function assembleDriver<Raw, Data = undefined>(
     facts: () => ({
       kind,
       address: source.status().address,
+      ...(source.identity && { identity: source.identity() }),
       ...source.facts(),
       roundMs: informer.roundMs,
       intervalMs: informer.intervalMs,
@@ -159,6 +160,7 @@ export function assembleDriver<Raw, Data = undefined>(
     witnesses: () => informer.markers(),
     builtIn: {
       adoptInstance,
+      identity: () => source.identity?.(),
       lastListedMs: (ref) => informer.lastListedMs(ref),
       toolCopies: tools.copies,
       replication: parts.replication,

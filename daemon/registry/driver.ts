@@ -317,6 +317,8 @@ export interface RegistryDriver {
 
 /** What a driver offers only if its informer and writer run in the syncer's own thread. */
 export interface BuiltInFeatures {
+  /** `facts().identity`, without the cost of the other facts. */
+  readonly identity?: () => string | undefined;
   /**
    * Marks an instance as an adopted copy (adoption.ts), and changes nothing else. It is the only call that writes an
    * instance without a stamp. Already gone is ok.

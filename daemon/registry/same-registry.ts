@@ -48,6 +48,8 @@ export function requireSameRegistry(
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= inner.stop());
 
+  const identityOf = inner.builtIn?.identity ?? (() => inner.facts().identity);
+
   const remember = (identity: string): void => {
     known = identity;
     try {
@@ -60,7 +62,7 @@ export function requireSameRegistry(
   /** A registry is remembered only once it has been read, so that a wrong first attempt can be corrected. */
   const isKnown = (hasAnswered = false): boolean => {
     if (refused !== undefined) return false;
-    const { identity } = inner.facts();
+    const identity = identityOf();
     if (identity === undefined || identity === known) return true;
     if (known === undefined) {
       if (hasAnswered) remember(identity);

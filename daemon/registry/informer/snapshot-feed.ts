@@ -7,7 +7,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { RegistryMemory, RegistryObserver } from '../driver.ts';
-import type { CacheView, Entry, Page, ReadingTrouble } from './source.ts';
+import type { Cached, CacheView, Entry, Page, ReadingTrouble } from './source.ts';
 import { Store } from './store.ts';
 
 export type { ReadingTrouble } from './source.ts';
@@ -108,24 +108,39 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
 }
 
 /** Returns a snapshot as the page of a source with real services. The cache then keeps the instances themselves. */
-export function snapshotPage(snapshot: Snapshot, cache: CacheView<Instance>): Page<Instance> {
+function snapshotPage(snapshot: Snapshot, cache: CacheView<Instance>): Page<Instance> {
   const { lossless = false } = snapshot;
   // Of two services with the same id, the last one counts.
   const byId = new Map(snapshot.services.map((each) => [each.serviceId, each]));
   const services = [...byId.values()];
   const serviceIds = new Set(byId.keys());
-  return { services, serviceIds, entries: entriesOf(snapshot, cache), complete: true, lossless };
+  return {
+    services,
+    serviceIds,
+    entries: snapshotEntries(snapshot, cache),
+    complete: true,
+    lossless,
+  };
 }
 
-function* entriesOf(snapshot: Snapshot, cache: CacheView<Instance>): Generator<Entry<Instance>> {
+export function* snapshotEntries(
+  snapshot: Snapshot,
+  cache: CacheView<Instance>,
+): Generator<Entry<Instance>> {
   // Of two instances with the same ids, the last one counts.
   const instances = new Map(snapshot.instances.map((each) => [instanceKey(each), each]));
   for (const [key, instance] of instances) {
-    const cached = cache.get(key);
-    // Most instances are the same objects as before, so a comparison is much cheaper than a hash.
-    const isSame = cached?.data === instance || isDeepStrictEqual(cached?.data, instance);
-    const hash = (cached?.hash ?? 0) + (isSame ? 0 : 1);
-    const registration = snapshot.registered?.(instance);
-    yield { instance, key, hash: Math.max(0, hash), registration, data: instance };
+    const hash = versionOf(instance, cache.get(key));
+    yield { instance, key, hash, registration: snapshot.registered?.(instance), data: instance };
   }
+}
+
+/**
+ * Returns `Entry.hash` for a source whose `data` is the instance. Most instances are the same objects as before, so a
+ * comparison is much cheaper than a hash.
+ */
+export function versionOf(instance: Instance, cached: Cached<Instance> | undefined): number {
+  if (cached === undefined) return 1;
+  const isSame = cached.data === instance || isDeepStrictEqual(cached.data, instance);
+  return Math.max(0, cached.hash + (isSame ? 0 : 1));
 }

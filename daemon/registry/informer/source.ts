@@ -29,6 +29,8 @@ export interface Source<Data = undefined> {
   pacing?(): Pacing;
   /** Asked around every read, so it must be cheap. */
   status(): SourceStatus;
+  /** `RegistryFacts.identity`. Each change asks for it, and the other facts may look at every instance. */
+  identity?(): string | undefined;
   facts(): Pick<RegistryFacts, 'version' | 'findings' | 'identity' | 'warnings'>;
   /** Replaces the cache's continuity markers for a later run. `undefined`: they are not known yet. */
   markers?(): readonly string[] | undefined;
@@ -209,6 +211,7 @@ export interface Cached<Data = undefined> {
   readonly leaseMs: number;
   /** The site that it is a copy from, or `undefined` for a native. */
   readonly origin: string | undefined;
+  readonly registration?: string | undefined;
   readonly serviceContent: string | undefined;
   readonly version: number;
   /** `undefined` only for a copy that no read has shown yet (`Source.database`). */

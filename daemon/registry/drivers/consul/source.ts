@@ -42,6 +42,8 @@ const livenessIntervalMs = 250;
 const maxHintPauseMs = 5_000;
 /** A write to a watched service rarely changes another one too, so the search for that can wait. */
 const lateSearchMs = 1_000;
+/** Each transaction of an import ends the query for the names, for which Consul looks at every instance. */
+const importPauseMs = 400;
 
 const serversHidden = permissionError(
   'it no longer lists its own servers, so it hides others, too: set registry.credentials.token',
@@ -134,6 +136,7 @@ export class ConsulSource implements Source<EntryData> {
         ...shared,
         query: (blocking) => api.names(blocking),
         entries: ({ size }) => size,
+        extraPauseMs: () => (options.transactions.isImporting ? importPauseMs : 0),
       }),
       checks: createBlockingWatch({
         ...shared,
@@ -222,10 +225,14 @@ export class ConsulSource implements Source<EntryData> {
     return { address: client.address, serversDiffer: serverCheck.serversDiffer };
   }
 
+  identity(): string | undefined {
+    const { datacenter } = this.#options.serverCheck;
+    return datacenter === undefined ? undefined : `datacenter ${datacenter}`;
+  }
+
   facts(): ReturnType<Source['facts']> {
     const { version, datacenter, accessControl } = this.#options.serverCheck;
-    const identity = datacenter === undefined ? undefined : `datacenter ${datacenter}`;
-    if (!this.#informer.synced) return { version, identity, findings: {} };
+    if (!this.#informer.synced) return { version, findings: {} };
     const findings = {
       'access-control': accessControl,
       datacenter: datacenter ?? 'not shown',
@@ -236,7 +243,7 @@ export class ConsulSource implements Source<EntryData> {
       ...this.#options.tools.findings,
       'names-alike': nameCollisions(this.#listings.names()),
     };
-    return { version, identity, findings };
+    return { version, findings };
   }
 
   async #readAll(output: Output, interruptionsBefore: number): Promise<ListResult> {

@@ -8,6 +8,7 @@ import { redact } from '../../../../proto/text/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { readAnswer, type AnswerFormat } from '../../http/answer.ts';
 import { classifyError } from '../../http/call-failure.ts';
+import { nextBatch } from '../../http/client.ts';
 import { credentialsOf } from '../../http/credentials.ts';
 import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
@@ -145,6 +146,7 @@ export function createClient(
         signal?.throwIfAborted();
         return { ok: false, error: failed(error) };
       }
+      if (method !== 'GET') await nextBatch();
       if (await shouldRetry(login.value, answer.status, answer.headers, tries, signal)) continue;
       const read = await readAnswer(answer, format);
       return read.kind === 'ok' ? { ok: true, value: read.body } : { ok: false, error: read };

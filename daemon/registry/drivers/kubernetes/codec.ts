@@ -2,6 +2,7 @@
 // completely, as copies do, has its own slice. An annotation of that slice contains the whole
 // instance.
 
+import { mapKeys } from '../../../model/string-map.ts';
 import { instanceShape } from '../../codec/instance-shape.ts';
 import { hash } from 'node:crypto';
 import type { Instance, Service } from '../../../model/service.ts';
@@ -189,7 +190,7 @@ export function hasSameContent(existing: SliceObject, wanted: SliceBody): boolea
 
 /** Returns annotations with our prefix. */
 export function prefixed(own: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(own).map(([key, value]) => [prefix + key, value]));
+  return mapKeys(own, (key) => prefix + key);
 }
 
 function sorted(map: Readonly<Record<string, string>>): string {

@@ -10,8 +10,17 @@ export const kubectlManager = 'kubectl';
 /** Whoever sets one of these decides where calls go. Other fields are tuning, which we keep. */
 const routingFields = new Set(['ports', 'selector', 'type', 'externalName', 'subsets']);
 
+/** Each copy and each status asks about the same objects. */
+const verdicts = new WeakMap<ServiceObject, boolean>();
+
 /** Returns whether only the syncer needs a Service. In doubt it is an application's. */
-export function isOurs({ metadata, spec }: ServiceObject): boolean {
+export function isOurs(service: ServiceObject): boolean {
+  let verdict = verdicts.get(service);
+  if (verdict === undefined) verdicts.set(service, (verdict = isOnlyOurs(service)));
+  return verdict;
+}
+
+function isOnlyOurs({ metadata, spec }: ServiceObject): boolean {
   return (
     metadata.labels[manager] === owner &&
     spec.type === 'ClusterIP' &&

@@ -66,6 +66,8 @@ export interface ResourceWatch<T extends Named> extends WatchState {
   /** Drops an object that we removed, before the watch reports it. */
   removed(object: T): void;
   get(key: string): T | undefined;
+  /** Reads an object in an answer, or throws. */
+  parse(raw: unknown): T;
 }
 
 const listShape = z.object({
@@ -100,10 +102,16 @@ export function createResourceWatch<T extends Named>(
     const key = objectKey(object.metadata);
     const existing = objects.get(key);
     if (isDeleted(object)) return;
-    // The answer to our write and its event are the same object.
+
     if (existing !== undefined && (isOlder(object, existing) || isSame(object, existing))) return;
     objects.set(key, object);
     options.changed(key, object);
+  };
+  /** The answer to our write and its event have the same object, which is parsed only once. */
+  const known = (raw: unknown): T | undefined => {
+    const { metadata } = (raw ?? {}) as Partial<Named>;
+    const existing = metadata && objects.get(objectKey(metadata));
+    return metadata && existing && isSame({ metadata }, existing) ? existing : undefined;
   };
   const drop = (key: string): void => {
     if (objects.delete(key)) options.changed(key, undefined);
@@ -164,7 +172,8 @@ export function createResourceWatch<T extends Named>(
         const mark = bookmarkShape.safeParse(object);
         if (mark.success) version = mark.data.metadata.resourceVersion;
         if (type === 'BOOKMARK') return;
-        const read = shape.safeParse(object);
+        const data = known(object);
+        const read = data ? ({ success: true, data } as const) : shape.safeParse(object);
         if (!read.success) {
           error = badAnswer(`a watch of ${path}: ${read.error.issues[0]?.message}`);
           return;
@@ -235,6 +244,7 @@ export function createResourceWatch<T extends Named>(
       if (objects.get(key)?.metadata.uid === object.metadata.uid) drop(key);
     },
     get: (key) => objects.get(key),
+    parse: (raw) => known(raw) ?? shape.parse(raw),
   };
 }
 

@@ -80,6 +80,7 @@ const maxNameLength = 63;
  * `xn--4kr132k`, which curl and browsers look up for `http://订单`.
  */
 export function asServiceName(name: string): string {
+  if (name.length <= maxNameLength && /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/.test(name)) return name;
   const words = name.normalize('NFKC').replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-');
   const plain = words.replaceAll(/^-|-$/g, '');
   const inDns = /[^ -~]/.test(plain) ? domainToASCII(plain) : '';

@@ -7,7 +7,7 @@ import { collectionPath, isConflict, isNotFound, objectPath } from './api.ts';
 import type { Client } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import type { Settings } from './settings.ts';
-import { sliceShape, withMarks, type RawMetadata, type SliceObject } from './wire.ts';
+import { withMarks, type RawMetadata, type SliceObject } from './wire.ts';
 
 export interface SliceWriterOptions {
   readonly client: Client;
@@ -41,7 +41,8 @@ export async function putSlice(
       )
     : client.call('PUT', objectPath('endpointslices', metadata), { ...body, metadata }, signal));
   signal.throwIfAborted();
-  if (written.ok) watches.slices(namespace)?.wrote(sliceShape.parse(written.value));
+  const watch = watches.slices(namespace);
+  if (written.ok) watch?.wrote(watch.parse(written.value));
   const isOvertaken = isConflict(written) || (isNotFound(written) && slice !== undefined);
   return isOvertaken ? 'overtaken' : written;
 }

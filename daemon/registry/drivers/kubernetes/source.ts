@@ -1,14 +1,16 @@
 // Reads a cluster from the memory of its watches. A poll also checks that the server still answers, because a watch is
 // silent both if nothing happens and if the server is gone.
 
+import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { Instance } from '../../../model/service.ts';
 import {
-  snapshotPage,
+  snapshotEntries,
   type InformerContext,
   type ListResult,
   type Pacing,
+  type Page,
   type PageOutput,
   type Read,
   type Source,
@@ -48,6 +50,9 @@ export class KubernetesSource implements Source<Instance> {
   #exportedBefore: readonly string[] = [];
   /** How often the watches had listed their objects at the last complete read. */
   #lists = 0;
+  /** The ids of each group's services at the last complete read, and all of them. */
+  readonly #idsByGroup = new Map<string, readonly string[]>();
+  #serviceIds: ReadonlySet<string> = new Set();
   #pingDueMs = -Infinity;
   /** Whether the last poll has asked the server. */
   #pinged = false;
@@ -86,21 +91,26 @@ export class KubernetesSource implements Source<Instance> {
     const error = pingError ?? this.#neededWatches().find((watch) => watch.error)?.error;
     if (error !== undefined) return this.#failure(error);
 
-    const snapshot = watches.view.snapshot();
-    // The snapshot may have started more watches. Each gives a hint when it has listed its objects.
+    const problems = watches.view.problems();
+    // Decoding may have started more watches. Each gives a hint when it has listed its objects.
     const isComplete = this.#neededWatches().every(({ synced }) => synced);
     if (isComplete) {
       const lists = watches.all.reduce((sum, watch) => sum + watch.lists, 0);
       informer.answered();
-      const page = snapshotPage({ ...snapshot, lossless: lists === this.#lists }, informer.cache);
-      const aliases = Array.from(watches.view.consulAliases(), consulAliasEntry);
-      output.emit({ ...page, entries: joined(page.entries ?? [], aliases), requestedMs: beganMs });
+      this.#emitChanges(output, {
+        requestedMs: beganMs,
+        lossless: lists === this.#lists,
+      });
       this.#lists = lists;
       this.#exportedBefore = [];
-      this.#setProblems(snapshot);
+      this.#setProblems(problems);
     }
     this.#costMs = environment.clock.monotonicMs() - beganMs;
     return { ok: true, coverage: isComplete ? 'all' : 'partial' };
+  }
+
+  groupOf(serviceId: string): string {
+    return groupKeyOf(serviceId);
   }
 
   /** A poll after a change reads only memory, so a slow server is no reason to delay it. */
@@ -112,10 +122,13 @@ export class KubernetesSource implements Source<Instance> {
     return { address: this.#options.settings.context.server };
   }
 
+  identity(): string {
+    return this.#options.settings.context.server;
+  }
+
   facts(): ReturnType<Source['facts']> {
     const { settings } = this.#options;
     return {
-      identity: settings.context.server,
       version: this.#version,
       warnings: [...this.#options.warnings(), ...this.#problems.warnings.slice(0, maxWarnings)],
       findings: {
@@ -125,6 +138,32 @@ export class KubernetesSource implements Source<Instance> {
         ...this.#options.tools.findings,
       },
     };
+  }
+
+  #emitChanges(
+    output: PageOutput<Instance>,
+    read: Required<Pick<Page, 'requestedMs' | 'lossless'>>,
+  ): void {
+    const { watches, informer } = this.#options;
+    let serviceIds: Set<string> | undefined;
+    for (const [group, snapshot] of watches.view.takeChanged()) {
+      const { services } = snapshot;
+      const entries = snapshotEntries(snapshot, informer.cache);
+      output.emit({ ...read, group, services, entries, complete: true });
+
+      const before = this.#idsByGroup.get(group) ?? [];
+      const ids = services.map(({ serviceId }) => serviceId);
+      if (isDeepStrictEqual(ids, before)) continue;
+      if (ids.length === 0) this.#idsByGroup.delete(group);
+      else this.#idsByGroup.set(group, ids);
+      // The informer only looks at a set that it does not know yet.
+      serviceIds ??= new Set(this.#serviceIds);
+      for (const id of before) serviceIds.delete(id);
+      for (const id of ids) serviceIds.add(id);
+    }
+    this.#serviceIds = serviceIds ?? this.#serviceIds;
+    const aliases = Array.from(watches.view.consulAliases(), consulAliasEntry);
+    output.emit({ ...read, serviceIds: this.#serviceIds, entries: aliases, complete: true });
   }
 
   /** Reads one object if that is due, which shows that the server's store works, too. */
@@ -163,7 +202,7 @@ export class KubernetesSource implements Source<Instance> {
   #isDispensable({ error, synced }: WatchState): boolean {
     if (synced || error?.kind !== 'refused' || error.status !== 403) return false;
     if (this.#exportedBefore.length === 0) return true;
-    const unreachable = new Set(this.#options.watches.view.snapshot().unreachable);
+    const unreachable = new Set(this.#options.watches.view.problems().unreachable);
     return !this.#exportedBefore.some((key) => unreachable.has(groupKeyOf(key)));
   }
 
@@ -191,8 +230,4 @@ export class KubernetesSource implements Source<Instance> {
     );
     return { ok: false, error: { reason: 'refused-rights', detail, interrupts: false } };
   }
-}
-
-function* joined<T>(...parts: readonly Iterable<T>[]): Generator<T> {
-  for (const part of parts) yield* part;
 }

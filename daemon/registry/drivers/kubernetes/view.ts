@@ -69,6 +69,9 @@ export class View {
   readonly #groupsByFamily = new Map<string, Set<string>>();
   readonly #aliases = new Map<string, ServiceObject>();
   readonly #groupOfSlice = new Map<string, string>();
+  readonly #changed = new Set<string>();
+  /** `undefined` after a change of an application's Service. */
+  #problems: Problems | undefined;
 
   constructor(options: ViewOptions) {
     this.#options = options;
@@ -125,6 +128,7 @@ export class View {
     const group = this.#groupOf(key);
     const before = group.service;
     if (before !== undefined) this.#groupsByFamily.get(familyIn(before))?.delete(key);
+    if (isOfApplication(before)) this.#problems = undefined;
     group.service = service;
     if (service !== undefined) {
       const family = familyIn(service);
@@ -157,26 +161,31 @@ export class View {
   /** Discards what depends on nodes, Ingresses or ServiceExports. */
   invalidateNatives(): void {
     for (const [key, { service }] of this.#groups) {
-      if (service !== undefined && !isOurs(service)) this.#decoded.delete(key);
+      if (isOfApplication(service)) this.#invalidate(key);
     }
   }
 
-  snapshot(): Snapshot & Problems {
-    const all = [...this.#groups.keys()].map((key) => ({ key, decoded: this.#decodedAt(key) }));
-    return {
-      services: all.flatMap(({ decoded }) => decoded?.services ?? []),
-      instances: all.flatMap(({ decoded }) => decoded?.instances ?? []),
-      unreachable: all.flatMap(({ key, decoded }) => (decoded?.unreachable === true ? [key] : [])),
-      unexported: all.flatMap(({ decoded }) => decoded?.unexported ?? []),
-      warnings: all.flatMap(({ decoded }) => decoded?.warning ?? []),
-      // After a cluster has lost its data, its Services have other ids.
-      registered: ({ serviceId }) => this.#uidAt(serviceId),
-    };
+  /** Decodes all Services of applications, which may start further watches. */
+  problems(): Problems {
+    if (this.#problems !== undefined) return this.#problems;
+    const unreachable: string[] = [];
+    const unexported: UnexportedService[] = [];
+    const warnings: Reason[] = [];
+    for (const key of this.#groups.keys()) {
+      const decoded = this.#decodedAt(key);
+      if (decoded?.unreachable === true) unreachable.push(key);
+      if (decoded?.unexported !== undefined) unexported.push(decoded.unexported);
+      if (decoded?.warning !== undefined) warnings.push(decoded.warning);
+    }
+    return (this.#problems = { unreachable, unexported, warnings });
   }
 
-  #uidAt(serviceId: string): string | undefined {
-    const { uid = '' } = this.#groups.get(groupKeyOf(serviceId))?.service?.metadata ?? {};
-    return uid === '' ? undefined : uid;
+  /** Yields the groups that have changed since the last call, by key. One that is gone is empty. */
+  *takeChanged(): Generator<readonly [string, Snapshot]> {
+    for (const key of this.#changed) {
+      yield [key, this.#decodedAt(key) ?? { services: [], instances: [] }];
+      this.#changed.delete(key);
+    }
   }
   #groupOf(key: string): Group {
     let group = this.#groups.get(key);
@@ -188,7 +197,9 @@ export class View {
   }
   #invalidate(key: string): void {
     this.#decoded.delete(key);
+    this.#changed.add(key);
     const group = this.#groups.get(key);
+    if (isOfApplication(group?.service)) this.#problems = undefined;
     if (group?.service === undefined && group?.slices.size === 0) this.#groups.delete(key);
   }
   #decodedAt(key: string): DecodedGroup | undefined {
@@ -201,6 +212,10 @@ export class View {
     }
     return decoded;
   }
+}
+
+function isOfApplication(service: ServiceObject | undefined): boolean {
+  return service !== undefined && !isOurs(service);
 }
 
 /** Returns the services and instances of a group. */
@@ -249,7 +264,17 @@ function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedG
   for (const [id, { identity, content, origin }] of describers) {
     if (!services.has(id)) services.set(id, serviceFrom(identity.key, id, content, origin));
   }
-  return { services: [...services.values()], instances, unreachable, unexported, warning };
+  // After a cluster has lost its data, its Services have other ids.
+  const uid = service?.metadata.uid;
+  const registered = () => (uid === '' ? undefined : uid);
+  return {
+    services: [...services.values()],
+    instances,
+    registered,
+    unreachable,
+    unexported,
+    warning,
+  };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import type { StringMap } from '../../../model/service.ts';
+import { mapKeys } from '../../../model/string-map.ts';
 
 const stringMap = z
   .record(z.string(), z.string())
@@ -29,13 +30,11 @@ const metadata = z.object({
   labels: stringMap,
   // Drop other annotations, because they may be long and we do not use them.
   annotations: stringMap.transform((all) =>
-    Object.fromEntries(
-      Object.entries(all).flatMap(([key, value]) => {
-        if (key.startsWith(prefix)) return [[key.slice(prefix.length), value]];
-        // Spring Cloud Kubernetes reads `secured`.
-        return key.startsWith(consulPrefix) || key === 'secured' ? [[key, value]] : [];
-      }),
-    ),
+    mapKeys(all, (key) => {
+      if (key.startsWith(prefix)) return key.slice(prefix.length);
+      // Spring Cloud Kubernetes reads `secured`.
+      return key.startsWith(consulPrefix) || key === 'secured' ? key : undefined;
+    }),
   ),
 });
 

@@ -55,7 +55,7 @@ export function hostAndPortsOf(endpoints: readonly string[]): {
   readonly host: string | undefined;
   readonly ports: readonly (NamedPort & { readonly target: EndpointParts })[];
 } {
-  const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
+  const all = endpoints.map(endpointPartsOf).filter((parts) => parts !== undefined);
   const [first = ''] = endpoints;
   const host =
     all[0]?.host ?? (first.startsWith(portlessScheme) ? readAddress(first).host : undefined);
