@@ -6,7 +6,7 @@ import type { StringMap } from '../../../model/service.ts';
 import type { HttpRequest } from '../../http/client.ts';
 import { decoded, listIn, objectOf, stringAt, stringsIn } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
-import { isFiltered, type Client } from './client.ts';
+import { readAsText, isFiltered, type Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
 import {
   decodeTransactionErrors,
@@ -281,11 +281,12 @@ export function createApi(
         method: 'PUT',
         path: url('/v1/txn'),
         body: encodeTransaction(operations),
+        read: readAsText,
         signal,
       });
       if (answer.kind === 'ok') {
         return decoded(
-          () => ({ done: true, index: decodeTransactionIndex(answer.body) }),
+          () => ({ done: true, index: decodeTransactionIndex(String(answer.body)) }),
           '/v1/txn',
         );
       }

@@ -1,6 +1,7 @@
 // The HTTP client for the agents or servers of one Consul datacenter. It adds the token, and knows Consul's errors.
 
 import type { IncomingHttpHeaders } from 'node:http';
+import { readAnswer } from '../../http/answer.ts';
 import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { TokenCache, tokenIn } from '../../http/login.ts';
@@ -42,6 +43,10 @@ export function createClient(
     close: () => http.close(),
   };
 }
+
+/** Leaves the body of a successful answer unparsed. */
+export const readAsText: HttpRequest['read'] = (response) =>
+  readAnswer(response, { errorOf, parse: String });
 
 /** Whether Consul has left out what the token may not read. */
 export function isFiltered(headers: IncomingHttpHeaders): boolean {

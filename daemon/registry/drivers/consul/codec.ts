@@ -165,24 +165,18 @@ export function encodeInstance(
   const { properties, endpoints, hostName } = instance;
   const view = visibleFieldsOf(instance);
   const { address, port, secure, tags, weights, status, checked } = view;
-  const optional = (key: string, value: string | undefined): Record<string, string> =>
-    value === undefined ? {} : { [key]: value };
-  const sameList = sameEndpoints(endpointsOf(view), endpoints);
-  const own = {
-    ...identityMetadata(identity, {}),
-    [contentKeys.model]: modelVersion,
-    ...optional(contentKeys.secure, secure ? 'true' : undefined),
-    ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(endpoints)),
-    [contentKeys.hostName]: hostName,
-    ...optional(contentKeys.tagged, ownTags(properties).length > 0 ? 'true' : undefined),
-    ...optional(contentKeys.status, status === 'UP' ? undefined : instance.status),
-    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
-    ...optional(
-      contentKeys.dataCenter,
-      instance.dataCenterInfo && dataCenterText(instance.dataCenterInfo),
-    ),
-    ...optional(contentKeys.service, serviceContent),
-  };
+  const { healthCheck = defaultHealthCheck, dataCenterInfo } = instance;
+  const own = { ...identityMetadata(identity, {}) };
+  own[contentKeys.model] = modelVersion;
+  if (secure) own[contentKeys.secure] = 'true';
+  if (!sameEndpoints(endpointsOf(view), endpoints))
+    own[contentKeys.endpoints] = JSON.stringify(endpoints);
+  own[contentKeys.hostName] = hostName;
+  if (ownTags(properties).length > 0) own[contentKeys.tagged] = 'true';
+  if (status !== 'UP') own[contentKeys.status] = instance.status;
+  own[contentKeys.health] = healthText(healthCheck);
+  if (dataCenterInfo !== undefined) own[contentKeys.dataCenter] = dataCenterText(dataCenterInfo);
+  if (serviceContent !== undefined) own[contentKeys.service] = serviceContent;
   return {
     tags: readInstanceStamp(properties) === undefined ? tags : [...tags, ...tagsForNacosSync],
     weights,

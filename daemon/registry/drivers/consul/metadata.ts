@@ -5,6 +5,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
+import { mapKeys } from '../../../model/string-map.ts';
 import { isReadByConsumers } from '../../codec/consumer-view.ts';
 import { contentKeys as sharedKeys, identityKeys } from '../../codec/metadata-keys.ts';
 import { isMarkForPolarisSync } from '../../codec/other-tools.ts';
@@ -70,13 +71,11 @@ export function valueIn(metadata: StringMap, key: string): string | undefined {
 
 /** Returns the application's own properties from metadata that `pairsOf` created. */
 export function propertiesIn(metadata: StringMap): StringMap {
-  const plain = Object.entries(metadata).filter(
-    ([key, value]) => !isOurs(key) && !isMarkForPolarisSync(key, value),
+  const plain = mapKeys(metadata, (key, value) =>
+    isOurs(key) || isMarkForPolarisSync(key, value) ? undefined : key,
   );
-  return Object.fromEntries([
-    ...plain,
-    ...Object.entries(mapIn(valueIn(metadata, contentKeys.more))),
-  ]);
+  const more = valueIn(metadata, contentKeys.more);
+  return more === undefined ? plain : { ...plain, ...mapIn(more) };
 }
 
 /** Whether the driver uses this key, or could use it for a piece. */
@@ -104,24 +103,26 @@ function pairsWith(
   own: StringMap,
   getsOwnPair: (key: string, value: string) => boolean,
 ): Pairs {
-  const plain: (readonly [string, string])[] = [];
-  const rest: (readonly [string, string])[] = [];
-  for (const pair of Object.entries(properties)) (getsOwnPair(...pair) ? plain : rest).push(pair);
-  rest.sort(([left], [right]) => (left < right ? -1 : 1));
-  const more =
-    rest.length === 0 ? {} : { [contentKeys.more]: JSON.stringify(Object.fromEntries(rest)) };
-  const pieces = Object.entries({ ...own, ...more }).flatMap(([key, value]) =>
-    piecesOf(key, value),
-  );
-  const pairs = [...plain, ...pieces];
-  return pairs.length <= maxPairs
-    ? { fits: true, pairs: Object.fromEntries(pairs) }
-    : { fits: false, count: pairs.length };
+  const pairs = mapKeys(properties, (key, value) => (getsOwnPair(key, value) ? key : undefined));
+  const rest = Object.keys(properties).filter((key) => !Object.hasOwn(pairs, key));
+  for (const key of Object.keys(own)) addPieces(pairs, key, own[key] ?? '');
+  if (rest.length > 0) {
+    const more = Object.fromEntries(rest.sort().map((key) => [key, properties[key]]));
+    addPieces(pairs, contentKeys.more, JSON.stringify(more));
+  }
+  const count = Object.keys(pairs).length;
+  return count <= maxPairs ? { fits: true, pairs } : { fits: false, count };
+}
+
+function addPieces(pairs: Record<string, string>, key: string, value: string): void {
+  piecesOf(value).forEach((piece, index) => {
+    pairs[index === 0 ? key : `${key}-${index}`] = piece;
+  });
 }
 
 /** Splits a value between characters into pieces that Consul accepts. */
-function piecesOf(key: string, value: string): readonly (readonly [string, string])[] {
-  if (Buffer.byteLength(value) <= maxValueBytes) return [[key, value]];
+function piecesOf(value: string): readonly string[] {
+  if (Buffer.byteLength(value) <= maxValueBytes) return [value];
   const pieces: string[] = [];
   let piece = '';
   let bytes = 0;
@@ -135,8 +136,7 @@ function piecesOf(key: string, value: string): readonly (readonly [string, strin
     piece += character;
     bytes += size;
   }
-  pieces.push(piece);
-  return pieces.map((each, index) => [index === 0 ? key : `${key}-${index}`, each] as const);
+  return [...pieces, piece];
 }
 
 function mapIn(json: string | undefined): StringMap {

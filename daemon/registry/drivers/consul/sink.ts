@@ -216,8 +216,8 @@ function putOperations(
   modifyIndex: number,
 ): readonly EncodedOperation[] | Failed {
   const { instanceId } = copy;
-  const registration = encodeInstance(copy, locate(copy.serviceId), serviceContent, compatibility);
-  const { meta, status, checked, ...entry } = registration;
+  const entry = encodeInstance(copy, locate(copy.serviceId), serviceContent, compatibility);
+  const { meta, status, checked } = entry;
   if (!meta.fits) {
     return tooLarge(
       `instance ${instanceId} takes ${meta.count} pairs of metadata, Consul has ${maxPairs}`,
@@ -232,8 +232,11 @@ function putOperations(
     ? meta.pairs
     : markedForPolarisSync(meta.pairs, (pairs) => Object.keys(pairs).length <= maxPairs);
   let put = putWith(marked);
-  if (bytesOf(put) > maxRegistrationBytes) put = putWith(meta.pairs);
-  const bytes = bytesOf(put);
+  let bytes = bytesOf(put);
+  if (bytes > maxRegistrationBytes) {
+    put = putWith(meta.pairs);
+    bytes = bytesOf(put);
+  }
   if (bytes > maxRegistrationBytes) {
     return tooLarge(
       `instance ${instanceId} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every consumer`,

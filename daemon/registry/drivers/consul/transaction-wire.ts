@@ -78,14 +78,16 @@ export function decodeTransactionErrors(body: unknown): ReadonlyMap<number, stri
   return errors;
 }
 
-/** Returns the highest index of the entries that a transaction has returned, or 0. */
-export function decodeTransactionIndex(body: unknown): number {
-  const indexes = listIn(objectOf(body, 'answer').Results, 'Results').map((result) => {
-    const { Service, Check } = objectOf(result, 'result');
-    const { ModifyIndex } = objectOf(Service ?? Check ?? {}, 'entry');
-    return typeof ModifyIndex === 'number' ? ModifyIndex : 0;
-  });
-  return Math.max(0, ...indexes);
+/**
+ * Returns the highest index of the services and checks in the answer to a transaction, or 0. The answer repeats all that
+ * was written, so it is searched instead of parsed. Within a string, the quotes would be escaped.
+ */
+export function decodeTransactionIndex(text: string): number {
+  if (!/^\s*\{\s*"Results":/.test(text)) objectOf(parsed(text), 'answer');
+  // Our node comes first.
+  const from = text.search(/"(?:Service|Check)":\s*\{/);
+  const matches = from < 0 ? [] : text.slice(from).matchAll(/"ModifyIndex":\s*(\d+)/g);
+  return Math.max(0, ...Array.from(matches, ([, index]) => Number(index)));
 }
 
 function toWire(
