@@ -9,7 +9,6 @@ import {
   decodeApplication,
   decodeListing,
   decodeSingle,
-  encodeRegistration,
   type EurekaInstance,
   type Listing,
 } from './wire.ts';
@@ -41,7 +40,8 @@ export interface EurekaApi {
     app: string,
     how?: Pick<EurekaRequest, 'signal' | 'address'>,
   ): Promise<Result<readonly EurekaInstance[]>>;
-  register(instance: EurekaInstance, signal: AbortSignal): Promise<Result<void>>;
+  /** `body` is from `encodeRegistration`. */
+  register(app: string, body: string, signal: AbortSignal): Promise<Result<void>>;
   /** Returns `false` if the server does not know the instance. */
   renew(app: string, id: string, signal: AbortSignal): Promise<Result<boolean>>;
   /** Returns `false` if the server did not know the instance. */
@@ -127,11 +127,8 @@ export function createApi(
       return !answer.ok && isNotFound(answer.error) ? { ok: true, value: [] } : answer;
     },
 
-    async register(instance, signal) {
-      const body = encodeRegistration(instance);
-      const path = pathOf(instance.app);
-      return read({ method: 'POST', path, body, signal }, () => undefined);
-    },
+    register: (app, body, signal) =>
+      read({ method: 'POST', path: pathOf(app), body, signal }, () => undefined),
 
     renew: (app, id, signal) =>
       found({ method: 'PUT', path: pathOf(app, id), signal, expects: 'text' }),

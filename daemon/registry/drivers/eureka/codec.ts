@@ -1,12 +1,7 @@
 // Converts instances between Eureka and the common model (registry/fields.md).
 
 import type { Level } from '../../../../proto/compatibility.ts';
-import type {
-  DataCenterInfo,
-  Instance,
-  InstanceStatus,
-  StringMap,
-} from '../../../model/service.ts';
+import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import {
@@ -126,32 +121,21 @@ export function encodeInstance(
   serviceContent: string | undefined,
   lastDirty: number,
 ): EurekaInstance {
-  const { properties } = instance;
+  const { properties, endpoints, hostName, status, dataCenterInfo } = instance;
   const visible = visibleFieldsOf(instance, identity);
-  const kept = propertiesToMetadata(properties);
-  const optional = (key: string, value: string | undefined): StringMap =>
-    value === undefined ? {} : { [key]: value };
-  const sameList = sameEndpoints(endpointsOf(visible), instance.endpoints);
-  // False for a status that Eureka lacks. The metadata then contains it.
-  const isExact = statusFrom(visible.status, undefined) === instance.status;
-  const metadata: StringMap = {
-    ...kept,
-    ...identityMetadata(identity, kept),
-    [contentKeys.model]: modelVersion,
-    ...(readInstanceStamp(properties) === undefined ? {} : markForNacosSync),
-    ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(instance.endpoints)),
-    ...optional(
-      contentKeys.hostName,
-      instance.hostName === visible.hostName ? undefined : instance.hostName,
-    ),
-    ...optional(contentKeys.status, isExact ? undefined : instance.status),
-    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
-    ...optional(
-      contentKeys.dataCenter,
-      instance.dataCenterInfo && dataCenterText(instance.dataCenterInfo),
-    ),
-    ...optional(contentKeys.service, serviceContent),
-  };
+  const metadata = propertiesToMetadata(properties);
+  Object.assign(metadata, identityMetadata(identity, metadata));
+  metadata[contentKeys.model] = modelVersion;
+  if (readInstanceStamp(properties) !== undefined) Object.assign(metadata, markForNacosSync);
+  if (!sameEndpoints(endpointsOf(visible), endpoints))
+    metadata[contentKeys.endpoints] = JSON.stringify(endpoints);
+  if (hostName !== visible.hostName) metadata[contentKeys.hostName] = hostName;
+  // For a status that Eureka lacks.
+  if (statusFrom(visible.status, undefined) !== status) metadata[contentKeys.status] = status;
+  metadata[contentKeys.health] = healthText(instance.healthCheck ?? defaultHealthCheck);
+  if (dataCenterInfo !== undefined)
+    metadata[contentKeys.dataCenter] = dataCenterText(dataCenterInfo);
+  if (serviceContent !== undefined) metadata[contentKeys.service] = serviceContent;
   const leaseSeconds = Math.max(1, leaseSecondsOf(instance));
   return {
     ...visible,
@@ -179,7 +163,7 @@ export function sameInstance(left: Instance, right: Instance): boolean {
   return contentText(left) === contentText(right);
 }
 
-function isCopy({ metadata }: EurekaInstance): boolean {
+export function isCopy({ metadata }: EurekaInstance): boolean {
   return readInstanceStamp(metadata) !== undefined;
 }
 

@@ -29,6 +29,10 @@ export class Cursor {
     return this.#statuses.has(key);
   }
 
+  statusOf(key: string): EurekaStatus | undefined {
+    return this.#statuses.get(key);
+  }
+
   reset(instances: readonly EurekaInstance[]): void {
     this.#statuses.clear();
     this.#counts.clear();

@@ -26,8 +26,9 @@ export const noAddress: Address = {
  * Returns the endpoints of an address. If both ports have the same number, it is a single port,
  * which Eureka's own consumers call with TLS.
  */
-export function endpointsOf({ port, securePort, ...names }: Address): readonly string[] {
-  const host = hostOf(names);
+export function endpointsOf(address: Address): readonly string[] {
+  const { port, securePort } = address;
+  const host = hostOf(address);
   const isOne = securePort.enabled && securePort.number === port.number;
   return [
     ...(port.enabled && !isOne ? [endpointAt({ host, port: port.number, secure: false })] : []),
@@ -63,11 +64,13 @@ export function addressOf(
 
 /** Returns true if consumers call the same ports of the same host. */
 export function sameAddress(left: Address, right: Address): boolean {
-  const text = ({ ipAddr, hostName, port, securePort }: Address): string =>
-    [ipAddr, hostName, ...[port, securePort].map((each) => (each.enabled ? each.number : ''))].join(
-      ' ',
-    );
-  return text(left) === text(right);
+  const called = ({ enabled, number }: EurekaPort) => (enabled ? number : undefined);
+  return (
+    left.ipAddr === right.ipAddr &&
+    left.hostName === right.hostName &&
+    called(left.port) === called(right.port) &&
+    called(left.securePort) === called(right.securePort)
+  );
 }
 
 /** Returns the first address, with the other port of the same host. */

@@ -2,6 +2,7 @@
 // separates its keys from those of applications.
 
 import type { StringMap } from '../../../model/service.ts';
+import { mapKeys } from '../../../model/string-map.ts';
 import { contentKeys, identityKeys } from '../../codec/metadata-keys.ts';
 import { nacosSyncKeys } from '../../codec/other-tools.ts';
 
@@ -22,7 +23,7 @@ const ours = new Set<string>([
 const taken = new Set<string>([...ours, ...nacosSyncKeys]);
 
 /** Converts properties to metadata. Keys that cannot stand there get a prefix. */
-export function propertiesToMetadata(properties: StringMap): StringMap {
+export function propertiesToMetadata(properties: StringMap): Record<string, string> {
   return mapKeys(properties, (key) =>
     isPlainKey(key) ? key : keptPrefix + key.replaceAll('%', '%25').replaceAll(':', '%3A'),
   );
@@ -36,14 +37,10 @@ export function isPlainKey(key: string): boolean {
 /** Converts metadata to properties. Leaves out our keys, and removes the prefix from the others. */
 export function metadataToProperties(metadata: StringMap): StringMap {
   const others = contentKeys.model in metadata ? taken : ours;
-  const own = Object.entries(metadata).filter(([key]) => !others.has(key));
-  return mapKeys(Object.fromEntries(own), (key) => {
+  return mapKeys(metadata, (key) => {
+    if (others.has(key)) return undefined;
     if (key.startsWith(formerPrefix)) return key.slice(formerPrefix.length);
     if (!key.startsWith(keptPrefix)) return key;
     return key.slice(keptPrefix.length).replaceAll('%3A', ':').replaceAll('%25', '%');
   });
-}
-
-function mapKeys(map: StringMap, change: (key: string) => string): StringMap {
-  return Object.fromEntries(Object.entries(map).map(([key, value]) => [change(key), value]));
 }

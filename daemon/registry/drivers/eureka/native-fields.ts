@@ -67,9 +67,8 @@ export function nativeFieldsFrom(
   properties: StringMap,
   serviceName: string,
 ): Pick<EurekaInstance, NativeField> {
-  const fields = Object.fromEntries(
-    nativeFields.map(([property, field]) => [field, properties[property] ?? '']),
-  ) as unknown as Record<NativeField, string>;
+  const fields = {} as Record<NativeField, string>;
+  for (const [property, field] of nativeFields) fields[field] = properties[property] ?? '';
   const origin = parseServiceId(readInstanceStamp(properties)?.originService ?? '');
   const isRenamed = origin !== undefined && origin.key.name !== serviceName;
   return {

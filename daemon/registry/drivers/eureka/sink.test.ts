@@ -16,7 +16,7 @@ import { decodeInstance, encodeInstance } from './codec.ts';
 import { identityFor, serviceIdOf } from './service-id.ts';
 import { createSink } from './sink.ts';
 import type { App } from './source.ts';
-import type { EurekaInstance } from './wire.ts';
+import { decodeSingle, type EurekaInstance } from './wire.ts';
 
 /** A driver that only writes, to two servers that forward each write at once. */
 function withTwoServers() {
@@ -28,7 +28,8 @@ function withTwoServers() {
     addresses,
     others: () => addresses,
     instance: (app, id, how) => ok((how?.address ? other : inUse).get(`${app}/${id}`)),
-    register(instance) {
+    register(_app, body) {
+      const instance = decodeSingle(JSON.parse(body));
       for (const server of [inUse, other]) server.set(`${instance.app}/${instance.id}`, instance);
       return ok(undefined);
     },
@@ -122,8 +123,8 @@ describe('new content of a service', () => {
   it("leaves an operator's override on a copy", async () => {
     const status = 'OUT_OF_SERVICE';
     const { register, setStatus } = await rewritten({ ...registered, status, overridden: status });
-    expect(register.mock.calls).toMatchObject([
-      [{ status, lastDirty: 8, metadata: { [contentKeys.service]: 'new' } }, signal],
+    expect(register.mock.calls.map(([, body]) => decodeSingle(JSON.parse(body)))).toMatchObject([
+      { status, lastDirty: 8, metadata: { [contentKeys.service]: 'new' } },
     ]);
     expect(setStatus).not.toHaveBeenCalled();
   });

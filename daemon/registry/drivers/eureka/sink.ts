@@ -59,7 +59,8 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
     const { [contentKeys.service]: before, ...rest } = existing.metadata;
     if (expired.has(existing) || before === content) return 'unchanged';
     const metadata = content === undefined ? rest : { ...rest, [contentKeys.service]: content };
-    return api.register({ ...existing, metadata, lastDirty: existing.lastDirty + 1 }, signal);
+    const body = encodeRegistration({ ...existing, metadata, lastDirty: existing.lastDirty + 1 });
+    return api.register(existing.app, body, signal);
   };
 
   const register = async (put: Put<EurekaInstance>, signal: AbortSignal): Promise<Written> => {
@@ -70,10 +71,11 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
       (existing?.lastDirty ?? 0) + 1,
     );
     const registration = encodeInstance(copy, locate(ref.serviceId), service?.text, lastDirty);
-    const oversized = validateSize(registration);
+    const body = encodeRegistration(registration);
+    const oversized = validateSize(registration.id, body);
     if (oversized !== undefined) return oversized;
     registered.set(keyOf(registration), true);
-    const written = await api.register(registration, signal);
+    const written = await api.register(registration.app, body, signal);
     if (!written.ok) return written;
     if (existing !== undefined && keepsItsStatus(existing, registration)) {
       const set = await api.setStatus(registration, signal);
@@ -216,11 +218,11 @@ function validateId(id: string): Failed | undefined {
   );
 }
 
-function validateSize(registration: EurekaInstance): Failed | undefined {
-  const bytes = Buffer.byteLength(encodeRegistration(registration));
+function validateSize(id: string, body: string): Failed | undefined {
+  const bytes = Buffer.byteLength(body);
   if (bytes <= maxRegistrationBytes) return undefined;
   return tooLarge(
-    `instance ${registration.id} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every client of the registry`,
+    `instance ${id} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every client of the registry`,
   );
 }
 

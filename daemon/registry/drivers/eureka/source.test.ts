@@ -13,7 +13,7 @@ import { eurekaSettings } from './options.ts';
 import { PollChoice } from './poll-choice.ts';
 import { createServerMonitor } from './server-monitor.ts';
 import { createSource, type App } from './source.ts';
-import { decodeListing, type Listing } from './wire.ts';
+import { hashOfAll, decodeListing, type Listing } from './wire.ts';
 
 const renewedMs = 1_700_000_000_000;
 
@@ -239,5 +239,31 @@ describe('with a delta that is much longer than the list', () => {
 
   it('keeps to deltas behind a load balancer', async () => {
     expect((await churning(['peer'])).server.fullReads).toBe(1);
+  });
+});
+
+describe('a copy that deltas repeat', () => {
+  const stamp = { 'syncer-origin-cluster': 'far', 'syncer-origin-instance': 'a' };
+  const copy = (change: object, note = 'old'): Listing => {
+    const { entries } = listing('ADDED', 0);
+    const copies = entries.map(({ action, instance }) => ({
+      action,
+      instance: { ...instance, metadata: { ...stamp, note }, ...change },
+    }));
+    return { hash: hashOfAll(copies.map(({ instance }) => instance)), entries: copies };
+  };
+
+  it.each([
+    ['old', {}],
+    ['new', { status: 'OUT_OF_SERVICE' }],
+    ['new', { lastDirty: 2 }],
+    ['new', { registeredMs: renewedMs + 1 }],
+  ])('has its %s content after the change %o', async (note, change) => {
+    const { server, clock, changes } = await started();
+    for (const delta of [copy({ lastDirty: 1 }), copy({ lastDirty: 1, ...change }, 'new')]) {
+      server.delta = delta;
+      await clock.advanceAsync(2_000);
+    }
+    expect(changes.at(-1)?.instances[0]?.properties.note).toBe(note);
   });
 });

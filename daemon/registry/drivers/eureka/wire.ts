@@ -149,7 +149,7 @@ function wasCancelled(lease: Json): boolean {
 }
 
 export function encodeRegistration(instance: EurekaInstance): string {
-  const optional = (key: string, value: string): Json => (value === '' ? {} : { [key]: value });
+  const optional = (value: string): string | undefined => (value === '' ? undefined : value);
   return JSON.stringify({
     instance: {
       instanceId: instance.id,
@@ -161,15 +161,15 @@ export function encodeRegistration(instance: EurekaInstance): string {
       overriddenstatus: 'UNKNOWN',
       port: portJson(instance.port),
       securePort: portJson(instance.securePort),
-      ...optional('vipAddress', instance.vip),
-      ...optional('secureVipAddress', instance.secureVip),
-      ...optional('homePageUrl', instance.homePageUrl),
-      ...optional('statusPageUrl', instance.statusPageUrl),
-      ...optional('healthCheckUrl', instance.healthCheckUrl),
-      ...optional('secureHealthCheckUrl', instance.secureHealthCheckUrl),
-      ...optional('countryId', instance.countryId),
-      ...optional('appGroupName', instance.appGroup),
-      ...optional('asgName', instance.asg),
+      vipAddress: optional(instance.vip),
+      secureVipAddress: optional(instance.secureVip),
+      homePageUrl: optional(instance.homePageUrl),
+      statusPageUrl: optional(instance.statusPageUrl),
+      healthCheckUrl: optional(instance.healthCheckUrl),
+      secureHealthCheckUrl: optional(instance.secureHealthCheckUrl),
+      countryId: optional(instance.countryId),
+      appGroupName: optional(instance.appGroup),
+      asgName: optional(instance.asg),
       // The class for Amazon requires the data of a machine there, which copies lack.
       dataCenterInfo: {
         '@class': 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo',
