@@ -249,20 +249,18 @@ function ownMetadata(
 ): StringMap {
   const { instanceId, endpoints, hostName, status, dataCenterInfo } = instance;
   const leaseMs = leaseMsOf(instance);
-  return {
-    [contentKeys.id]: instanceId,
-    ...(written.endpoints ? { [contentKeys.endpoints]: JSON.stringify(endpoints) } : {}),
-    ...(written.hostName ? { [contentKeys.hostName]: hostName } : {}),
-    ...(written.status ? { [contentKeys.status]: status } : {}),
-    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
-    ...(dataCenterInfo === undefined
-      ? {}
-      : { [contentKeys.dataCenter]: dataCenterText(dataCenterInfo) }),
-    [leaseKeys.interval]: String(ownerMark(instanceId, leaseMs)),
-    [leaseKeys.unhealthy]: String(leaseMs),
-    [leaseKeys.gone]: String(leaseMs),
-    ...(readInstanceStamp(instance.properties) === undefined ? {} : markForNacosSync),
-  };
+  const own: Record<string, string> = { [contentKeys.id]: instanceId };
+  if (written.endpoints) own[contentKeys.endpoints] = JSON.stringify(endpoints);
+  if (written.hostName) own[contentKeys.hostName] = hostName;
+  if (written.status) own[contentKeys.status] = status;
+  own[contentKeys.health] = healthText(instance.healthCheck ?? defaultHealthCheck);
+  if (dataCenterInfo !== undefined) own[contentKeys.dataCenter] = dataCenterText(dataCenterInfo);
+  own[leaseKeys.interval] = String(ownerMark(instanceId, leaseMs));
+  own[leaseKeys.unhealthy] = String(leaseMs);
+  own[leaseKeys.gone] = String(leaseMs);
+  return readInstanceStamp(instance.properties) === undefined
+    ? own
+    : Object.assign(own, markForNacosSync);
 }
 
 /**

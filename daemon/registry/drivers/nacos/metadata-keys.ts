@@ -4,6 +4,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
+import { mapKeys } from '../../../model/string-map.ts';
 import { isMarkForPolarisSync, nacosSyncKeys } from '../../codec/other-tools.ts';
 
 /** Limit of a server for all keys and values together (docs/protocols/nacos.md, "Metadata"). */
@@ -67,30 +68,30 @@ const packed = [
   stampKeys.originInstance,
   stampKeys.epoch,
 ] as const;
+const packable: readonly string[] = [...packed, stampKeys.originHealth];
 
 /**
  * Returns properties as metadata. Those with our keys get a prefix, and a complete stamp is packed.
  */
 export function propertiesToMetadata(properties: StringMap): StringMap {
-  const entries = Object.entries(properties);
   const stamp = packed.map((key) => properties[key]);
-  if (stamp.some((part) => part === undefined)) return Object.fromEntries(entries.map(escapeKey));
+  if (stamp.includes(undefined)) return mapKeys(properties, escapeKey);
   const health = properties[stampKeys.originHealth];
   const parts = health === undefined ? stamp : [...stamp, health];
-  const rest = entries.filter(([key]) => !isStampKey(key));
-  return Object.fromEntries([
-    ...rest.map(escapeKey),
-    [contentKeys.from, parts.map((part) => escaped(part ?? '')).join('|')],
-  ]);
+  const metadata = mapKeys(properties, (key) =>
+    packable.includes(key) ? undefined : escapeKey(key),
+  );
+  metadata[contentKeys.from] = parts.map((part) => escaped(part ?? '')).join('|');
+  return metadata;
 }
 
 /** Returns the properties in the metadata of an instance that was written from the common model. */
 export function metadataToProperties(metadata: StringMap): StringMap {
-  const own = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
-    if (taken.has(key) || isMarkForPolarisSync(key, value)) return [];
-    return [[key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : key, value]];
+  const own = mapKeys(metadata, (key, value) => {
+    if (taken.has(key) || isMarkForPolarisSync(key, value)) return undefined;
+    return key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : key;
   });
-  return { ...Object.fromEntries(own), ...unpacked(metadata[contentKeys.from]) };
+  return Object.assign(own, unpacked(metadata[contentKeys.from]));
 }
 
 /** Returns whether this is the metadata of a copy, without unpacking it. */
@@ -116,34 +117,28 @@ export function nativeProperties(metadata: StringMap): StringMap {
  * to 8 KB, and a Chinese character takes nine bytes there.
  */
 export function lengthOf(metadata: StringMap): number {
-  const texts = Object.entries(metadata).flat();
-  const length = texts.reduce((sum, text) => sum + text.length, 0);
-  const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
-  return length + Math.ceil((bytes - length) / 5);
+  const text = Object.keys(metadata).join('') + Object.values(metadata).join('');
+  return text.length + Math.ceil((Buffer.byteLength(text) - text.length) / 5);
 }
 
-function escapeKey([key, value]: [string, string]): [string, string] {
-  return taken.has(key) || key.startsWith(escapePrefix)
-    ? [escapePrefix + key, value]
-    : [key, value];
-}
-
-function isStampKey(key: string): boolean {
-  return key === stampKeys.originHealth || (packed as readonly string[]).includes(key);
+function escapeKey(key: string): string {
+  return taken.has(key) || key.startsWith(escapePrefix) ? escapePrefix + key : key;
 }
 
 function unpacked(text: string | undefined): StringMap {
   const parts = text?.split('|') ?? [];
   if (parts.length !== packed.length && parts.length !== packed.length + 1) return {};
-  const keys = [...packed, stampKeys.originHealth];
-  return Object.fromEntries(parts.map((part, index) => [keys[index] ?? '', unescaped(part)]));
+  const stamp: Record<string, string> = {};
+  for (const [index, part] of parts.entries()) stamp[packable[index] ?? ''] = unescaped(part);
+  return stamp;
 }
 
 /** `|` is the separator, so it is replaced by `%p`. A percent sign is doubled. */
 function escaped(part: string): string {
-  return part.replaceAll('%', '%%').replaceAll('|', '%p');
+  return /[%|]/.test(part) ? part.replaceAll('%', '%%').replaceAll('|', '%p') : part;
 }
 
 function unescaped(part: string): string {
+  if (!part.includes('%')) return part;
   return part.replace(/%([%p])/g, (_all, mark) => (mark === 'p' ? '|' : '%'));
 }

@@ -196,7 +196,9 @@ function count(json: Json, key: string): number {
 
 function mapOf(value: unknown): StringMap {
   if (value === undefined || value === null) return emptyMap;
-  const entries = Object.entries(objectOf(value, 'metadata'));
+  const json = objectOf(value, 'metadata');
+  if (Object.values(json).every((each) => typeof each === 'string')) return json as StringMap;
+  const entries = Object.entries(json);
   return Object.fromEntries(
     entries.map(([key, each]) => [key, typeof each === 'string' ? each : JSON.stringify(each)]),
   );

@@ -105,6 +105,8 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
     });
   };
 
+  /** Those of all services that were ever wanted. */
+  const projects = new Set<string>();
   let pumping = false;
   /** Subscribes and unsubscribes until the subscriptions match `wanted`. */
   const pump = async (): Promise<void> => {
@@ -156,8 +158,9 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
       },
       changed({ group, name }) {
         // A push does not contain its namespace.
-        for (const location of subscribed.values()) {
-          if (location.name === name && location.group === group) events.changed(location);
+        for (const project of projects) {
+          const location = subscribed.get(locationKey({ project, group, name }));
+          if (location !== undefined) events.changed(location);
         }
       },
     });
@@ -226,6 +229,7 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
     want(locations) {
       const first = locations.slice(0, settings.pushSubscriptions);
       excess = locations.length - first.length;
+      for (const { project } of first) projects.add(project);
       wanted = new Map(first.map((location) => [locationKey(location), location]));
       void pump();
     },
