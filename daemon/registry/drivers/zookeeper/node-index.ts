@@ -6,7 +6,7 @@ import type { Tools } from '../../assemble.ts';
 import type { Content, Node, Payload } from './content.ts';
 import { RuleIndex } from './dubbo/rule-index.ts';
 import type { Native } from './layouts/native.ts';
-import { parentOf } from './tree.ts';
+import { isLeaf, parentOf } from './tree.ts';
 
 type CopyNode = Node & { readonly value: { readonly is: 'copy' } };
 type Ids = Pick<Instance, 'serviceId' | 'instanceId'>;
@@ -119,7 +119,7 @@ export class NodeIndex {
    * they are part of a name with slashes.
    */
   get others(): number {
-    return [...this.#others].filter(({ children }) => children.size === 0).length;
+    return [...this.#others].filter(isLeaf).length;
   }
   /** Returns the syncer's records of its copies. */
   *copies(): Iterable<CopyNode> {
@@ -181,7 +181,7 @@ export class NodeIndex {
   /** Returns true if everything in a folder has this payload. */
   holdsOnly(folder: string, payload: Payload): boolean {
     const { payloads } = this.#folders.get(folder) ?? {};
-    return payloads === undefined || [...payloads.keys()].every((each) => each === payload);
+    return payloads === undefined || (payloads.size === 1 && payloads.has(payload));
   }
   /** Returns the size of the names in a folder, in bytes. */
   bytesIn(folder: string): number {

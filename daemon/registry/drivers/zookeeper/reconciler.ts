@@ -15,6 +15,7 @@ import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
 import { encodeService, servicePath } from './services.ts';
 import { splitIntoCalls } from './transactions.ts';
+import { isLeaf } from './tree.ts';
 
 /**
  * One of our nodes without a record may belong to a copy that is just being written or rewritten, so
@@ -65,7 +66,9 @@ export function createReconciler(
   const keepFolders = async (signal: AbortSignal): Promise<void> => {
     const empty = [...tree.children(roots.dubbo)].flatMap(({ path }) => {
       const folder = tree.get(`${path}/providers`);
-      return folder?.children.size === 0 && !keptFolders.has(folder.path) ? [folder.path] : [];
+      return folder !== undefined && isLeaf(folder) && !keptFolders.has(folder.path)
+        ? [folder.path]
+        : [];
     });
     await eachLimited(empty, foldersAtOnce, async (path) => {
       signal.throwIfAborted();

@@ -62,6 +62,7 @@ export function readRecord(text: string): OwnRecord | undefined {
 
 /** Converts any text to a valid name for a node. */
 export function nodeName(text: string): string {
+  if (/^[\w-]*$/.test(text)) return text;
   return encodeURIComponent(text).replace(/^\.{1,2}$/, (dots) => dots.replaceAll('.', '%2E'));
 }
 

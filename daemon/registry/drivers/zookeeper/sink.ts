@@ -54,7 +54,7 @@ export function createSink(context: Context): Sink<Instance> {
     },
 
     decode: (instance) => instance,
-    validate: validateSize,
+
     put: (put, signal) => tryWrite(context, signal, () => putCopy(context, put, reserved)),
 
     delete: (_instance, ref, signal) =>
@@ -89,37 +89,49 @@ async function putCopy(
   const { index, roots, store, projector, owner } = context;
   const service = index.service(copy.serviceId);
   if (service === undefined) return confirmed ? serviceGone(copy.serviceId) : 'overtaken';
-  const versioned = { ...copy, version: service.version };
+  const { version } = service;
+  const versioned = copy.version === version ? copy : { ...copy, version };
+  const path = recordPath(roots, copy);
   const nodes = projector.nodesOf(versioned, service);
-  const writes = writesFor(context, versioned, service, nodes, reserved);
+  const writes = writesFor(context, { path, copy: versioned }, service, nodes, reserved);
   if ('ok' in writes) return confirmed ? writes : 'overtaken';
   // If the record stays the same, no write names its version, and ZooKeeper could not reject a stale one.
-  if (!confirmed && writes[0]?.path !== recordPath(roots, copy)) return 'overtaken';
-  reserve(reserved, writes, 1);
+  if (!confirmed && writes[0]?.path !== path) return 'overtaken';
+  const release = reserve(
+    reserved,
+    writes.filter((each) => each.kind === 'create' && each.path !== path),
+  );
   try {
-    await writeShared(context, nodes);
+    if (nodes.some(({ shared }) => shared === true)) await writeShared(context, nodes);
     await store.write(writes);
   } finally {
-    reserve(reserved, writes, -1);
+    release();
   }
-  await owner.claim();
+  if (!owner.isOwner) await owner.claim();
   return done;
 }
 
-function reserve(reserved: Reserved, writes: readonly Write[], sign: 1 | -1): void {
-  for (const { kind, path } of writes) {
-    if (kind !== 'create') continue;
+/** Counts the names of new nodes until the returned function is called. */
+function reserve(reserved: Reserved, nodes: readonly Pick<Write, 'path'>[]): () => void {
+  const names = nodes.map(({ path }) => {
     const folder = parentOf(path);
-    const bytes = (reserved.get(folder) ?? 0) + sign * listedBytes(path.slice(folder.length + 1));
-    if (bytes === 0) reserved.delete(folder);
-    else reserved.set(folder, bytes);
-  }
+    return { folder, bytes: listedBytes(path.slice(folder.length + 1)) };
+  });
+  const add = (sign: 1 | -1): void => {
+    for (const { folder, bytes } of names) {
+      const sum = (reserved.get(folder) ?? 0) + sign * bytes;
+      if (sum === 0) reserved.delete(folder);
+      else reserved.set(folder, sum);
+    }
+  };
+  add(1);
+  return () => add(-1);
 }
 
 /** Returns the writes that change the existing nodes to those that the copy needs, or why that is impossible. */
 function writesFor(
-  { tree, index, roots, projector }: Context,
-  copy: Instance,
+  { tree, index, projector }: Context,
+  { path, copy }: { readonly path: string; readonly copy: Instance },
   service: Service,
   wanted: readonly Projected[],
   reserved: Reserved,
@@ -129,28 +141,31 @@ function writesFor(
   }
   const bytesIn = (folder: string): number => index.bytesIn(folder) + (reserved.get(folder) ?? 0);
   const crowded = wanted.find(
-    ({ path }) =>
-      tree.get(path) === undefined && bytesIn(parentOf(path)) + path.length > maxListingBytes,
+    (node) =>
+      bytesIn(parentOf(node.path)) + node.path.length > maxListingBytes &&
+      tree.get(node.path) === undefined,
   );
   if (crowded !== undefined) {
     const folder = parentOf(crowded.path);
     return failedAs('quota', `consumers could not read the list of ${folder} any more`);
   }
-  const path = recordPath(roots, copy);
   const existing = tree.get(path);
   const before = existing?.value.is === 'copy' ? existing.value.copy : undefined;
   const value = { is: 'copy', copy } as const;
   const text = recordText(value);
   const data = Buffer.from(text);
+  if (data.length > maxCopyBytes) {
+    return tooLarge(`${copy.instanceId} takes ${data.length} bytes; the limit is ${maxCopyBytes}`);
+  }
   const writes: TreeWrite<Content>[] = [];
   if (existing === undefined) writes.push({ kind: 'create', path, data, value });
   else if (before === undefined || recordText({ is: 'copy', copy: before }) !== text) {
     writes.push({ kind: 'set', path, data, value, version: existing.version });
   }
   for (const node of wanted) if (node.shared !== true) writes.push(...writeOf(tree, node));
+  if (before === undefined) return writes;
   const paths = new Set(wanted.map((node) => node.path));
-  const old = before === undefined ? [] : projector.nodesSince(before, service);
-  const obsolete = old.filter((node) => !paths.has(node.path));
+  const obsolete = projector.nodesSince(before, service).filter((node) => !paths.has(node.path));
   return [...writes, ...deletionsOf(tree, obsolete)];
 }
 
@@ -195,8 +210,9 @@ export async function writeShared(
   nodes: readonly Projected[],
 ): Promise<void> {
   for (const { path, data, shared } of nodes) {
+    if (shared !== true) continue;
     const record = sharedRecordPath(roots.own, path);
-    if (shared !== true || tree.get(record) !== undefined) continue;
+    if (tree.get(record) !== undefined) continue;
     const writes: readonly Write[] = [
       { kind: 'create', path: record, data: Buffer.alloc(0) },
       { kind: 'create', path, data: Buffer.from(data) },
@@ -211,12 +227,6 @@ export async function writeShared(
 /** Returns the path of the record for a shared node. */
 export function sharedRecordPath(own: string, path: string): string {
   return join(`${own}/metadata`, encodeURIComponent(path));
-}
-
-function validateSize(copy: Instance): Failed | undefined {
-  const bytes = Buffer.byteLength(recordText({ is: 'copy', copy }));
-  if (bytes <= maxCopyBytes) return undefined;
-  return tooLarge(`${copy.instanceId} takes ${bytes} bytes; the limit is ${maxCopyBytes}`);
 }
 
 /** Returns the failure for a copy that no application here could read. */

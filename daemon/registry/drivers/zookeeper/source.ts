@@ -5,7 +5,7 @@ import type { Instance } from '../../../model/service.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import {
-  hashOf,
+  versionOf,
   type Entry,
   type InformerContext,
   type ListResult,
@@ -206,9 +206,7 @@ export class ZooKeeperSource implements Source<Instance> {
     const { index } = this.#context;
     const { cache } = this.#options.informer;
     for (const instance of index.instancesOf(serviceId)) {
-      const cached = cache.find(instance);
-      // An unchanged node has the same object, which saves the hash.
-      const hash = cached?.data === instance ? cached.hash : hashOf(instance);
+      const hash = versionOf(instance, cache.find(instance));
       yield { instance, hash, registration: index.creationIdOf(instance), data: instance };
     }
     for (const [{ instance, key, service }, tool] of index.toolCopiesOf(serviceId)) {

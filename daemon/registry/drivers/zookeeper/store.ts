@@ -143,6 +143,22 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
     await made;
   };
   const isMissing = (path: string): boolean => path !== '/' && tree.get(path) === undefined;
+  /** Returns the missing folders among these and above them, each after its parent. */
+  const missingOf = (folders: readonly string[]): readonly string[] => {
+    const missing = new Set<string>();
+    for (const folder of folders) {
+      for (let at = folder; isMissing(at); at = parentOf(at)) missing.add(at);
+    }
+    return [...missing].sort();
+  };
+  const prepareAndWrite = async (
+    writes: readonly Write[],
+    folders: readonly string[],
+    missing: readonly string[],
+  ): Promise<void> => {
+    await ensureFolders(missing);
+    await write(user === undefined ? writes : await withPermissions(writes, new Set(folders)));
+  };
 
   return {
     get isWriting() {
@@ -150,22 +166,15 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
     },
 
     async write(writes) {
-      const folders = new Set(
-        writes.flatMap(({ kind, path }) => (kind === 'create' ? [parentOf(path)] : [])),
-      );
-      const attempt = async (missing: readonly string[]): Promise<void> => {
-        await ensureFolders(missing);
-        await write(user === undefined ? writes : await withPermissions(writes, folders));
-      };
+      const folders = writes
+        .filter(({ kind }) => kind === 'create')
+        .map(({ path }) => parentOf(path));
       try {
-        const missing = new Set<string>();
-        for (const folder of folders) {
-          for (let at = folder; isMissing(at); at = parentOf(at)) missing.add(at);
-        }
-        await attempt([...missing].sort());
+        const isPrepared = user === undefined && !folders.some(isMissing);
+        await (isPrepared ? write(writes) : prepareAndWrite(writes, folders, missingOf(folders)));
       } catch (error) {
-        if (!hasCode(error, errors.noNode) || folders.size === 0) throw error;
-        await attempt([...folders]);
+        if (!hasCode(error, errors.noNode) || folders.length === 0) throw error;
+        await prepareAndWrite(writes, folders, [...new Set(folders)]);
       }
     },
 

@@ -34,7 +34,8 @@ export interface TreeNode<T> {
   /** Differs from that of a later node with the same path. */
   readonly created: bigint;
   readonly value: T;
-  readonly children: Map<string, TreeNode<T>>;
+  /** `undefined` until it has any. Most nodes are leaves, and an empty map is larger than they are. */
+  children: Map<string, TreeNode<T>> | undefined;
 }
 
 /**
@@ -101,7 +102,7 @@ export class Tree<T> {
     return this.#nodes.get(path);
   }
   children(path: string): Iterable<TreeNode<T>> {
-    return this.#nodes.get(path)?.children.values() ?? [];
+    return this.#nodes.get(path)?.children?.values() ?? [];
   }
   /** Whether everything was read, and watches report changes. */
   get isSynced(): boolean {
@@ -146,7 +147,8 @@ export class Tree<T> {
     const before = this.changes;
     for (const write of writes) {
       const { path } = write;
-      if (write.kind === 'check' || this.#options.interestIn(path) === undefined) continue;
+      const matters = write.value !== undefined || this.#options.interestIn(path) !== undefined;
+      if (write.kind === 'check' || !matters) continue;
       if (write.kind === 'set' && write.version === undefined) continue;
       // The event of this write arrived before its answer, and no later one has arrived yet.
       this.#changed.delete(path);
@@ -296,8 +298,8 @@ export class Tree<T> {
   }
 
   #keep(node: TreeNode<T>): void {
-    const siblings = this.#nodes.get(parentOf(node.path))?.children;
-    siblings?.set(node.name, node);
+    const parent = this.#nodes.get(parentOf(node.path));
+    if (parent !== undefined) (parent.children ??= new Map()).set(node.name, node);
     const before = this.#nodes.get(node.path);
     if (before === node) return;
     this.changes += 1;
@@ -310,18 +312,22 @@ export class Tree<T> {
     const node = this.#nodes.get(path);
     if (node === undefined) return;
     this.changes += 1;
-    for (const child of [...node.children.values()]) this.#forget(child.path);
+    for (const child of [...this.children(path)]) this.#forget(child.path);
     this.#nodes.delete(path);
     this.denied.delete(path);
     this.#nameFolders.delete(path);
-    this.#nodes.get(parentOf(path))?.children.delete(node.name);
+    this.#nodes.get(parentOf(path))?.children?.delete(node.name);
     this.#options.removed(node);
   }
 }
 
 function nodeAt<T>(path: string, value: T, version: number, created: bigint): TreeNode<T> {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return { path, name, version, created, value, children: new Map() };
+  return { path, name, version, created, value, children: undefined };
+}
+
+export function isLeaf({ children }: TreeNode<unknown>): boolean {
+  return children === undefined || children.size === 0;
 }
 
 /** Returns the path of a node in a folder. */

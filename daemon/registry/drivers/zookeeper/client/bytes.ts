@@ -83,7 +83,8 @@ export class ByteReader {
     return this.#bytes.subarray(start, this.#at);
   }
   text(): string {
-    return this.buffer().toString();
+    const start = this.#skip(Math.max(0, this.int()));
+    return this.#bytes.toString('utf8', start, this.#at);
   }
   list<T>(read: () => T): T[] {
     const count = Math.max(0, this.int());
@@ -105,8 +106,8 @@ export class FrameCutter {
   readonly #maxBytes: number;
   #chunks: Buffer[] = [];
   #length = 0;
-  /** Length of the next message, or `undefined` if it is not known yet. */
-  #wanted: number | undefined;
+  /** How many bytes complete the next message, or its length. */
+  #wanted = 4;
 
   /** `maxBytes` is the size above which a message is rejected, in bytes. */
   constructor(maxBytes: number) {
@@ -117,29 +118,19 @@ export class FrameCutter {
   *take(chunk: Buffer): Generator<Buffer> {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
+    if (this.#length < this.#wanted) return;
+    const all = this.#length === chunk.length ? chunk : Buffer.concat(this.#chunks);
+    let at = 0;
     for (;;) {
-      if (this.#wanted === undefined) {
-        if (this.#length < 4) return;
-        this.#wanted = this.#cut(4).readInt32BE();
-        if (this.#wanted < 0 || this.#wanted > this.#maxBytes) {
-          throw new RangeError(`an answer of ${this.#wanted} bytes; ${this.#maxBytes} are taken`);
-        }
+      const length = all.length - at < 4 ? 0 : all.readInt32BE(at);
+      if (length < 0 || length > this.#maxBytes) {
+        throw new RangeError(`an answer of ${length} bytes; ${this.#maxBytes} are taken`);
       }
-      if (this.#length < this.#wanted) return;
-      const message = this.#cut(this.#wanted);
-      this.#wanted = undefined;
-      yield message;
+      this.#wanted = 4 + length;
+      if (all.length - at < this.#wanted) break;
+      yield all.subarray(at + 4, (at += this.#wanted));
     }
-  }
-
-  #cut(length: number): Buffer {
-    const [first] = this.#chunks;
-    const all = first !== undefined && first.length >= length ? first : Buffer.concat(this.#chunks);
-    if (all !== first) this.#chunks = [all];
-    const rest = all.subarray(length);
-    if (rest.length > 0) this.#chunks[0] = rest;
-    else this.#chunks.shift();
-    this.#length -= length;
-    return all.subarray(0, length);
+    this.#length = all.length - at;
+    this.#chunks = this.#length === 0 ? [] : [all.subarray(at)];
   }
 }

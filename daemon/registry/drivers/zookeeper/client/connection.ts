@@ -183,12 +183,21 @@ export class Connection {
   #take(chunk: Buffer): void {
     this.#lastHeardMs = performance.now();
     this.#safely(() => {
+      let turn: Buffer[] | undefined;
       for (const message of this.#cutter.take(chunk)) {
-        // Handle one message after the other, so that the caller has used an answer before the next
-        // message counts.
-        setImmediate(() => this.#safely(() => this.#onMessage(message)));
+        turn ??= this.#nextTurn();
+        turn.push(message);
+        // The caller must have used an answer before the next message counts. Events have no caller.
+        if (message.readInt32BE() !== xids.event) turn = undefined;
       }
     });
+  }
+
+  /** Returns a list for the messages that are handled together, after all earlier ones. */
+  #nextTurn(): Buffer[] {
+    const messages: Buffer[] = [];
+    setImmediate(() => this.#safely(() => messages.forEach((each) => this.#onMessage(each))));
+    return messages;
   }
 
   #onMessage(message: Buffer): void {

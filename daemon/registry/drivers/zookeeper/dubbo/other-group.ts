@@ -16,7 +16,7 @@ type Reader = Pick<Context, 'client' | 'tree' | 'index' | 'roots'>;
 export function isRootUsed({ tree, index, roots }: Reader): boolean {
   if (index.counts.native.has('dubbo') || tree.denied.has(roots.dubbo)) return true;
   return [...tree.children(roots.dubbo)].some(
-    ({ path, name, children }) =>
+    ({ path, name, children = new Map() }) =>
       children.has('routers') ||
       children.has('consumers') ||
       (name === 'mapping' && children.size > 0) ||
