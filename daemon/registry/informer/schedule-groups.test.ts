@@ -38,6 +38,25 @@ describe('a source that polls group by group', () => {
     return { ...started, spent };
   }
 
+  it.each([
+    [50, true],
+    [100, false],
+  ])('with %i groups that change all the time, reads hot groups: %s', async (count, isRead) => {
+    const { clock, schedule, reads } = startSite({ groups: 500 });
+    const storm = every(clock, 10, () => {
+      for (let index = 0; index < count; index += 1) schedule.observe(`g${index}`, changed);
+    });
+    const readsHot = async () => {
+      await clock.advanceAsync(500);
+      const before = reads.length;
+      await clock.advanceAsync(1_000);
+      return reads.slice(before).some(({ read }) => typeof read.scope !== 'string');
+    };
+    expect(await readsHot()).toBe(isRead);
+    storm.cancel();
+    expect(await readsHot()).toBe(true);
+  });
+
   /** Returns the mean intervals of polls and of reads of hot groups, and the server's share of the time. */
   async function measure(site: Site) {
     const { clock, schedule, reads, spent } = startSite(site);

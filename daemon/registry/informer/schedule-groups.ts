@@ -74,6 +74,11 @@ export class GroupSchedule {
    * groups would use it up again and again.
    */
   #isPollBehind = false;
+  /**
+   * How many groups others have changed up to the last poll, and since. If one read of hot groups cannot hold them, it
+   * would only delay the rest.
+   */
+  #changedByPoll = { last: 0, next: new Set<Group>() };
   #nativeChangedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #groupCostMs = Infinity;
@@ -91,7 +96,9 @@ export class GroupSchedule {
     const run = this.#runs.get(group);
     if (run !== undefined) run.sinceMs = nowMs;
     if (seen.changes > 0) touch(this.#changed, group, nowMs);
-    if (isAwaited) touch(this.#hot, group, nowMs);
+    if (!isAwaited) return;
+    touch(this.#hot, group, nowMs);
+    this.#changedByPoll.next.add(group);
   }
 
   nativeChanged(nowMs: number): void {
@@ -136,6 +143,7 @@ export class GroupSchedule {
     expire(this.#changed, nowMs - maxThrottleMs);
     const inDebt = this.#isPollBehind || this.#content.balanceMs(nowMs) < 0;
     const { maxHot } = this;
+    if (this.#changedByPoll.last > maxHot) return [];
     const groups: Group[] = [];
     for (const group of [...this.#hot.keys()].reverse()) {
       if (groups.length === maxHot) break;
@@ -155,6 +163,7 @@ export class GroupSchedule {
     nowMs: number,
   ): { readonly share: number; readonly shortestMs: number } {
     this.#groupCostMs = Math.min(pacing.groupCostMs, poll.costMs / Math.max(1, pacing.groups));
+    this.#changedByPoll = { last: this.#changedByPoll.next.size, next: new Set() };
     const hot = this.hot(nowMs).length;
     const pollShare = totalShare - (hot * this.#groupCostMs) / this.#pollMinMs;
     this.#burst.share = pollShare;

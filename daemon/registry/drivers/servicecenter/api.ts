@@ -85,6 +85,7 @@ export interface ServiceCenterApi {
     tenant: Tenant,
     serviceId: string,
     signal?: AbortSignal,
+    use?: Call['use'],
   ): Promise<Result<Instance[] | undefined>>;
   /** Returns the instance with exactly this id, bypassing the cache. */
   instance(
@@ -163,8 +164,14 @@ export function createApi(http: Client): ServiceCenterApi {
   const listPath = '/registry/microservices?noCache=1';
   const bodyOf = findBodies();
   const home: Tenant = { domain: 'default', project: 'default' };
-  const instances: ServiceCenterApi['instances'] = async (tenant, serviceId, signal) => {
-    const answer = await get(tenant, `${serviceAt(serviceId)}/instances?noCache=1`, { signal });
+  const instances: ServiceCenterApi['instances'] = async (
+    tenant,
+    serviceId,
+    signal,
+    use = 'read',
+  ) => {
+    const path = `${serviceAt(serviceId)}/instances?noCache=1`;
+    const answer = await send(tenant, { method: 'GET', path, use, signal });
     if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
     return decodeAnswer(answer, (body) =>
       decodeInstances(objectOf(body ?? {}, 'instances').instances),

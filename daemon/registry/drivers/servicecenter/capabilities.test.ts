@@ -98,7 +98,7 @@ it('does not replace a copy again and again because the server raises its health
       mongodb: new MongoDb(api, capabilities),
       defaults: createServerDefaults(capabilities, () => 0),
       informer: { wrote: () => undefined, deleted: () => undefined },
-    } as Partial<SinkOptions> as SinkOptions);
+    } as unknown as SinkOptions);
     const ref = { ...tenant, serviceId: 's', instanceId: 'i' };
     const result = await sink.put(
       { intent: 'put', ref, key, copy, existing, confirmed: true, service: undefined },

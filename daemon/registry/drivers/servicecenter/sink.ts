@@ -18,6 +18,7 @@ import { fitKey } from './codec.ts';
 import { compareInstances, type InstanceDifference } from './content.ts';
 import type { MongoDb } from './mongodb.ts';
 import type { Tenant } from './options.ts';
+import { createOwnerReads } from './owner-reads.ts';
 import { createWriteSpacing } from './replication.ts';
 import type { ServerDefaults } from './server-defaults.ts';
 import { createServiceSink, type ServiceSinkOptions } from './service-sink.ts';
@@ -45,7 +46,7 @@ const storedAfterMs = [0, 150, 300, 600, 1_200, 2_400, 2_400];
 export interface SinkOptions extends ServiceSinkOptions {
   readonly defaults: ServerDefaults;
   readonly mongodb: MongoDb;
-  readonly informer: Pick<InformerContext, 'wrote' | 'deleted'>;
+  readonly informer: Pick<InformerContext, 'wrote' | 'deleted' | 'cacheOf'>;
   readonly lacks: (ref: InstanceRef) => boolean;
 }
 
@@ -62,6 +63,11 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     signal: AbortSignal,
   ): ReturnType<ServiceCenterApi['instance']> =>
     api.instance(tenant, serviceId, instanceId, signal, 'write');
+
+  const readOwner = createOwnerReads(
+    api,
+    (ref) => informer.cacheOf(ref).instancesOf(ref.serviceId)?.size,
+  );
 
   const replication = () => options.capabilities()?.replication;
   const spacing = createWriteSpacing(options.clock, replication);
@@ -303,7 +309,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     decode: (instance) => instance,
 
     async get(ref, signal) {
-      const found = await lookUp(ref, ref, signal);
+      const found = await readOwner(ref, signal);
       return found.ok ? { ok: true, value: found.value === undefined ? [] : [found.value] } : found;
     },
     // A registration never changes an existing instance (§5), and the next poll shows any difference.
