@@ -6,7 +6,7 @@ import { startCountingLab } from '../leases/counting-lab.ts';
 import { round } from '../statistics.ts';
 
 const usualServices = { full: 5_000, quick: 200 };
-const instancesPerService = 6;
+const sizes = { full: [1_500, 15_000, 150_000, 600_000], quick: [1_500] };
 
 export async function growthOfCopies(context: BenchContext) {
   const services = usualServices[context.quick ? 'quick' : 'full'];
@@ -29,7 +29,16 @@ export async function growthOfCopies(context: BenchContext) {
   };
 }
 
-async function importInto(context: BenchContext, services: number) {
+/** The manual's sizing table, with 20 instances in each service. */
+export async function sizing(context: BenchContext) {
+  const imports = [];
+  for (const copies of sizes[context.quick ? 'quick' : 'full']) {
+    imports.push(await importInto(context, copies / 20, 20));
+  }
+  return imports;
+}
+
+async function importInto(context: BenchContext, services: number, instancesPerService = 6) {
   await using lab = await startCountingLab();
   const measured = await measureImport(context, lab, { services, instancesPerService });
   const { instances: copies, seconds, rssPeakMb } = measured;

@@ -25,9 +25,25 @@ export class Finder implements AsyncDisposable {
 
   /** Returns the instances of the services that have changed since the last call, by index. */
   async changed(): Promise<ReadonlyMap<number, readonly FoundInstance[]>> {
-    const services = this.#services.map(({ appId, serviceName, environment }, index) => ({
+    const updated = await this.#find(this.#services, (index) => this.#revisions.get(index) ?? '0');
+    for (const { index, rev } of updated) this.#revisions.set(index, rev);
+    return byIndex(updated);
+  }
+
+  /** Returns the instances of these services by index, from the registry's cache, as a new consumer gets them. */
+  async lookUp(
+    services: readonly WatchedService[],
+  ): Promise<ReadonlyMap<number, readonly FoundInstance[]>> {
+    return byIndex(await this.#find(services, () => ''));
+  }
+
+  async #find(
+    wanted: readonly WatchedService[],
+    revisionOf: (index: number) => string,
+  ): Promise<readonly Updated[]> {
+    const services = wanted.map(({ appId, serviceName, environment }, index) => ({
       service: { appId, serviceName, environment, version: '0.0.0+' },
-      rev: this.#revisions.get(index) ?? '0',
+      rev: revisionOf(index),
     }));
     const { statusCode, body } = await this.#pool.request({
       method: 'POST',
@@ -37,12 +53,14 @@ export class Finder implements AsyncDisposable {
     });
     const text = await body.text();
     if (statusCode !== 200) throw new Error(`batch find: ${statusCode} ${text}`);
-    const { updated = [] } = (JSON.parse(text) as { services: { updated?: Updated[] } }).services;
-    for (const { index, rev } of updated) this.#revisions.set(index, rev);
-    return new Map(updated.map(({ index, instances = [] }) => [index, instances]));
+    return (JSON.parse(text) as { services: { updated?: Updated[] } }).services.updated ?? [];
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#pool.destroy();
   }
+}
+
+function byIndex(updated: readonly Updated[]): ReadonlyMap<number, readonly FoundInstance[]> {
+  return new Map(updated.map(({ index, instances = [] }) => [index, instances]));
 }

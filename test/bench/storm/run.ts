@@ -155,16 +155,23 @@ function watchProcessors(pids: Pids): () => Record<string, number> {
 async function untilFound(url: string, generation: number, signal: AbortSignal): Promise<void> {
   await using finder = new Finder(url, services);
   const endMs = performance.now() + limitMs;
-  const behind = new Set(services.keys());
+  const behindOf = async (some: typeof services): Promise<typeof services> => {
+    const found = await finder.lookUp(some);
+    return some.filter((_service, index) => {
+      const all = found.get(index) ?? [];
+      return (
+        all.length !== instancesEach ||
+        all.some(({ properties }) => properties.generation !== `${generation}`)
+      );
+    });
+  };
+  let behind = services;
   for (;;) {
-    for (const [index, found] of await finder.changed()) {
-      const isLast = found.every(({ properties }) => properties.generation === `${generation}`);
-      if (isLast && found.length === instancesEach) behind.delete(index);
-      else behind.add(index);
-    }
-    if (behind.size === 0) return;
+    // Reading all of them at each look would take a core from whatever is measured.
+    if ((await behindOf(behind.slice(-1))).length === 0) behind = await behindOf(services);
+    if (behind.length === 0) return;
     if (performance.now() > endMs) {
-      throw new Error(`${behind.size} applications are still behind after ${limitMs} ms`);
+      throw new Error(`up to ${behind.length} applications are still behind after ${limitMs} ms`);
     }
     await wait(lookEveryMs, undefined, { signal });
   }
