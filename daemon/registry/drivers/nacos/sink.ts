@@ -1,7 +1,6 @@
 // The requests that write copies. The writer decides whether a copy may be written, and the registrar at which address.
 
 import type { Service } from '../../../model/service.ts';
-import { createSharedRead } from '../../../support/single-flight.ts';
 import type { DriverContext, ImpliedServices, Put, Replicas, Sink } from '../../assemble.ts';
 import { dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
@@ -50,7 +49,7 @@ export interface Found {
 }
 
 export interface SinkOptions {
-  readonly api: Pick<NacosApi, 'renew' | 'counts'>;
+  readonly api: Pick<NacosApi, 'renew'>;
   readonly ids: NacosIds;
   readonly registrar: Registrar;
   readonly history: WriteHistory;
@@ -223,41 +222,12 @@ async function renewAll(
   return error === undefined ? { ok: true, value: missing } : { ok: false, error };
 }
 
-function impliedServices({
-  api,
-  registrar,
-  history,
-  context,
-  settings,
-  ids,
-}: SinkOptions): ImpliedServices<Found> {
-  /** For any list, the server looks at all services. So the new services of an import share one, by project. */
-  const sharedNames = new Map<string, () => Promise<ReadonlySet<string> | undefined>>();
-  const namesIn = (project: string): Promise<ReadonlySet<string> | undefined> => {
-    const read =
-      sharedNames.get(project) ??
-      createSharedRead(async () => {
-        const counts = await api.counts(project);
-        return counts.ok
-          ? new Set(counts.value.map(({ location }) => locationKey(location)))
-          : undefined;
-      });
-    sharedNames.set(project, read);
-    return read();
-  };
+function impliedServices({ registrar, settings, ids }: SinkOptions): ImpliedServices<Found> {
   return {
     kind: 'implied',
     validate: validateName,
     idOf: (service) => serviceIdOf(identityFor(service, settings.projects, settings.group)),
     keyOf: (serviceId) => ids.parseServiceId(serviceId)?.key,
-    async lacks(serviceId) {
-      const { location } = ids.locate(serviceId);
-      const key = locationKey(location);
-      if (context.informer.cache.sizeOf(key) > 0) return false;
-      const names = await namesIn(location.project);
-      return names?.has(key) === false && !history.hasRecentIn(key);
-    },
-
     async list(serviceId, signal) {
       const listed = await registrar.list(ids.locate(serviceId).location, signal);
       if (!listed.ok) return listed;
