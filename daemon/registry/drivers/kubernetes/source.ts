@@ -160,8 +160,8 @@ export class KubernetesSource implements Source<Instance> {
       serviceIds ??= new Set(this.#serviceIds);
       for (const id of before) serviceIds.delete(id);
       for (const id of ids) serviceIds.add(id);
+      this.#serviceIds = serviceIds;
     }
-    this.#serviceIds = serviceIds ?? this.#serviceIds;
     const aliases = Array.from(watches.view.consulAliases(), consulAliasEntry);
     output.emit({ ...read, serviceIds: this.#serviceIds, entries: aliases, complete: true });
   }

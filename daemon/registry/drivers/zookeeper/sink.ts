@@ -54,7 +54,6 @@ export function createSink(context: Context): Sink<Instance> {
     },
 
     decode: (instance) => instance,
-
     put: (put, signal) => tryWrite(context, signal, () => putCopy(context, put, reserved)),
 
     delete: (_instance, ref, signal) =>
