@@ -1,6 +1,7 @@
 // The part of `assembleDriver` that belongs to API 1. Built-in drivers use more members, which may still change.
 
 import * as internal from '../registry/assemble.ts';
+import { type RegistryFacts } from '../registry/driver.ts';
 import type { PluginDriver, PluginEnvironment } from '../registry/plugin/definition.ts';
 
 export type Entry = Pick<
@@ -16,7 +17,7 @@ export interface Page extends Pick<
   readonly entries?: Iterable<Entry>;
 }
 
-export interface Source extends Pick<internal.Source, 'facts' | 'stop'> {
+export interface Source extends Pick<internal.Source, 'stop'> {
   readonly traits?: Pick<
     internal.SourceTraits,
     'realServices' | 'markersProveContinuity' | 'readsAfterWrite'
@@ -24,6 +25,7 @@ export interface Source extends Pick<internal.Source, 'facts' | 'stop'> {
   /** Reads the whole registry and emits it as one complete page. */
   list(read: unknown, output: { emit(page: Page): void }): Promise<ListResult>;
   status(): Pick<internal.SourceStatus, 'address'>;
+  facts(): Pick<RegistryFacts, 'version' | 'findings' | 'identity' | 'warnings'>;
   /** Starts a watch, if the registry has one. */
   start?(): void;
 }
@@ -73,6 +75,7 @@ function restrictToApi(source: Source): internal.Source {
     traits: source.traits ?? {},
     list: (read, output) => source.list(read, output),
     status: () => source.status(),
+    identity: () => source.facts().identity,
     facts: () => source.facts(),
     start: () => source.start?.(),
     stop: () => source.stop?.(),

@@ -336,6 +336,7 @@ export class Informer<Data = undefined> {
     const group = this.#groupOf({ domain, project, serviceId: copy.serviceId }, key);
     const { tracker } = this.#store.partitionOf(key);
     this.#store.writes.put(group, instanceKey(copy));
+    if (tracker.cache.find(copy) === undefined) this.#schedule.countCopy(1);
     if (this.#traits.judgesCopies === true) {
       tracker.expect(key, copy, group, this.#clock.monotonicMs());
     }
@@ -356,6 +357,7 @@ export class Informer<Data = undefined> {
     if ('instanceId' in ref) {
       const group = this.#groupOf(ref);
       writes.deleted(group, instanceKey(ref));
+      this.#schedule.countCopy(-1);
       const record = tracker.cache.find(ref);
       const isOfCanary = record !== undefined && tracker.cache.isCanary(record);
       if (!isOfCanary) this.#readAfterWrite(group, tracker.cache);
@@ -375,6 +377,7 @@ export class Informer<Data = undefined> {
     const isCurrent = (): boolean => isSynced() && !this.#hasFailed;
     const isAnswering = (): boolean => this.#store.reporter.answering;
     const isAfterGap = (): boolean => this.#fullReadAfter !== this.#interruptions;
+    const schedule = this.#schedule;
     const isSettled = (): boolean => this.#isSettled();
     return {
       cache,
@@ -393,6 +396,9 @@ export class Informer<Data = undefined> {
       },
       get settled() {
         return isSettled();
+      },
+      get importing() {
+        return schedule.isImporting;
       },
       answered: () => this.#store.reporter.answered(),
       interrupted: (detail) => {

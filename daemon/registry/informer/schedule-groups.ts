@@ -74,11 +74,8 @@ export class GroupSchedule {
    * groups would use it up again and again.
    */
   #isPollBehind = false;
-  /**
-   * How many groups others have changed up to the last poll, and since. If one read of hot groups cannot hold them, it
-   * would only delay the rest.
-   */
-  #changedByPoll = { last: 0, next: new Set<Group>() };
+  /** How many groups others changed between the last two polls. A read of only some of them would delay the rest. */
+  #changedInPoll = 0;
   #nativeChangedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #groupCostMs = Infinity;
@@ -96,9 +93,7 @@ export class GroupSchedule {
     const run = this.#runs.get(group);
     if (run !== undefined) run.sinceMs = nowMs;
     if (seen.changes > 0) touch(this.#changed, group, nowMs);
-    if (!isAwaited) return;
-    touch(this.#hot, group, nowMs);
-    this.#changedByPoll.next.add(group);
+    if (isAwaited) touch(this.#hot, group, nowMs);
   }
 
   nativeChanged(nowMs: number): void {
@@ -143,7 +138,7 @@ export class GroupSchedule {
     expire(this.#changed, nowMs - maxThrottleMs);
     const inDebt = this.#isPollBehind || this.#content.balanceMs(nowMs) < 0;
     const { maxHot } = this;
-    if (this.#changedByPoll.last > maxHot) return [];
+    if (this.#changedInPoll > maxHot) return [];
     const groups: Group[] = [];
     for (const group of [...this.#hot.keys()].reverse()) {
       if (groups.length === maxHot) break;
@@ -163,7 +158,7 @@ export class GroupSchedule {
     nowMs: number,
   ): { readonly share: number; readonly shortestMs: number } {
     this.#groupCostMs = Math.min(pacing.groupCostMs, poll.costMs / Math.max(1, pacing.groups));
-    this.#changedByPoll = { last: this.#changedByPoll.next.size, next: new Set() };
+    this.#changedInPoll = [...this.#hot.values()].filter((atMs) => atMs > this.#polledAtMs).length;
     const hot = this.hot(nowMs).length;
     const pollShare = totalShare - (hot * this.#groupCostMs) / this.#pollMinMs;
     this.#burst.share = pollShare;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { start, type Script } from './schedule.fixture.ts';
+import { pollMinMs, start, type Script } from './schedule.fixture.ts';
 
 /** Writes 100 new groups, of which the first 32 are read like other hints. */
 async function importing(script: Script = {}) {
@@ -46,4 +46,35 @@ it('reads everything if a part of it could not be read', async () => {
   isUp = true;
   await clock.advanceAsync(2_000);
   expect(timesOf('all')).toHaveLength(1);
+});
+
+/** Makes these changes every millisecond for 4 s, while a poll takes 200 ms instead of 1. */
+async function writing(changes: readonly (1 | -1)[], script: Script = {}) {
+  let takesMs = 1;
+  const { clock, schedule, timesOf } = start({ takesMs: () => takesMs, ...script });
+  await clock.advanceAsync(100);
+  takesMs = 200;
+  for (let step = 0; step < 40; step += 1) {
+    for (let ms = 0; ms < 100; ms += 1) for (const change of changes) schedule.countCopy(change);
+    await clock.advanceAsync(100);
+  }
+  const pauseMs = () => timesOf('changes').at(-1)! - timesOf('changes').at(-2)! - takesMs;
+  return { clock, schedule, pauseMs };
+}
+
+it('polls less often during an import, and as before soon after it', async () => {
+  const { clock, schedule, pauseMs } = await writing([1]);
+  expect([schedule.isImporting, pauseMs()]).toEqual([true, 1_000]);
+  await clock.advanceAsync(3_500);
+  expect([schedule.isImporting, pauseMs()]).toEqual([false, pollMinMs]);
+});
+
+it('does not take churn for an import', async () => {
+  const { schedule, pauseMs } = await writing([1, -1]);
+  expect([schedule.isImporting, pauseMs()]).toEqual([false, pollMinMs]);
+});
+
+it('polls often enough during an import to prove the end of a short lease', async () => {
+  const { pauseMs } = await writing([1], { shortestLeaseMs: 2_000 });
+  expect(pauseMs()).toBe(900);
 });

@@ -1,5 +1,4 @@
-// Reads the new groups of an import back when its writes pause, a few at a time. Read at once and together, they would
-// slow the import down, and keep the changes of applications waiting for seconds.
+// Keeps reads from slowing an import down.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Group } from './schedule-types.ts';
@@ -9,6 +8,32 @@ const pauseMs = 500;
 /** Half of the time for which unread writes are remembered (own-writes.ts). */
 const maxWaitMs = 15_000;
 
+/** An import adds more than `perMs` copies, until it is `threshold` ahead. With `max`, it ends 2 s after its last write. */
+const growth = { perMs: 0.1, threshold: 200, max: 400 };
+
+/** A leaky bucket of new copies. Removals take from it, so that churn is no import. */
+export class ImportDetector {
+  #level = 0;
+  #countedMs = -Infinity;
+
+  count(change: 1 | -1, nowMs: number): void {
+    this.#level = Math.min(growth.max, this.#levelAt(nowMs) + change);
+    this.#countedMs = nowMs;
+  }
+
+  isImporting(nowMs: number): boolean {
+    return this.#levelAt(nowMs) >= growth.threshold;
+  }
+
+  #levelAt(nowMs: number): number {
+    return Math.max(0, this.#level - (nowMs - this.#countedMs) * growth.perMs);
+  }
+}
+
+/**
+ * Reads new groups back when their writes pause, a few at a time. Read together, they would keep the changes of
+ * applications waiting for seconds.
+ */
 export class ImportBacklog {
   readonly #clock: Clock;
   readonly #read: (groups: ReadonlySet<Group>) => Promise<void>;

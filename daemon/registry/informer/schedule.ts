@@ -15,7 +15,7 @@ import { Cost } from './cost.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { ReadAccount } from './read-account.ts';
 import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
-import { groupsPerRead, ImportBacklog } from './schedule-imports.ts';
+import { ImportDetector, groupsPerRead, ImportBacklog } from './schedule-imports.ts';
 import { PollInterval } from './schedule-interval.ts';
 import { QuietTime } from './schedule-quiet.ts';
 import { dueAfter, Steps } from './schedule-steps.ts';
@@ -69,6 +69,10 @@ export interface Schedule {
   observe(group: Group, seen: GroupObservation): void;
   /** We have written or deleted a copy in this group. */
   wrote(group: Group, hasNatives: () => boolean): void;
+  /** We have added or deleted a copy. */
+  countCopy(change: 1 | -1): void;
+  /** See `InformerContext.importing`. */
+  readonly isImporting: boolean;
   /** An application has changed an instance, so a burst of changes may follow. */
   nativeChanged(): void;
   /** The cost of the last complete poll. */
@@ -110,6 +114,7 @@ class ReadSchedule implements Schedule {
 
   readonly #hinted = new Set<Group>();
   readonly #imported: ImportBacklog;
+  readonly #imports = new ImportDetector();
   readonly #hintBudget = new Budget(hintShare, hintCapacityMs);
   /** Set from when a read of hinted groups is planned until it has ended. */
   #hintTimer: Timer | undefined;
@@ -158,6 +163,10 @@ class ReadSchedule implements Schedule {
     const cappedMs = account.isCapped ? Math.max(afterMs, this.#now() + waitMs - startMs) : 0;
     return account.load(Math.max(this.#periodMs, cappedMs));
   }
+  get isImporting(): boolean {
+    return this.#imports.isImporting(this.#now());
+  }
+
   get #stopped(): boolean {
     return this.#stopping.signal.aborted;
   }
@@ -221,6 +230,10 @@ class ReadSchedule implements Schedule {
 
   wrote(group: Group, hasNatives: () => boolean): void {
     this.#groups.wrote(group, hasNatives, this.#now());
+  }
+
+  countCopy(change: 1 | -1): void {
+    this.#imports.count(change, this.#now());
   }
 
   nativeChanged(): void {
@@ -307,7 +320,8 @@ class ReadSchedule implements Schedule {
     }
     if (scope === 'all') this.#allCost.note(Math.min(costMs, maxCostMs));
     const nextCostMs = scope === 'all' && this.#isAllDue() ? this.#allCost.ms : 0;
-    const polled = { pacing, costMs, nextCostMs, isAwaited: this.#awaited };
+    const { isImporting } = this;
+    const polled = { pacing, costMs, nextCostMs, isImporting, isAwaited: this.#awaited };
     return this.#interval.afterPoll(polled, this.#now());
   }
 

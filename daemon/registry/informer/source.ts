@@ -31,7 +31,7 @@ export interface Source<Data = undefined> {
   status(): SourceStatus;
   /** `RegistryFacts.identity`. Each change asks for it, and the other facts may look at every instance. */
   identity?(): string | undefined;
-  facts(): Pick<RegistryFacts, 'version' | 'findings' | 'identity' | 'warnings'>;
+  facts(): Pick<RegistryFacts, 'version' | 'findings' | 'warnings'>;
   /** Replaces the cache's continuity markers for a later run. `undefined`: they are not known yet. */
   markers?(): readonly string[] | undefined;
   /** Starts watches. A source sends nothing before this. */
@@ -271,6 +271,8 @@ export interface InformerContext<Data = undefined> {
   readonly afterGap: boolean;
   /** The condition is `answering`, and a poll has confirmed the cache some seconds after the last interruption. */
   readonly settled: boolean;
+  /** We are adding hundreds of copies, so most of what a watch reports is our own. */
+  readonly importing: boolean;
 
   /** The registry answered a read. */
   answered(): void;

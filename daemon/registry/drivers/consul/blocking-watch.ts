@@ -24,8 +24,6 @@ export interface BlockingWatchOptions<T> {
   query(blocking: Blocking): Promise<Result<Indexed<T>>>;
   /** Returns the number of entries in a value. */
   entries(value: T): number;
-  /** Returns how much longer the pause after a change is at present. */
-  extraPauseMs?(): number;
   /**
    * Called for a new value, after a failed query, and when queries succeed again. `unwatchedMs` is the
    * length of the pause before the query, in which no change was noticed.
@@ -83,8 +81,7 @@ export function createBlockingWatch<T>(options: BlockingWatchOptions<T>): Blocki
       if (hasChanged || recovered) options.changed(pauseMs);
       pauseMs = 0;
       if (!hasChanged) continue;
-      const weight =
-        options.entries(answer.value.value) / entriesPerMs + (options.extraPauseMs?.() ?? 0);
+      const weight = options.entries(answer.value.value) / entriesPerMs;
       const pausedAtMs = clock.monotonicMs();
       const pause = sleep(clock, Math.min(maxPauseMs, minPauseMs + weight), signal);
       await Promise.all([pause, options.nextTurn?.(signal)]);

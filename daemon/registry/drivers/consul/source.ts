@@ -2,6 +2,7 @@
 // (consul.md, "Blocking").
 
 import { once } from 'node:events';
+import { sleep } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type {
   Cached,
@@ -136,7 +137,11 @@ export class ConsulSource implements Source<EntryData> {
         ...shared,
         query: (blocking) => api.names(blocking),
         entries: ({ size }) => size,
-        extraPauseMs: () => (options.transactions.isImporting ? importPauseMs : 0),
+        nextTurn: (signal) =>
+          Promise.all([
+            shared.nextTurn?.(signal),
+            informer.importing && sleep(clock, importPauseMs, signal),
+          ]),
       }),
       checks: createBlockingWatch({
         ...shared,

@@ -42,8 +42,6 @@ const deltaCheckMs = 30_000;
 const leaseFactor = 2;
 /** The most that the server spends on an answer, and on each instance in it. Any further time is waiting for a busy machine. */
 const maxCostMs = { answer: 10, instance: 0.06 };
-/** A delta with hardly anything but our own writes. The pause after it is a multiple of its time. */
-const importDelta = { minCopies: 500, minShare: 0.9, pauseFactor: 5, maxPauseMs: 3_000 };
 
 /** What the cache keeps of an instance besides the usual: the name of its application. */
 export type App = string;
@@ -75,8 +73,6 @@ export function createSource(options: SourceOptions): Source<App> {
   /** The number of instances in the last answer. */
   let answerSize = 0;
   let lastTookMs = 0;
-  /** Whether the last answer was an `importDelta`. */
-  let isImport = false;
 
   /** Whether the cache has this state of a copy. Every delta repeats it for three minutes. */
   const isRepeated = (copy: EurekaInstance): boolean => {
@@ -130,7 +126,6 @@ export function createSource(options: SourceOptions): Source<App> {
     }
     answerSize = delta.value.entries.length;
     const copies = delta.value.entries.map(({ instance }) => instance).filter(isCopy);
-    isImport = copies.length >= Math.max(importDelta.minCopies, answerSize * importDelta.minShare);
     const repeated = new Set(copies.filter(isRepeated));
     const { present, deleted } = cursor.advance(delta.value.entries);
     const changed = present.filter((each) => !repeated.has(each));
@@ -173,7 +168,6 @@ export function createSource(options: SourceOptions): Source<App> {
   return {
     async list(read, output) {
       const beganMs = clock.monotonicMs();
-      isImport = false;
       unproven.prune(cache, beganMs);
       if (informer.afterGap) {
         unproven.clear();
@@ -198,11 +192,7 @@ export function createSource(options: SourceOptions): Source<App> {
       fullReadMs: clock.monotonicMs() < noDeltasUntilMs ? 0 : settings.fullReadMs,
       maxCostMs: maxCostMs.answer + answerSize * maxCostMs.instance,
       // If the server itself is slow, it still gets a pause.
-      minIntervalMs: Math.max(
-        monitor.minIntervalMs,
-        lastTookMs,
-        isImport ? Math.min(importDelta.maxPauseMs, importDelta.pauseFactor * lastTookMs) : 0,
-      ),
+      minIntervalMs: Math.max(monitor.minIntervalMs, lastTookMs),
     }),
     status: () => ({ address: api.address().shown }),
     facts() {
